@@ -20,7 +20,7 @@ const LAYERS = {
     random: PURE,
     input: nodeWith('valibot'),
     system: NODE,
-    process: NODE,
+    process: nodeWith('execa'),
   },
   protocols: { consensus: PURE, raft: PURE, paxos: PURE, ring: PURE },
   contracts: {
@@ -225,6 +225,7 @@ export const FOUNDATIONS = {
     'explorer.ts',
   ],
   'cluster/local': [
+    'machine.ts',
     'registry',
     'settings',
     'processes',
@@ -237,6 +238,8 @@ export const FOUNDATIONS = {
     'backend',
     'attached',
     'doctor',
+    'real-machine',
+    'programs',
     'local-clusters.ts',
     'for-endpoint.ts',
   ],

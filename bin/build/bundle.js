@@ -55,7 +55,6 @@ const LOADED_EARLY = [
   'src/ui/cli/error-report.ts',
   'src/base/resp/catalog/catalog.ts',
   'src/cluster/api/selectors.ts',
-  'src/cluster/client/connect-to-node.ts',
 ].map((file) => join(root, file));
 
 /** Any other warning fails the build: an import that is not found, for one, would otherwise fail only when a command runs. */

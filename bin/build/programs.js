@@ -3,8 +3,8 @@
 /** These share no file with the commands, since oclif loads a dependency. */
 export const WORKERS = {
   // The watchdogs of an earlier release start these two by their names, even after an upgrade.
-  'remove-ephemeral': 'src/cluster/local/lifetime/remove-temporary.ts',
-  'leave-cluster': 'src/cluster/local/lifetime/leave-cluster.ts',
+  'remove-ephemeral': 'src/cluster/local/programs/remove-temporary.ts',
+  'leave-cluster': 'src/cluster/local/programs/leave-cluster.ts',
   'library-worker': 'src/cluster/library/worker.ts',
   'simulation-worker': 'src/verify/sim/campaigns/worker.ts',
   'bench-worker': 'src/verify/bench/load/worker.ts',

@@ -9,8 +9,8 @@ import { promisify } from 'node:util';
 import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
 import { nodeReport } from '../../src/cluster/client/node-report.js';
+import { realHome } from '../../src/cluster/local/real-machine/real-machine.js';
 import type { ClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
-import { Home } from '../../src/cluster/local/registry/home.js';
 import type { MemberAddress } from '../../src/contracts/configuration/configuration.js';
 import type { PaxosReport } from '../../src/contracts/report/paxos-report.js';
 import type { RaftReport } from '../../src/contracts/report/raft-report.js';
@@ -55,7 +55,7 @@ export function requireProgram(name: string): void {
 }
 
 export class BenchmarkCluster {
-  readonly home = new Home(mkdtempSync(join(tmpdir(), 'conclave-benchmark-')));
+  readonly home = realHome(mkdtempSync(join(tmpdir(), 'conclave-benchmark-')));
 
   /** `launcher` is the `bin/run.js` of a build. */
   private constructor(readonly launcher: string) {}

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { signalProcess, stateOf } from '../../src/base/process/process-identity.js';
 import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
-import { Home } from '../../src/cluster/local/registry/home.js';
+import { realHome } from '../../src/cluster/local/real-machine/real-machine.js';
 import { runInProcess } from '../ui/cli/commands-in-process.js';
 
 const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
@@ -52,7 +52,7 @@ export interface RunOptions {
 }
 
 export class Conclave {
-  readonly home = new Home(realpathSync(mkdtempSync(join(tmpdir(), 'conclave-cli-'))));
+  readonly home = realHome(realpathSync(mkdtempSync(join(tmpdir(), 'conclave-cli-'))));
   private readonly program: string;
   private readonly isSteady: boolean;
 

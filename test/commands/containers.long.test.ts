@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { Home } from '../../src/cluster/local/registry/home.js';
+import { realHome } from '../../src/cluster/local/real-machine/real-machine.js';
 import { listLocks, readLock } from '../../src/cluster/local/registry/operation-lock.js';
 import { temporaryFolder } from '../temporary-folder.js';
 import { Conclave, type RunOptions } from './conclave.js';
@@ -72,7 +72,7 @@ describe.runIf(canContain)('with a home that containers share', () => {
 
   test('a paused node is noticed without its files, under another path that is too long for a socket', async () => {
     const { conclave, refusal, succeed } = newConclave();
-    const mounted = new Home(join(temporaryFolder(), 'deep'.repeat(30)));
+    const mounted = realHome(join(temporaryFolder(), 'deep'.repeat(30)));
     mkdirSync(mounted.folder);
     const container = await startContainer(
       undefined,

@@ -6,7 +6,8 @@ import { afterEach, beforeEach, describe, expect } from 'vitest';
 import { signalProcess } from '../../src/base/process/process-identity.js';
 import { systemTable } from '../../src/base/process/table/system-table.js';
 import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
-import { Home } from '../../src/cluster/local/registry/home.js';
+import { realHome } from '../../src/cluster/local/real-machine/real-machine.js';
+import type { Home } from '../../src/cluster/local/registry/home.js';
 import { eventually } from '../eventually.js';
 import { ctrl, PseudoTerminal, type TerminalOptions } from '../ui/terminal/pseudo-terminal.js';
 import { terminalTest } from '../ui/terminal/terminal-test.js';
@@ -14,7 +15,7 @@ import { terminalTest } from '../ui/terminal/terminal-test.js';
 let home: Home;
 
 beforeEach(() => {
-  home = new Home(join(mkdtempSync(join(tmpdir(), 'conclave-demo-')), 'home'));
+  home = realHome(join(mkdtempSync(join(tmpdir(), 'conclave-demo-')), 'home'));
 });
 
 afterEach(() => {

@@ -10,8 +10,9 @@ import { identityOf, signalProcess, stateOf } from '../../src/base/process/proce
 import { findProgram } from '../../src/base/system/programs.js';
 import { userLock } from '../../src/cluster/local/lifetime/dev-users.js';
 import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
+import { ownIdentity } from '../../src/cluster/local/real-machine/processes.js';
 import { readableRecords, readClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
-import { ownIdentity, takeFreeLock } from '../../src/cluster/local/registry/operation-lock.js';
+import { takeFreeLock } from '../../src/cluster/local/registry/operation-lock.js';
 import { saveClusterRecord } from '../../src/cluster/local/registry/registry.js';
 import { folderWith } from '../cluster/discovery/folder-with.js';
 import { eventually } from '../eventually.js';

@@ -3,12 +3,12 @@ import { spawnSync } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { examine } from '../../src/cluster/local/doctor/doctor.js';
-import { countMemoryKills } from '../../src/cluster/local/processes/memory-kills.js';
 import {
   type RecordedProcess,
   readNodeProcess,
   writeNodeProcess,
 } from '../../src/cluster/local/processes/node-files.js';
+import { countMemoryKills } from '../../src/cluster/local/real-machine/processes.js';
 import { Conclave } from './conclave.js';
 
 let conclave: Conclave;

@@ -130,7 +130,7 @@ test('"converged" compares the keys of the replicas of each shard', async () => 
   const groups = shardGroups(record, await observeNodes(conclave.home, record, 60_000));
   const digests = await Promise.all(
     groups.slice(0, 2).map(async (group) => {
-      const replicas = await withDigests(record, group, 60_000);
+      const replicas = await withDigests(conclave.home, record, group, 60_000);
       return [...new Set(replicas.map(({ report }) => (report?.engine === 'raft' ? report.digest : null)))];
     }),
   );

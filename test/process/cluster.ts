@@ -11,8 +11,8 @@ import type { NodeConnection } from '../../src/cluster/client/node-connection.js
 import { nodeReport, type ReportDetail } from '../../src/cluster/client/node-report.js';
 import { LocalClusters } from '../../src/cluster/local/local-clusters.js';
 import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
+import { isPortFree } from '../../src/cluster/local/real-machine/network.js';
 import type { Home } from '../../src/cluster/local/registry/home.js';
-import { isPortFree } from '../../src/cluster/local/registry/ports.js';
 import type {
   MemberAddress,
   NodeConfiguration,

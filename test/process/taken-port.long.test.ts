@@ -3,7 +3,7 @@ import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { Home } from '../../src/cluster/local/registry/home.js';
+import { realHome } from '../../src/cluster/local/real-machine/real-machine.js';
 import { runInProcess } from '../ui/cli/commands-in-process.js';
 import { Cluster } from './cluster.js';
 
@@ -11,7 +11,7 @@ test('no command reaches a cluster that has taken the port of a node', async () 
   const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
   const { clientPort } = cluster.member('n1');
   await cluster.signal('n1', 'SIGKILL');
-  const other = new Home(realpathSync(mkdtempSync(join(tmpdir(), 'conclave-other-'))));
+  const other = realHome(realpathSync(mkdtempSync(join(tmpdir(), 'conclave-other-'))));
   const runOther = async (...args: string[]): Promise<string> =>
     String((await runInProcess(other, args))?.stdout);
   onTestFinished(async () => {

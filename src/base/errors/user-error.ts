@@ -132,3 +132,10 @@ export function attempt<Result>(work: () => Result): Result | undefined {
     return undefined;
   }
 }
+
+export function hasCode<Code extends string>(
+  error: unknown,
+  ...codes: readonly Code[]
+): error is UserError & { readonly code: Code } {
+  return error instanceof UserError && codes.some((code) => code === error.code);
+}

@@ -1,12 +1,12 @@
 /** The descriptors that this process has inherited. Only Linux shows them: see proc_pid_fd(5). */
-import { existsSync, lstatSync, openSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { closeSync, existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { attempt } from '../errors/user-error.js';
 
 const DESCRIPTORS = '/proc/self/fd';
 const DETAILS = '/proc/self/fdinfo';
 const O_CLOEXEC = 0o2000000;
 
-let nullDevice: number | undefined;
+export const LEAKED_VARIABLE = 'CONCLAVE_LEAKED_DESCRIPTORS';
 
 /**
  * The `stdio` that passes on all that this process has inherited, as with `3>report.txt`. Node.js would close those beyond the
@@ -30,20 +30,20 @@ export function inheritedDescriptors(): readonly (number | 'ignore')[] {
 }
 
 /**
- * The `stdio` for a process that outlives its command. It must not keep a lock or a pipe of the user's script open. Node.js passes on
- * most descriptors above 16 even if they are set to `ignore`, so each is replaced by /dev/null. On macOS, libuv closes them itself.
+ * What a child gets without being given it: Node.js passes on most inherited descriptors above 16. A process that outlives its command
+ * would so keep a lock or a pipe of the user's script open. On macOS, libuv closes them itself.
  */
-export function withoutInherited<const Streams extends unknown[]>(standard: Streams): Streams {
-  const inherited = (attempt(() => readdirSync(DETAILS)) ?? [])
+export function leakedDescriptors(): readonly number[] {
+  return (attempt(() => readdirSync(DETAILS)) ?? [])
     .map(Number)
-    .filter((number) => number >= standard.length && survivesExec(number));
-  const stdio = [...standard] as Streams;
-  for (const number of inherited) {
-    nullDevice ??= openSync('/dev/null', 'r');
-    while (stdio.length < number) stdio.push('ignore');
-    stdio[number] = nullDevice;
-  }
-  return stdio;
+    .filter((one) => one > 2 && survivesExec(one));
+}
+
+/** In the child. Its own children must not inherit the list, because the numbers mean other files by then. */
+export function closeLeakedDescriptors(): void {
+  for (const number of process.env[LEAKED_VARIABLE]?.match(/\d+/g) ?? [])
+    attempt(() => closeSync(Number(number)));
+  delete process.env[LEAKED_VARIABLE];
 }
 
 function survivesExec(descriptor: number): boolean {

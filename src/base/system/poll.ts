@@ -13,27 +13,65 @@ export type PollOptions = ({ readonly timeoutMs: number } | { readonly deadline:
   readonly signal?: AbortSignal | undefined;
 };
 
-/**
- * Calls `check` until it returns something other than undefined. `check` must return or throw once the deadline is over: only
- * it can say what is missing. Rejects if `signal` is aborted.
- */
-export async function poll<T>(
-  options: PollOptions,
-  check: (deadline: Deadline) => T | undefined | Promise<T | undefined>,
-): Promise<T> {
-  const deadline = 'deadline' in options ? options.deadline : new Deadline(options.timeoutMs);
-  const startedMs = performance.now();
-  const stopWatching = watchForStalls();
-  try {
-    for (;;) {
-      const result = await check(deadline);
-      if (result !== undefined) return result;
-      await sleep(intervalAfter(performance.now() - startedMs), undefined, { signal: options.signal });
-    }
-  } finally {
-    stopWatching();
-  }
+/** What a wait needs of time. Tests hand in a virtual one. */
+export interface Clock {
+  readonly timeouts: Pick<Timeouts, 'leftMs' | 'nowMs' | 'start'>;
+  /** Milliseconds since the epoch. */
+  wallMs(): number;
+  /** Rejects if the signal is aborted. */
+  sleep(ms: number, signal?: AbortSignal): Promise<void>;
+  /** Repeats `action` until the returned function is called. */
+  every(intervalMs: number, action: () => void): () => void;
 }
+
+export const systemClock: Clock = {
+  timeouts,
+  wallMs: () => Date.now(),
+  sleep: (ms, signal) => sleep(ms, undefined, { signal }),
+  every(intervalMs, action) {
+    const timer = setInterval(action, intervalMs);
+    return () => clearInterval(timer);
+  },
+};
+
+export interface Waiting {
+  /**
+   * Calls `check` until it returns something other than undefined. `check` must return or throw once the deadline is over: only
+   * it can say what is missing. Rejects if `signal` is aborted.
+   */
+  poll<T>(
+    options: PollOptions,
+    check: (deadline: Deadline) => T | undefined | Promise<T | undefined>,
+  ): Promise<T>;
+  /** Resolves with whether the condition came true in time. */
+  pollUntil(options: PollOptions, holds: () => boolean | Promise<boolean>): Promise<boolean>;
+}
+
+export function waitingOn(clock: Clock): Waiting {
+  const poll: Waiting['poll'] = async (options, check) => {
+    const deadline =
+      'deadline' in options ? options.deadline : new Deadline(options.timeoutMs, clock.timeouts);
+    const startedMs = clock.timeouts.nowMs();
+    const stopWatching = watchForStalls();
+    try {
+      for (;;) {
+        const result = await check(deadline);
+        if (result !== undefined) return result;
+        await clock.sleep(intervalAfter(clock.timeouts.nowMs() - startedMs), options.signal);
+      }
+    } finally {
+      stopWatching();
+    }
+  };
+  return {
+    poll,
+    pollUntil: (options, holds) =>
+      poll(options, async (deadline) => (await holds()) || (deadline.isOver ? false : undefined)),
+  };
+}
+
+export const poll: Waiting['poll'] = waitingOn(systemClock).poll;
+export const pollUntil: Waiting['pollUntil'] = waitingOn(systemClock).pollUntil;
 
 /** A stall shows only in a late timer, and a check need not have one. */
 function watchForStalls(): () => void {
@@ -46,11 +84,6 @@ function watchForStalls(): () => void {
     clearInterval(timer);
     fired();
   };
-}
-
-/** Resolves with whether the condition came true in time. */
-export function pollUntil(options: PollOptions, holds: () => boolean | Promise<boolean>): Promise<boolean> {
-  return poll(options, async (deadline) => (await holds()) || (deadline.isOver ? false : undefined));
 }
 
 /** Many waits end within milliseconds. A long one checks less often, since checking takes time from the work that it waits for. */

@@ -15,7 +15,7 @@ export type ReportDetail = 'with digest' | 'without digest';
  * that of a node with the other engine. Only nodes with data of their own and a shared log have a digest.
  */
 export async function nodeReport<Engine extends EngineName>(
-  connection: NodeConnection,
+  connection: Pick<NodeConnection, 'address' | 'call'>,
   engine: Engine,
   timeoutMs: number,
   detail: ReportDetail = 'without digest',

@@ -6,6 +6,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { basename, dirname, resolve } from 'node:path';
 import { systemErrorCode, UserError } from '../../base/errors/user-error.js';
+import { closeLeakedDescriptors } from '../../base/process/inherited-descriptors.js';
 import { takeSocketLock } from '../../base/process/socket-lock.js';
 import { isExposed } from '../../base/system/bind-address.js';
 import { FileChanges } from '../../base/system/file-changes.js';
@@ -18,13 +19,13 @@ import {
   clientPassword,
   endpointFile,
   HEALTH_CHECK,
-  Home,
   healthReply,
   isRestartingNodes,
   LISTENING,
   listenAt,
   nodeLimits,
   readEndpoint,
+  realHome,
   requireClusterRecord,
   settledMembersOf,
 } from '../local/for-endpoint.js';
@@ -44,9 +45,10 @@ const CLOSE_MS = 500;
 const SCRIPT_KILL = /^(\*2\r\n\$6\r\nSCRIPT\r\n\$4\r\nKILL\r\n|SCRIPT KILL\r?\n)$/i;
 const SCRIPT_KILL_BYTES_MAX = 32;
 
+closeLeakedDescriptors();
 const clusterFolder = resolve(process.argv[2] ?? '', '../..');
 const name = basename(clusterFolder);
-const home = new Home(resolve(clusterFolder, '../..'));
+const home = realHome(resolve(clusterFolder, '../..'));
 const settings = readEndpoint(home, name) ?? process.exit(1);
 const { bind, port } = settings;
 const cluster = readCluster();

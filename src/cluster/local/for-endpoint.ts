@@ -1,5 +1,6 @@
 /** What the process of an endpoint needs to know of its cluster. It only reads, and loads none of the code that manages clusters. */
-export { listenAt } from './endpoint/listeners.js';
+export { listenAt } from './real-machine/listeners.js';
+export { realHome } from './real-machine/real-machine.js';
 export { requireClusterRecord, settledMembersOf } from './registry/cluster-record.js';
 export {
   type EndpointSettings,
@@ -9,7 +10,6 @@ export {
   LISTENING,
   readEndpoint,
 } from './registry/endpoint-file.js';
-export { Home } from './registry/home.js';
 export { nodeLimits } from './registry/node-limits.js';
 export { isRestartingNodes } from './registry/operation-lock.js';
 export { clientPassword } from './registry/password.js';

@@ -28,6 +28,7 @@ import type { Settings } from '../api/settings.js';
 import { AttachedBackend } from './attached/attached-backend.js';
 import { gatewayWantedBy, planGatewayStart, startKeptGateway } from './attached/kept-gateway.js';
 import { LocalBackend } from './backend/local-backend.js';
+import { resolveHome, temporaryHome } from './real-machine/real-machine.js';
 import {
   type ClusterRecord,
   dependsOnUsers,
@@ -35,9 +36,8 @@ import {
   readClusterRecord,
   requireClusterRecord,
 } from './registry/cluster-record.js';
-import { Home, resolveHome, temporaryHome, temporaryNameLock } from './registry/home.js';
+import { Home, temporaryNameLock } from './registry/home.js';
 import { takeNotices } from './registry/notices.js';
-import { isThere } from './registry/presence.js';
 import { LocalSettings } from './settings/local-settings.js';
 import type { StartContext } from './start/initial-data.js';
 
@@ -51,7 +51,11 @@ export class LocalClusters implements Clusters {
     const { folder, historyFile, settingsFile } = home;
     this.files = { folder, settings: settingsFile, history: historyFile };
     this.settings = new LocalSettings(home, workingDirectory);
-    this.home = new Home(folder, (this.settings.project ?? this.settings.unusableProject) !== null);
+    this.home = new Home(
+      folder,
+      home.machine,
+      (this.settings.project ?? this.settings.unusableProject) !== null,
+    );
   }
 
   /** The clusters in the home folder that the environment sets. */
@@ -78,7 +82,7 @@ export class LocalClusters implements Clusters {
   }
 
   isTemporary(name: string): boolean {
-    return isThere(this.home.lockFile(temporaryNameLock(name)));
+    return this.home.machine.isThere(this.home.lockFile(temporaryNameLock(name)));
   }
 
   open(name: string): Backend {
@@ -99,11 +103,8 @@ export class LocalClusters implements Clusters {
   async up(request: UpRequest, options: UpOptions): Promise<UpResult> {
     const attached = gatewayWantedBy(this.home, request);
     if (attached !== null) return startKeptGateway(this.home, attached);
-    const [{ bringUp }, context] = await Promise.all([
-      import('./start/start-cluster.js'),
-      this.startContext(),
-    ]);
-    const { record, ...result } = await bringUp(context, request, options);
+    const { bringUp } = await import('./start/start-cluster.js');
+    const { record, ...result } = await bringUp(this.startContext(), request, options);
     return { ...result, ephemeral: record.ephemeral };
   }
 
@@ -167,7 +168,7 @@ export class LocalClusters implements Clusters {
 
   async withTemporary<T>(purpose: string, work: (start: StartCluster) => Promise<T>): Promise<T> {
     const { withTemporaryCluster } = await import('./lifetime/temporary-cluster.js');
-    return withTemporaryCluster(await this.startContext(), purpose, work);
+    return withTemporaryCluster(this.startContext(), purpose, work);
   }
 
   async examine(fix: boolean, onProgress: (text: string) => void): Promise<readonly Finding[]> {
@@ -175,9 +176,8 @@ export class LocalClusters implements Clusters {
     return examine(this.home, fix, onProgress);
   }
 
-  private async startContext(): Promise<Required<StartContext>> {
-    const { nodeEntryFile } = await import('./processes/launch.js');
-    return { home: this.home, entryFile: nodeEntryFile(), backendOf: this.backendOf.bind(this) };
+  private startContext(): Required<StartContext> {
+    return { home: this.home, backendOf: this.backendOf.bind(this) };
   }
 
   private backendOf(record: ClusterRecord): Backend {

@@ -3,6 +3,7 @@
  * was removed from its cluster, otherwise with 1.
  */
 import { dirname, join } from 'node:path';
+import { closeLeakedDescriptors } from '../../base/process/inherited-descriptors.js';
 import {
   FAULTS_SIGNAL,
   LOG_FILE,
@@ -74,4 +75,5 @@ async function run(): Promise<void> {
   setInterval(rotateLog, LOG_CHECK_MS, join(dirname(process.argv[2] ?? ''), LOG_FILE)).unref();
 }
 
+closeLeakedDescriptors();
 void run();

@@ -21,8 +21,11 @@ const PIECE_BYTES = 1024 * 1024;
 export const CLUSTER_VERSION_PREFIX = 'cluster-version-';
 
 /** Throws NewerFormatError if the cluster has moved past this version of conclave, or the error of the disk. */
-export function readClusterVersion(dataFolder: string): number {
-  const names = readdirSync(dataFolder).filter((name) => name.startsWith(CLUSTER_VERSION_PREFIX));
+export function readClusterVersion(
+  dataFolder: string,
+  files: readonly string[] = readdirSync(dataFolder),
+): number {
+  const names = files.filter((name) => name.startsWith(CLUSTER_VERSION_PREFIX));
   const version = Math.max(1, ...names.map((name) => Number(name.slice(CLUSTER_VERSION_PREFIX.length)) || 0));
   refuseNewer('clusterVersion', dataFolder, version);
   return version;

@@ -8,7 +8,8 @@ import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
 import { signalProcess } from '../../../src/base/process/process-identity.js';
 import { findNodeProcesses } from '../../../src/cluster/local/processes/process-table.js';
-import { Home } from '../../../src/cluster/local/registry/home.js';
+import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
+import type { Home } from '../../../src/cluster/local/registry/home.js';
 
 const RUN = fileURLToPath(new URL('../../../bin/run.js', import.meta.url));
 export const PROGRAM = fileURLToPath(new URL('./fixtures/owner.js', import.meta.url));
@@ -35,7 +36,7 @@ export class OwnerProgram {
   }
 
   get home(): Home {
-    return new Home(this.environment.CONCLAVE_HOME ?? '');
+    return realHome(this.environment.CONCLAVE_HOME ?? '');
   }
 
   get remains(): readonly unknown[] {

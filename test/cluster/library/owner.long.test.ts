@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { Worker } from 'node:worker_threads';
 import { expect, test } from 'vitest';
-import { Home } from '../../../src/cluster/local/registry/home.js';
+import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
 import { OwnerProgram, PROGRAM, remainsIn } from './owner-program.js';
 
 test('a killed program leaves no process and no file, whatever state its nodes are in', async () => {
@@ -24,7 +24,7 @@ test('a program that does not stop its cluster still ends, and the cluster with 
 test('a thread that is terminated takes its cluster along, although its process continues', async () => {
   const worker = new Worker(PROGRAM, { argv: ['1'], stdin: true, stdout: true });
   const [line] = await once(createInterface(worker.stdout), 'line');
-  const home = new Home(JSON.parse(line).CONCLAVE_HOME);
+  const home = realHome(JSON.parse(line).CONCLAVE_HOME);
   expect(remainsIn(home)).toHaveLength(2);
   await worker.terminate();
   await expect.poll(() => remainsIn(home)).toEqual([]);

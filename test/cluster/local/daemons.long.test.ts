@@ -7,7 +7,7 @@ import { noAnswer } from '../../../src/base/process/table/system-programs.js';
 import { systemTable } from '../../../src/base/process/table/system-table.js';
 import { DAEMON_CONNECT_MS } from '../../../src/cluster/api/clusters.js';
 import { awaitDaemons, familyOf, findDaemons } from '../../../src/cluster/local/lifetime/daemons.js';
-import { Home } from '../../../src/cluster/local/registry/home.js';
+import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
 import { startShell } from '../../base/process/tables.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 import { clusterRecord } from './cluster-record.js';
@@ -20,14 +20,14 @@ afterEach(() => void vi.restoreAllMocks());
 
 test('a daemon counts as a client while lsof gives no answer', async () => {
   const { pid } = await startShell('echo; read line');
-  const find = () => findDaemons(new Home(temporaryFolder()), record, familyOf(randomUUID(), [pid]));
+  const find = () => findDaemons(realHome(temporaryFolder()), record, familyOf(randomUUID(), [pid]));
   expect(await find()).toEqual({ running: [pid], clients: [] });
   vi.spyOn(systemTable(), 'connectionsOf').mockRejectedValue(noAnswer('lsof'));
   expect(await find()).toEqual({ running: [pid], clients: [pid] });
 });
 
 test('the time in which ps gives no answer does not count as idle', async () => {
-  const home = new Home(temporaryFolder());
+  const home = realHome(temporaryFolder());
   mkdirSync(dirname(home.recordFile(record.name)), { recursive: true });
   writeFileSync(home.recordFile(record.name), JSON.stringify(record));
   const family = familyOf(randomUUID(), []);

@@ -22,7 +22,7 @@ const up = (engine: EngineName, ephemeral = false) => world.up({ engine, ephemer
 const record = () => requireClusterRecord(world.home, 'default');
 const folderOf = (node: string) => join(world.home.nodeFolder('default', node), 'data');
 const act = (action: 'start' | 'restart' | 'stop', node: string) =>
-  actOnNodes(world.context, 'default', action, node, WAIT);
+  actOnNodes(world.home, 'default', action, node, WAIT);
 
 describe('under Paxos', () => {
   it('a node that has run before does not start without its data', async () => {

@@ -9,7 +9,7 @@ import { forgetNodeProcess, readNodeProcess } from '../../../src/cluster/local/p
 import { nodeDataFolder, requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import { checkDataFolders } from '../../../src/cluster/local/registry/data-folders.js';
 import { saveClusterRecord } from '../../../src/cluster/local/registry/registry.js';
-import { World } from './world.js';
+import { FAKE_NODE, World } from './world.js';
 
 let world: World;
 
@@ -50,13 +50,9 @@ test('stops processes whose cluster is not registered', async () => {
 test('stops a second process of a node', async () => {
   await world.up({ nodes: 1 });
   world.behave({ n1: 'silent' });
-  const second = spawn(
-    process.execPath,
-    [world.context.entryFile, world.home.nodeConfigurationFile('default', 'n1')],
-    {
-      stdio: 'ignore',
-    },
-  );
+  const second = spawn(process.execPath, [FAKE_NODE, world.home.nodeConfigurationFile('default', 'n1')], {
+    stdio: 'ignore',
+  });
   await expect.poll(() => world.pids()).toContain(second.pid);
   await expectRepaired('orphan');
   expect(world.pids()).toEqual([readNodeProcess(world.home, 'default', 'n1')?.pid]);

@@ -76,7 +76,7 @@ it.runIf(isLinux)(
 );
 
 it.runIf(isLinux).each([
-  ['start', (): Promise<unknown> => actOnNodes(world.context, 'default', 'start', 'n1', { timeoutMs: 5000 })],
+  ['start', (): Promise<unknown> => actOnNodes(world.home, 'default', 'start', 'n1', { timeoutMs: 5000 })],
   ['up', (): Promise<unknown> => world.up()],
 ])('%s waits until the process is gone, then starts the node', async (_, startAgain) => {
   const old = await endingNode();
@@ -111,7 +111,7 @@ it.runIf(isLinux)('a node that is stopping is started again once it has stopped'
   // As the node does itself.
   markAsStopping(world.home.nodeConfigurationFile('default', 'n1'), old.pid);
   Object.assign(watched, { pid: old.pid, reads: 0, isExiting: false });
-  const done = actOnNodes(world.context, 'default', 'start', 'n1', { timeoutMs: 5000 });
+  const done = actOnNodes(world.home, 'default', 'start', 'n1', { timeoutMs: 5000 });
   await vi.waitFor(() => expect(watched.reads).toBeGreaterThan(10), { timeout: 20_000 });
   process.kill(old.pid, 'SIGKILL');
   expect(await done).toMatchObject([{ outcome: 'started' }]);

@@ -3,14 +3,15 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { warnOfFractions } from '../../../src/cluster/local/processes/fraction-warning.js';
+import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
 import { readableRecords } from '../../../src/cluster/local/registry/cluster-record.js';
-import { Home } from '../../../src/cluster/local/registry/home.js';
+import type { Home } from '../../../src/cluster/local/registry/home.js';
 import { takeNotices } from '../../../src/cluster/local/registry/notices.js';
 import { filesIn, unpack } from '../../compatibility/stored-folder.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 
 function stored(name: string): Home {
-  const home = new Home(temporaryFolder());
+  const home = realHome(temporaryFolder());
   unpack(name, home.folder);
   return home;
 }

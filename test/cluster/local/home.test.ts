@@ -13,12 +13,13 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { explainFileError, UserError } from '../../../src/base/errors/user-error.js';
 import { checkClusterName } from '../../../src/cluster/api/clusters.js';
+import { realHome, resolveHome } from '../../../src/cluster/local/real-machine/real-machine.js';
 import {
   listClusterNames,
   readClusterRecord,
   requireClusterRecord,
 } from '../../../src/cluster/local/registry/cluster-record.js';
-import { Home, resolveHome } from '../../../src/cluster/local/registry/home.js';
+import type { Home } from '../../../src/cluster/local/registry/home.js';
 import { saveClusterRecord } from '../../../src/cluster/local/registry/registry.js';
 import { readSettings } from '../../../src/cluster/local/settings/settings.js';
 import {
@@ -33,7 +34,7 @@ const handlersAtFirst = process.listenerCount('SIGINT');
 let home: Home;
 
 beforeEach(() => {
-  home = new Home(realpathSync(mkdtempSync(join(tmpdir(), 'conclave-test-'))));
+  home = realHome(realpathSync(mkdtempSync(join(tmpdir(), 'conclave-test-'))));
 });
 
 afterEach(() => rmSync(home.folder, { recursive: true, force: true }));
@@ -100,7 +101,7 @@ test('explains that a home folder cannot be a file or inside one', () => {
   const file = join(home.folder, 'file');
   writeFileSync(file, '');
   for (const folder of [file, join(file, 'below')]) {
-    expect(() => saveClusterRecord(new Home(folder), record)).toThrow(
+    expect(() => saveClusterRecord(realHome(folder), record)).toThrow(
       expect.objectContaining({ code: 'HOME_NOT_A_FOLDER' }),
     );
   }
@@ -164,7 +165,7 @@ test.each(['{ "nodes": ', '[]', '{ "version": 9 }'])('a change leaves the file %
 });
 
 test('loading the settings neither creates the home nor rewrites the file', async () => {
-  expect(await loadSettings(new Home(join(home.folder, 'missing')))).toEqual({});
+  expect(await loadSettings(realHome(join(home.folder, 'missing')))).toEqual({});
   expect(() => statSync(join(home.folder, 'missing'))).toThrow('ENOENT');
   const text = '\ufeff{ "nodes": "5", "my.note": "é" }';
   writeFileSync(home.settingsFile, text, 'utf16le');

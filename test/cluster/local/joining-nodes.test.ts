@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { LocalBackend } from '../../../src/cluster/local/backend/local-backend.js';
 import { resolveSelectors } from '../../../src/cluster/local/nodes/resolve-selectors.js';
-import { Home } from '../../../src/cluster/local/registry/home.js';
+import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
 import { bestSuccessor } from '../../../src/cluster/local/state/best-successor.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 import { adding, clusterRecord } from './cluster-record.js';
@@ -15,7 +15,7 @@ const members = ['n1', 'n2', 'n3', 'n4'].map((id, place) => ({
 const record = clusterRecord(members, { learners: ['n4'], operations: [adding('n4')] });
 
 test('no one is sent to a node that is being added, unless it is named', async () => {
-  const home = new Home(temporaryFolder());
+  const home = realHome(temporaryFolder());
   const choose = (selector: string): Promise<readonly string[]> =>
     resolveSelectors(home, record, [selector], 100);
   expect(await choose('all')).toEqual(['n1', 'n2', 'n3']);
@@ -25,7 +25,7 @@ test('no one is sent to a node that is being added, unless it is named', async (
 });
 
 test('without leaders, there is nothing to hand over, whichever node is named', async () => {
-  const home = new Home(temporaryFolder());
+  const home = realHome(temporaryFolder());
   const { hint } = await bestSuccessor(home, { ...record, engine: 'paxos' }).catch((error) => error);
   expect(hint).toMatch(/nothing to hand over/);
 });

@@ -1,6 +1,7 @@
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { followLogs, readLogs } from '../../../src/cluster/local/backend/observers/logs.js';
+import { realMachine } from '../../../src/cluster/local/real-machine/real-machine.js';
 import { findFatal, LogFileReader, parseLogLine } from '../../../src/cluster/local/registry/node-log.js';
 import { World } from './world.js';
 
@@ -115,6 +116,6 @@ test('finds the last fatal line', () => {
 test('reads only the end of a long log, starting with a complete line', () => {
   const path = world.home.nodeLogFile('default', 'n1');
   writeFileSync(path, 'first line\nsecond line\nthird line\n');
-  const reader = new LogFileReader(path, null, 15);
+  const reader = new LogFileReader(realMachine, path, null, 15);
   expect(reader.next().map((line) => line.raw)).toEqual(['third line']);
 });

@@ -19,12 +19,14 @@ beforeEach(async () => {
 afterEach(() => world.remove());
 
 async function act(action: NodeAction, selector: string): Promise<string[]> {
-  const results = await actOnNodes(world.context, 'default', action, selector, { timeoutMs: 5000 });
+  const results = await actOnNodes(world.home, 'default', action, selector, { timeoutMs: 5000 });
   return results.map((result) => `${result.id} ${result.outcome}`);
 }
 
 function states(): NodeProcessState[] {
-  return ['n1', 'n2', 'n3'].map((id) => nodeProcessState(readNodeProcess(world.home, 'default', id)));
+  return ['n1', 'n2', 'n3'].map((id) =>
+    nodeProcessState(world.home, readNodeProcess(world.home, 'default', id)),
+  );
 }
 
 test('stops and starts nodes', async () => {
@@ -84,7 +86,7 @@ test('the error for a node that does not start includes the end of its log', asy
 
 test('an unknown cluster or node is a usage error', async () => {
   await expect(act('kill', 'n7')).rejects.toMatchObject({ code: 'UNKNOWN_NODE', kind: 'usage' });
-  const other = async () => actOnNodes(world.context, 'other', 'kill', 'n1', { timeoutMs: 100 });
+  const other = async () => actOnNodes(world.home, 'other', 'kill', 'n1', { timeoutMs: 100 });
   await expect(other()).rejects.toMatchObject({ code: 'UNKNOWN_CLUSTER' });
 });
 

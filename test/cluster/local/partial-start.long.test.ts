@@ -17,9 +17,9 @@ beforeEach(() => {
 afterEach(() => world.remove());
 
 const states = () =>
-  ['n1', 'n2', 'n3'].map((id) => nodeProcessState(readNodeProcess(world.home, 'default', id)));
+  ['n1', 'n2', 'n3'].map((id) => nodeProcessState(world.home, readNodeProcess(world.home, 'default', id)));
 const act = (action: 'start' | 'restart' | 'stop', selector: string, timeoutMs = 5000) =>
-  actOnNodes(world.context, 'default', action, selector, { timeoutMs });
+  actOnNodes(world.home, 'default', action, selector, { timeoutMs });
 
 /** Creates a cluster that has run and is now down. */
 async function stoppedCluster(): Promise<void> {

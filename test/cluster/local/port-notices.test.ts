@@ -5,14 +5,15 @@ import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { findTakenPorts } from '../../../src/cluster/local/doctor/find-ports.js';
 import { keepPorts, releasePorts } from '../../../src/cluster/local/processes/kept-ports.js';
+import { LinkedClaims } from '../../../src/cluster/local/real-machine/port-claims.js';
+import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
 import {
   type ClusterRecord,
   requireClusterRecord,
 } from '../../../src/cluster/local/registry/cluster-record.js';
 import { readEndpoint, writeEndpoint } from '../../../src/cluster/local/registry/endpoint-file.js';
-import { Home } from '../../../src/cluster/local/registry/home.js';
+import type { Home } from '../../../src/cluster/local/registry/home.js';
 import { takeNotices } from '../../../src/cluster/local/registry/notices.js';
-import { PortClaims } from '../../../src/cluster/local/registry/port-claims.js';
 import { saveClusterRecord } from '../../../src/cluster/local/registry/registry.js';
 import { noteSkippedPorts } from '../../../src/cluster/local/start/port-notices.js';
 import { reclaimPorts } from '../../../src/cluster/local/start/reclaim-ports.js';
@@ -21,10 +22,10 @@ import { clusterRecord } from './cluster-record.js';
 import { freeBasePort } from './free-ports.js';
 
 /** It has one node, and has not been started. */
-function saved(clientPort: number, changes: Partial<ClusterRecord> = {}, home = new Home(temporaryFolder())) {
+function saved(clientPort: number, changes: Partial<ClusterRecord> = {}, home = realHome(temporaryFolder())) {
   const record = clusterRecord([{ id: 'n1', host: '127.0.0.1', clientPort }], changes);
   saveClusterRecord(home, record);
-  onTestFinished(() => new PortClaims({ home, name: record.name }).removeAll());
+  onTestFinished(() => new LinkedClaims(home.clusterFolder(record.name)).removeAll());
   return { home, record };
 }
 
@@ -33,7 +34,7 @@ function running(clientPort: number, endpointPort?: number): Home {
   keepPorts(home, record);
   if (endpointPort === undefined) return home;
   writeEndpoint(home, record.name, { port: endpointPort, standalone: false });
-  new PortClaims({ home, name: record.name }).add(endpointPort);
+  new LinkedClaims(home.clusterFolder(record.name)).add(endpointPort);
   return home;
 }
 

@@ -6,14 +6,15 @@ import { stopCluster } from '../../../src/cluster/local/lifetime/down.js';
 import { takePortBlock } from '../../../src/cluster/local/lifetime/port-block.js';
 import { keepPorts } from '../../../src/cluster/local/processes/kept-ports.js';
 import { PortPool } from '../../../src/cluster/local/processes/port-pool.js';
+import { LinkedClaims } from '../../../src/cluster/local/real-machine/port-claims.js';
+import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
 import {
   type ClusterRecord,
   requireClusterRecord,
 } from '../../../src/cluster/local/registry/cluster-record.js';
 import { writeEndpoint } from '../../../src/cluster/local/registry/endpoint-file.js';
-import { Home } from '../../../src/cluster/local/registry/home.js';
+import type { Home } from '../../../src/cluster/local/registry/home.js';
 import { withOperationLock } from '../../../src/cluster/local/registry/operation-lock.js';
-import { PortClaims } from '../../../src/cluster/local/registry/port-claims.js';
 import { removeCluster, saveClusterRecord } from '../../../src/cluster/local/registry/registry.js';
 import { saveReservation } from '../../../src/cluster/local/registry/reservations.js';
 import { temporaryFolder } from '../../temporary-folder.js';
@@ -23,8 +24,8 @@ import { freePort } from './free-ports.js';
 const name = 'default';
 
 function newHome(): Home {
-  const home = new Home(temporaryFolder());
-  onTestFinished(() => new PortClaims({ home, name }).removeAll());
+  const home = realHome(temporaryFolder());
+  onTestFinished(() => new LinkedClaims(home.clusterFolder(name)).removeAll());
   return home;
 }
 
@@ -75,7 +76,7 @@ test('down frees the ports, also for 0.10.0, which only looks at the claims', as
   const { home, port } = await claimed();
   saveNode(home, port);
   await stopCluster(home, requireClusterRecord(home, name));
-  expect(new PortClaims({ home: newHome(), name }).rivals(port)).toEqual([]);
+  expect(new LinkedClaims(newHome().clusterFolder(name)).rivals(port)).toEqual([]);
   expect(await isOffered(port)).toBe(true);
 });
 
@@ -94,19 +95,19 @@ test('a cluster that has moved to other ports frees the former ones', async () =
 test('removing a cluster removes only its own claims', async () => {
   const [own, other] = [await claimed(), await claimed()];
   removeCluster(own.home, name);
-  const claims = new PortClaims({ home: newHome(), name });
+  const claims = new LinkedClaims(newHome().clusterFolder(name));
   const isClaimed = [own, other].map(({ home, port }) =>
-    claims.rivals(port).some((one) => one.home.folder === home.folder),
+    claims.rivals(port).includes(home.clusterFolder(name)),
   );
   expect(isClaimed).toEqual([false, true]);
 });
 
 test('the claims of deleted homes do not pile up', () => {
   const [folder, home] = [temporaryFolder(), newHome()];
-  new PortClaims({ home, name }, folder).add(7401);
+  new LinkedClaims(home.clusterFolder(name), folder).add(7401);
   expect(readdirSync(folder)).toHaveLength(1);
   rmSync(home.folder, { recursive: true });
-  expect(new PortClaims({ home: newHome(), name }, folder).rivals(7401)).toEqual([]);
+  expect(new LinkedClaims(newHome().clusterFolder(name), folder).rivals(7401)).toEqual([]);
   expect(readdirSync(folder)).toEqual([]);
 });
 
@@ -131,6 +132,6 @@ test('a temporary cluster does not hold its block on the port of a node that is 
 test('a link in the place of the shared folder is not followed', () => {
   const [target, link] = [temporaryFolder(), join(temporaryFolder(), 'ports')];
   symlinkSync(target, link);
-  new PortClaims({ home: newHome(), name }, link).add(7401);
+  new LinkedClaims(newHome().clusterFolder(name), link).add(7401);
   expect(readdirSync(target)).toEqual([]);
 });

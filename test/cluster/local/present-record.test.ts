@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { OK } from '../../../src/base/resp/reply.js';
 import { LocalBackend } from '../../../src/cluster/local/backend/local-backend.js';
+import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
 import type { ClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
-import { Home } from '../../../src/cluster/local/registry/home.js';
 import { removeCluster, saveClusterRecord } from '../../../src/cluster/local/registry/registry.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 import { greeting, ListeningNode } from '../client/listening-node.js';
@@ -15,7 +15,7 @@ function recordOf({ address }: ListeningNode, changes: Partial<ClusterRecord> = 
 }
 
 test('an open backend follows the members, also through a recovery, but not to another cluster', async () => {
-  const home = new Home(temporaryFolder());
+  const home = realHome(temporaryFolder());
   const start = (id: string, clusterid: string): Promise<ListeningNode> =>
     ListeningNode.start(
       id,

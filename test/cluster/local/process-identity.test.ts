@@ -101,7 +101,7 @@ test('no command signals a pid that now belongs to another program', async () =>
   writeFileSync(world.home.nodeProcessFile('default', 'n1'), JSON.stringify(old));
   const wait = { timeoutMs: 1000 };
   for (const action of ['kill', 'stop', 'pause'] as const) {
-    await actOnNodes(world.context, 'default', action, 'n1', wait);
+    await actOnNodes(world.home, 'default', action, 'n1', wait);
     writeFileSync(world.home.nodeProcessFile('default', 'n1'), JSON.stringify(old));
   }
   await takeDown(world.home, 'default', true, wait);
@@ -157,11 +157,11 @@ test('an action changes no node if one of them belongs to another user', async (
   const before = world.pids();
   forbidSignals();
   for (const action of ['stop', 'restart', 'kill', 'pause'] as const) {
-    await expect(
-      actOnNodes(world.context, 'default', action, 'all', { timeoutMs: 1000 }),
-    ).rejects.toMatchObject({
-      code: 'NOT_PERMITTED',
-    });
+    await expect(actOnNodes(world.home, 'default', action, 'all', { timeoutMs: 1000 })).rejects.toMatchObject(
+      {
+        code: 'NOT_PERMITTED',
+      },
+    );
   }
   await expect(takeDown(world.home, 'default', true, { timeoutMs: 1000 })).rejects.toMatchObject({
     code: 'NOT_PERMITTED',

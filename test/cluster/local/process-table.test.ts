@@ -3,11 +3,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, it } from 'vitest';
 import { findNodeProcesses } from '../../../src/cluster/local/processes/process-table.js';
-import { Home } from '../../../src/cluster/local/registry/home.js';
+import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
 import { whileStarting } from '../../base/process/starting-process.js';
 
 it.runIf(process.platform === 'linux')('finds a node whose command line is not set yet', async () => {
-  const home = new Home('/nowhere');
+  const home = realHome('/nowhere');
   const words = ['-c', 'read line', 'main.js', home.nodeConfigurationFile('default', 'n1')];
   const child = spawn('sh', words, { stdio: ['pipe', 'ignore', 'ignore'] });
   try {

@@ -16,9 +16,8 @@ beforeEach(() => {
 });
 afterEach(() => world.remove());
 
-const rebuild = () => rebuildNode(world.context, 'default', 'n3', WAIT);
-const act = (action: 'start' | 'stop', node: string) =>
-  actOnNodes(world.context, 'default', action, node, WAIT);
+const rebuild = () => rebuildNode(world.home, 'default', 'n3', WAIT);
+const act = (action: 'start' | 'stop', node: string) => actOnNodes(world.home, 'default', action, node, WAIT);
 const dataFolder = () => join(world.home.nodeFolder('default', 'n3'), 'data');
 
 it('changes nothing unless the node is down and a majority of the others is intact', async () => {
@@ -62,7 +61,7 @@ it('continues an interrupted rebuild, and reports if the node exits before it ha
   await act('stop', 'n3');
   world.behave({ n3: 'recovers' });
   const rebuild = (timeoutMs: number, onProgress = () => {}) =>
-    rebuildNode(world.context, 'default', 'n3', { timeoutMs, onProgress });
+    rebuildNode(world.home, 'default', 'n3', { timeoutMs, onProgress });
   await expect(rebuild(2000)).rejects.toMatchObject({ code: 'TIMEOUT' });
   expect((await examine(world.home, false)).map(({ kind, command }) => `${kind}: ${command}`)).toContain(
     'leftover data: conclave node rebuild n3',

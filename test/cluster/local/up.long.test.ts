@@ -4,13 +4,13 @@ import { Redis } from 'ioredis';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import type { ClusterStatus } from '../../../src/cluster/api/status.js';
 import { takeDown } from '../../../src/cluster/local/lifetime/down.js';
-import { nodeEntryFile } from '../../../src/cluster/local/processes/launch.js';
 import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
+import { isPortFree } from '../../../src/cluster/local/real-machine/network.js';
+import { realMachine } from '../../../src/cluster/local/real-machine/real-machine.js';
 import {
   readClusterRecord,
   requireClusterRecord,
 } from '../../../src/cluster/local/registry/cluster-record.js';
-import { isPortFree } from '../../../src/cluster/local/registry/ports.js';
 import { writeSetting } from '../../../src/cluster/local/settings/settings-file.js';
 import { clusterStatus, nodeProcessStateNow } from '../../../src/cluster/local/state/status.js';
 import { freeBasePort } from './free-ports.js';
@@ -37,7 +37,7 @@ test('creates a cluster whose files only the owner may read', async () => {
 });
 
 test('a new cluster of real nodes is up without waiting for an election timeout', async () => {
-  Object.assign(world.context, { entryFile: nodeEntryFile() });
+  Object.assign(world.home.machine, realMachine);
   // With the usual timeout, the other nodes would not wait for a first node that starts slowly.
   const { record } = await world.up({ 'election-timeout': 60_000 }, { timeoutMs: 30_000 });
   const redis = new Redis(record.members[0]?.clientPort ?? 0, '127.0.0.1');

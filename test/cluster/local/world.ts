@@ -8,18 +8,20 @@ import { onTestFinished, vi } from 'vitest';
 import { signalProcess } from '../../../src/base/process/process-identity.js';
 import type { UpOptions, UpRequest } from '../../../src/cluster/api/clusters.js';
 import { LocalBackend } from '../../../src/cluster/local/backend/local-backend.js';
-import type { ClusterContext } from '../../../src/cluster/local/processes/launch.js';
 import { findNodeProcesses } from '../../../src/cluster/local/processes/process-table.js';
+import { realMachine } from '../../../src/cluster/local/real-machine/real-machine.js';
+import { startNode } from '../../../src/cluster/local/real-machine/start-servers.js';
 import { Home } from '../../../src/cluster/local/registry/home.js';
 import { bringUp, type StartedCluster } from '../../../src/cluster/local/start/start-cluster.js';
 import type { ClusterSettings } from '../../../src/contracts/settings/cluster-settings.js';
 
+export const FAKE_NODE = fileURLToPath(new URL('./fixtures/fake-node/main.js', import.meta.url));
+
 export class World {
-  readonly home = new Home(mkdtempSync(join(tmpdir(), 'conclave-test-')));
-  readonly context: ClusterContext = {
-    home: this.home,
-    entryFile: fileURLToPath(new URL('./fixtures/fake-node/main.js', import.meta.url)),
-  };
+  readonly home = new Home(mkdtempSync(join(tmpdir(), 'conclave-test-')), {
+    ...realMachine,
+    startNode: async (order) => startNode(order, FAKE_NODE),
+  });
 
   /** How each fake node behaves from now on. */
   behave(behaviours: Readonly<Record<string, string>>): void {
@@ -37,7 +39,7 @@ export class World {
     options: Partial<UpOptions> = {},
   ): Promise<StartedCluster> {
     return bringUp(
-      { ...this.context, backendOf: (record) => new LocalBackend(this.home, record) },
+      { home: this.home, backendOf: (record) => new LocalBackend(this.home, record) },
       { name, password, rollback, settings, wait },
       { timeoutMs: 10_000, isPatient: false, ...options },
     );

@@ -12,14 +12,14 @@ import type { Control } from '../../../src/cluster/api/control.js';
 import type { ClusterStatus } from '../../../src/cluster/api/status.js';
 import { LocalClusters } from '../../../src/cluster/local/local-clusters.js';
 import { findNodeProcesses } from '../../../src/cluster/local/processes/process-table.js';
-import { Home } from '../../../src/cluster/local/registry/home.js';
+import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
 import { runInProcess } from '../../ui/cli/commands-in-process.js';
 
 export const RUN = fileURLToPath(new URL('../../../bin/run.js', import.meta.url));
 const ADVICE_MAX = 4;
 
 export class Site {
-  readonly home = new Home(realpathSync(mkdtempSync(join(tmpdir(), 'conclave-operations-'))));
+  readonly home = realHome(realpathSync(mkdtempSync(join(tmpdir(), 'conclave-operations-'))));
   readonly env = { CONCLAVE_HOME: this.home.folder };
   readonly backup = join(this.home.folder, 'keys.backup');
 

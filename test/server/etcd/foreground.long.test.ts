@@ -5,7 +5,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { actOnNodes } from '../../../src/cluster/local/nodes/node-actions.js';
-import { nodeEntryFile } from '../../../src/cluster/local/processes/launch.js';
 import { requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import { freePort } from '../../cluster/local/free-ports.js';
 import type { Conclave } from '../../commands/conclave.js';
@@ -38,10 +37,9 @@ describe.skipIf(!hasEtcd)('a gateway', () => {
     first.child.kill('SIGKILL');
     await eventually(() => expect(conclave.pids()).toEqual([]));
 
-    const context = { home: conclave.home, entryFile: nodeEntryFile() };
-    await expect(actOnNodes(context, 'default', 'start', 'gateway', { timeoutMs: 20_000 })).rejects.toThrow(
-      'is not running',
-    );
+    await expect(
+      actOnNodes(conclave.home, 'default', 'start', 'gateway', { timeoutMs: 20_000 }),
+    ).rejects.toThrow('is not running');
     const [up, doctor] = await Promise.all([conclave.failure('up'), conclave.run(['doctor', '--json'])]);
     expect(up).toMatchObject({ code: 'UNREACHABLE' });
     expect(JSON.parse(doctor.stdout).findings).toMatchObject([

@@ -2,8 +2,7 @@
 
 import { randomBytes, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { UserError } from '../../../base/errors/user-error.js';
-import { makeFolder } from '../../../base/system/make-folder.js';
+import { hasCode, UserError } from '../../../base/errors/user-error.js';
 import type { EtcdAccess } from '../../../contracts/configuration/configuration.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
 import {
@@ -29,7 +28,7 @@ import {
 } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { markParts } from '../registry/parts-mark.js';
-import { chooseFreePorts, isPortFree, LOOPBACK } from '../registry/ports.js';
+import { chooseFreePorts, LOOPBACK } from '../registry/ports.js';
 import { removeCluster, saveClusterRecord } from '../registry/registry.js';
 import { writeWhole } from '../registry/write-whole.js';
 import { findBasePort } from '../settings/settings-sources.js';
@@ -97,15 +96,13 @@ export function usableFirst(request: AttachRequest, problems: AttachResult['prob
 
 export function saveAttachment(home: Home, record: ClusterRecord, { name, password }: AttachRequest): void {
   saveClusterRecord(home, record);
-  if (password === undefined) return;
-  makeFolder(home.nodeFolder(name, GATEWAY));
-  writeWhole(passwordFile(home, name), password);
+  if (password !== undefined) writeWhole(home, passwordFile(home, name), password);
 }
 
 /** Throws `PORT_TAKEN`. */
 export async function requirePort(home: Home, name: string, port: number): Promise<void> {
   const isReserved = portsOfOthers(home, name).has(port);
-  if (!isReserved && (await isPortFree(port))) return;
+  if (!isReserved && (await home.machine.isPortFree(port))) return;
   const reason = isReserved ? describeReservation(home, port) : 'another program is listening there';
   throw new UserError('PORT_TAKEN', `Port ${port} is taken: ${reason}.`, 'Choose another --port.');
 }
@@ -145,7 +142,7 @@ export async function checkUser(
   try {
     await keys.send(quorumRead('etcd'));
   } catch (error) {
-    throw error instanceof UserError && error.code === 'NOPERM' ? explainRejection(error, etcd) : error;
+    throw hasCode(error, 'NOPERM') ? explainRejection(error, etcd) : error;
   } finally {
     keys.close();
   }
@@ -328,6 +325,6 @@ export async function recordOf(home: Home, request: AttachRequest): Promise<Clus
     ephemeral: false,
     portsFixed: false,
     formed: true,
-    createdMs: Date.now(),
+    createdMs: home.machine.wallMs(),
   };
 }

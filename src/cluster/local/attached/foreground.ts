@@ -1,10 +1,7 @@
 /** Runs the gateway for as long as `attach --foreground` runs, so that a supervisor can start, watch and stop it. */
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
-import { identityOf, stateOf } from '../../../base/process/process-identity.js';
 import { isAbort } from '../../../base/system/interruption.js';
-import { pollUntil } from '../../../base/system/poll.js';
 import { isOperatingError } from '../../api/client-error.js';
 import {
   type AttachRequest,
@@ -14,7 +11,7 @@ import {
   type ForegroundOptions,
 } from '../../api/clusters.js';
 import { PREFIX } from '../processes/etcd-settings.js';
-import { type LaunchedNode, nodeEntryFile } from '../processes/launch.js';
+import type { LaunchedNode } from '../processes/launch.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
 import { startEachNode } from '../processes/start-nodes.js';
 import { endProcess, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
@@ -85,7 +82,7 @@ class ForegroundGateway {
       if (known === null && isRefusal(error)) await detach(home, request.name, options);
       throw error;
     } finally {
-      if (node.identity !== null) await endProcess(node.identity, stopGraceMs(record));
+      if (node.identity !== null) await endProcess(home, node.identity, stopGraceMs(record));
     }
   }
 
@@ -97,7 +94,7 @@ class ForegroundGateway {
     if (record.attached?.access.prefix !== (etcd.prefix ?? PREFIX))
       throw clusterExists(name, removalCommand(record));
     const other = record.attached?.foreground;
-    if (other === undefined || stateOf(other) === 'ended') return record;
+    if (other === undefined || this.home.machine.stateOf(other) === 'ended') return record;
     throw new UserError(
       'CLUSTER_EXISTS',
       `Process ${other.pid} already runs the gateway to "${name}".`,
@@ -118,8 +115,8 @@ class ForegroundGateway {
     if (known !== null) await stopNodes(home, name, [GATEWAY], stopGraceMs(known));
     if (port !== undefined && port === formerPort) await requirePort(home, name, port);
     const fresh = await recordOf(home, { ...usableFirst(request, problems), port });
-    const foreground = identityOf(process.pid);
-    assert(fresh.attached !== undefined && foreground !== null);
+    const foreground = home.machine.ownIdentity();
+    assert(fresh.attached !== undefined);
     const { password: formerPassword, ...kept } = known ?? fresh;
     if (formerPassword !== undefined && fresh.password === undefined)
       this.log(
@@ -133,8 +130,7 @@ class ForegroundGateway {
       attached: { ...fresh.attached, foreground },
     };
     saveAttachment(home, record, request);
-    const context = { home, entryFile: nodeEntryFile(), onLog: options.onLog };
-    const { failed, launched } = startEachNode(context, record, [GATEWAY]);
+    const { failed, launched } = await startEachNode(home, record, [GATEWAY], options.onLog);
     if (launched[0] === undefined) throw failed[0]?.error;
     return { node: launched[0], record };
   }
@@ -144,7 +140,7 @@ class ForegroundGateway {
     const over = new AbortController();
     const signal = AbortSignal.any([this.options.signal, over.signal]);
     const failOnEnd = async (): Promise<never> => {
-      await pollUntil({ timeoutMs: Infinity, signal }, () => node.ended() !== null);
+      await this.home.machine.pollUntil({ timeoutMs: Infinity, signal }, () => node.ended() !== null);
       throw new UserError(
         'UNREACHABLE',
         `The gateway to "${record.name}" has ended (${node.ended()}).`,
@@ -156,7 +152,7 @@ class ForegroundGateway {
 
   private async announce(record: ClusterRecord, signal: AbortSignal): Promise<void> {
     const { home, options, request } = this;
-    await pollUntil({ timeoutMs: Infinity, signal }, () => isListening(home, record));
+    await home.machine.pollUntil({ timeoutMs: Infinity, signal }, () => isListening(home, record));
     await this.awaitEtcd(() => checkUser(home, request, options), signal);
     refuseOverlap(home, record.name);
     await noteUsedPrefix(home, record.name, { ...options, signal });
@@ -179,7 +175,7 @@ class ForegroundGateway {
         if (obstacle !== this.lastObstacle) this.log('warn', `Waiting for etcd. ${error.message}`);
         this.lastObstacle = obstacle;
       }
-      await sleep(RETRY_MS, undefined, { signal });
+      await this.home.machine.sleep(RETRY_MS, signal);
     }
   }
 

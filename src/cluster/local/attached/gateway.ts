@@ -1,9 +1,6 @@
 /** Starts the gateway to an attached cluster when it is needed, since it stops when no one uses it. */
 
-import { connect } from 'node:net';
-import { UserError } from '../../../base/errors/user-error.js';
-import { isEnding, stateOf } from '../../../base/process/process-identity.js';
-import { pollUntil } from '../../../base/system/poll.js';
+import { hasCode, type UserError } from '../../../base/errors/user-error.js';
 import { announcementIn } from '../../../contracts/liveness/script-files.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
 import { readNodeProcess } from '../processes/node-files.js';
@@ -38,7 +35,7 @@ export async function ensureGateway(home: Home, cluster: string): Promise<void> 
     : isRunning(home, cluster) && (await remainsRunning(home, cluster));
   if (isUp || (await isOutOfSight(home, cluster))) return;
   if (!isSupervised(record)) await startGateway(home, cluster);
-  else if (!(await pollUntil({ timeoutMs: RESTART_MS_MAX }, () => isListening(home, record))))
+  else if (!(await home.machine.pollUntil({ timeoutMs: RESTART_MS_MAX }, () => isListening(home, record))))
     throw gatewayDownError(record);
   await awaitMembers(home, cluster);
 }
@@ -47,14 +44,10 @@ export async function isGatewayDown(home: Home, record: ClusterRecord): Promise<
   return !(await isListening(home, record)) && !(await isOutOfSight(home, record.name));
 }
 
-/** It needs no answer, since a gateway that is busy or paused still has its port. */
 export async function isListening(home: Home, { members: [member], name }: ClusterRecord): Promise<boolean> {
   const process = readNodeProcess(home, name, GATEWAY);
-  if (member === undefined || process === null || stateOf(process) === 'ended') return false;
-  const socket = connect({ host: member.host, port: member.clientPort, timeout: GREETING_MS_MAX });
-  return new Promise<boolean>((resolve) => {
-    for (const event of ['connect', 'timeout', 'error']) socket.on(event, () => resolve(event !== 'error'));
-  }).finally(() => socket.destroy());
+  if (member === undefined || process === null || home.machine.stateOf(process) === 'ended') return false;
+  return home.machine.acceptsConnections(member.host, member.clientPort, GREETING_MS_MAX);
 }
 
 /** One in another container cannot be replaced, but its port may be in reach. */
@@ -64,18 +57,14 @@ async function isOutOfSight(home: Home, cluster: string): Promise<boolean> {
 }
 
 async function startGateway(home: Home, cluster: string): Promise<void> {
-  const [{ actOnNodes }, { nodeEntryFile }] = await Promise.all([
-    import('../nodes/node-actions.js'),
-    import('../processes/launch.js'),
-  ]);
-  const context = { home, entryFile: nodeEntryFile() };
+  const { actOnNodes } = await import('../nodes/node-actions.js');
   const start = async (): Promise<void> => {
-    await actOnNodes(context, cluster, 'start', GATEWAY, { timeoutMs: START_MS_MAX });
+    await actOnNodes(home, cluster, 'start', GATEWAY, { timeoutMs: START_MS_MAX });
   };
   try {
     await start();
   } catch (error) {
-    if (!(error instanceof UserError) || error.code !== 'PORT_TAKEN') throw error;
+    if (!hasCode(error, 'PORT_TAKEN')) throw error;
     await moveGateway(home, cluster, error);
     await start();
   }
@@ -84,8 +73,8 @@ async function startGateway(home: Home, cluster: string): Promise<void> {
 async function awaitMembers(home: Home, cluster: string): Promise<void> {
   const { queryNode } = await import('../state/node-probe.js');
   const record = requireClusterRecord(home, cluster);
-  await pollUntil({ timeoutMs: CONNECT_MS_MAX }, async () => {
-    const reports = await Promise.all(record.members.map((member) => queryNode(record, member)));
+  await home.machine.pollUntil({ timeoutMs: CONNECT_MS_MAX }, async () => {
+    const reports = await Promise.all(record.members.map((member) => queryNode(home, record, member)));
     return reports.some(
       (report) => report !== 'wrong password' && report?.engine === 'etcd' && knowsMembers(report),
     );
@@ -95,22 +84,22 @@ async function awaitMembers(home: Home, cluster: string): Promise<void> {
 function isRunning(home: Home, cluster: string): boolean {
   const process = readNodeProcess(home, cluster, GATEWAY);
   return (
-    process !== null && process.isStopping !== true && !isEnding(process) && stateOf(process) === 'running'
+    process !== null &&
+    process.isStopping !== true &&
+    !home.machine.isEnding(process) &&
+    home.machine.stateOf(process) === 'running'
   );
 }
 
 /** A connection keeps the gateway from stopping for a while, unless it has already begun to stop. */
 async function remainsRunning(home: Home, cluster: string): Promise<boolean> {
   const record = requireClusterRecord(home, cluster);
-  const [{ connectToNode }, { withWatchdog }] = await Promise.all([
-    import('../../client/connect-to-node.js'),
-    import('../state/node-probe.js'),
-  ]);
+  const { withWatchdog } = await import('../state/node-probe.js');
   const options = { password: clientPassword(record), timeoutMs: GREETING_MS_MAX };
   const greet = async (member: MemberAddress): Promise<void> => {
     const isFree = (): boolean => announcementIn(home.nodeFolder(cluster, member.id)) === null;
-    const connection = await withWatchdog(member.id, GREETING_MS_MAX, isFree, (signal) =>
-      connectToNode(member, { ...options, signal }),
+    const connection = await withWatchdog(home, member.id, GREETING_MS_MAX, isFree, (signal) =>
+      home.machine.connectToNode(member, { ...options, signal }),
     ).catch(() => null);
     connection?.close();
   };

@@ -3,11 +3,9 @@
  * slash before it, so database 10 of `app` is database 0 of `app1`. Other machines rely on these names, so they cannot change.
  */
 
-import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ETCD_CLUSTER_FILE } from '../../../contracts/configuration/configuration.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
-import { nodeDataFolder, readableRecords } from '../registry/cluster-record.js';
+import { type ClusterRecord, nodeDataFolder, readableRecords } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { GATEWAY } from './gateway.js';
 
@@ -42,5 +40,5 @@ export function describeOverlaps(home: Home, record: ClusterRecord): readonly st
 /** Null until the gateway has reached etcd for the first time. */
 export function pinnedId(home: Home, record: ClusterRecord): string | null {
   const file = join(nodeDataFolder(home, record, GATEWAY), ETCD_CLUSTER_FILE);
-  return existsSync(file) ? readFileSync(file, 'utf8') : null;
+  return home.machine.readText(file);
 }

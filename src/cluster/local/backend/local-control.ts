@@ -27,7 +27,6 @@ import type { Recorder } from '../../api/recorder.js';
 import { normalSelector } from '../../api/selectors.js';
 import type { ClusterStatus, Leadership } from '../../api/status.js';
 import type { OnUpgradeStep, UpgradeOptions, UpgradeResult } from '../../api/upgrade.js';
-import type { ClusterContext } from '../processes/launch.js';
 import { dependsOnUsers, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import type { LockWait } from '../registry/operation-lock.js';
@@ -65,8 +64,8 @@ export class LocalControl implements Control {
     selector: string,
     patience: ActionPatience,
   ): Promise<readonly NodeActionResult[]> {
-    const [{ actOnNodes }, context] = await Promise.all([import('../nodes/node-actions.js'), this.context()]);
-    return actOnNodes(context, this.backend.name, action, this.normal(selector), patience);
+    const { actOnNodes } = await import('../nodes/node-actions.js');
+    return actOnNodes(this.home, this.backend.name, action, this.normal(selector), patience);
   }
 
   async restartRolling(
@@ -76,7 +75,7 @@ export class LocalControl implements Control {
   ): Promise<readonly NodeActionResult[]> {
     await this.refuseFirstRelease();
     const { rollSelected } = await import('../nodes/rolling-restart.js');
-    return rollSelected(await this.context(), this.backend.name, this.normal(selector), patience, listener);
+    return rollSelected(this.home, this.backend.name, this.normal(selector), patience, listener);
   }
 
   async add(
@@ -87,7 +86,7 @@ export class LocalControl implements Control {
     this.requireOwnMembers();
     await this.refuseFirstRelease();
     const { addNodes } = await import('../members/add-nodes.js');
-    return addNodes(await this.context(), this.backend.name, request, { ...patience, onProgress });
+    return addNodes(this.home, this.backend.name, request, { ...patience, onProgress });
   }
 
   async change(
@@ -100,7 +99,7 @@ export class LocalControl implements Control {
     await this.refuseFirstRelease();
     const { changeNodes } = await import('../members/change-nodes.js');
     const options = { ...patience, onProgress };
-    return changeNodes(await this.context(), this.backend.name, action, selector, options);
+    return changeNodes(this.home, this.backend.name, action, selector, options);
   }
 
   async replace(
@@ -112,17 +111,17 @@ export class LocalControl implements Control {
     this.requireOwnMembers();
     await this.refuseFirstRelease();
     const { replaceNode } = await import('../members/replace-node.js');
-    return replaceNode(await this.context(), this.backend.name, node, name, { ...patience, onProgress });
+    return replaceNode(this.home, this.backend.name, node, name, { ...patience, onProgress });
   }
 
   async examineSurvivor(node: string | null, patience: Patience): Promise<Survivor> {
     const { examineSurvivor } = await import('../members/recover.js');
-    return examineSurvivor(await this.context(), this.backend.name, node, patience);
+    return examineSurvivor(this.home, this.backend.name, node, patience);
   }
 
   async recover(survivor: Survivor, patience: Patience): Promise<ClusterStatus> {
     const { recover } = await import('../members/recover.js');
-    return recover(await this.context(), this.backend.name, survivor, this.confirmed(patience));
+    return recover(this.home, this.backend.name, survivor, this.confirmed(patience));
   }
 
   async stepDown(patience: Patience, shard?: ShardId): Promise<Leadership> {
@@ -162,19 +161,13 @@ export class LocalControl implements Control {
   }
 
   async rebuild(node: string, patience: Patience, onProgress: OnRebuilding): Promise<NodeActionResult> {
-    const [{ rebuildNode }, context] = await Promise.all([
-      import('../members/rebuild-node.js'),
-      this.context(),
-    ]);
-    return rebuildNode(context, this.backend.name, node, { ...this.confirmed(patience), onProgress });
+    const { rebuildNode } = await import('../members/rebuild-node.js');
+    return rebuildNode(this.home, this.backend.name, node, { ...this.confirmed(patience), onProgress });
   }
 
   async damageTail(node: string, patience: Patience): Promise<void> {
-    const [{ damageTail }, context] = await Promise.all([
-      import('../members/rebuild-node.js'),
-      this.context(),
-    ]);
-    await damageTail(context, this.backend.name, node, this.confirmed(patience));
+    const { damageTail } = await import('../members/rebuild-node.js');
+    await damageTail(this.home, this.backend.name, node, this.confirmed(patience));
   }
 
   async losses(selector: string): Promise<readonly NodeLoss[]> {
@@ -237,11 +230,6 @@ export class LocalControl implements Control {
   private async refuseFirstRelease(): Promise<void> {
     const { refuseFirstRelease } = await import('../processes/first-release.js');
     refuseFirstRelease(this.home, requireClusterRecord(this.home, this.backend.name));
-  }
-
-  private async context(): Promise<ClusterContext> {
-    const { nodeEntryFile } = await import('../processes/launch.js');
-    return { home: this.home, entryFile: nodeEntryFile() };
   }
 
   private normal(selector: string): string {

@@ -2,7 +2,6 @@
 
 import { explainReadError } from '../../../base/errors/user-error.js';
 import { PsRefusedError } from '../../../base/process/table/system-programs.js';
-import { isTableRefused } from '../../../base/process/table/system-table.js';
 import type { Finding } from '../../api/clusters.js';
 import type { Home } from '../registry/home.js';
 import { findFailedNodes } from './find-failed-nodes.js';
@@ -51,7 +50,7 @@ export async function examine(
   onProgress: (text: string) => void = () => {},
 ): Promise<readonly Finding[]> {
   // Repairs must not rest on a guess about which processes are running.
-  const obstacle = isTableRefused()
+  const obstacle = home.machine.isTableRefused()
     ? problemOfError(new PsRefusedError('examine your clusters'), null)
     : findClosedFolder(home);
   if (obstacle !== null) return [{ ...obstacle.finding, fixed: false }];

@@ -2,7 +2,6 @@
 
 import { accessSync, constants, statfsSync, statSync } from 'node:fs';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
-import { stateOf } from '../../../base/process/process-identity.js';
 import { visible } from '../../../base/text/printable.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { clusterOption } from '../../api/clusters.js';
@@ -20,7 +19,6 @@ import {
 import type { Home } from '../registry/home.js';
 import { breakStaleLock, listLocks, readLock } from '../registry/operation-lock.js';
 import { unfinishedOf } from '../registry/operations.js';
-import { isThere, listFolder } from '../registry/presence.js';
 import { saveClusterRecord, setAside, setClusterAside } from '../registry/registry.js';
 import { recordFromNodes } from '../registry/restore-record.js';
 import { readSettings } from '../settings/settings.js';
@@ -97,7 +95,10 @@ function restoring(home: Home, cluster: string): Cure {
 }
 
 export function findLeftovers(home: Home): readonly Problem[] {
-  const names = new Set([...listFolder(home.clustersFolder), ...listFolder(home.ephemeralClustersFolder)]);
+  const names = new Set([
+    ...home.machine.listFolder(home.clustersFolder),
+    ...home.machine.listFolder(home.ephemeralClustersFolder),
+  ]);
   const registered = listClusterNames(home);
   const running = new Set(findNodeProcesses(home).map((found) => found.cluster));
   return [...names]
@@ -123,7 +124,7 @@ export function findUnfinishedRebuilds(home: Home): readonly Problem[] {
     .flatMap((record) =>
       record.members.flatMap(({ id }) => {
         const aside = folderAside(nodeDataFolder(home, record, id));
-        if (!isThere(aside)) return [];
+        if (!home.machine.isThere(aside)) return [];
         const finding = {
           kind: 'leftover data',
           cluster: record.name,
@@ -138,9 +139,9 @@ export function findUnfinishedRebuilds(home: Home): readonly Problem[] {
 
 /** The process table may hide the processes of other users, but their files show them. */
 function hasLivingNode(home: Home, cluster: string): boolean {
-  return listFolder(home.clusterFolder(cluster)).some((node) => {
+  return home.machine.listFolder(home.clusterFolder(cluster)).some((node) => {
     const identity = readNodeProcess(home, cluster, node);
-    return identity !== null && stateOf(identity) !== 'ended';
+    return identity !== null && home.machine.stateOf(identity) !== 'ended';
   });
 }
 
@@ -158,7 +159,7 @@ export function findFullDisks(home: Home): readonly Problem[] {
     record.members.map(({ id }) => nodeDataFolder(home, record, id)),
   );
   const byDisk = new Map<number, string>();
-  for (const folder of [home.folder, ...folders].filter(isThere)) {
+  for (const folder of [home.folder, ...folders].filter(home.machine.isThere)) {
     const disk = statSync(folder).dev;
     if (!byDisk.has(disk)) byDisk.set(disk, folder);
   }
@@ -222,7 +223,7 @@ export function findUnfinished(home: Home): readonly Problem[] {
 export function findLostProjects(home: Home): readonly Problem[] {
   return readableRecords(home).flatMap((record): Problem[] => {
     const { name, project } = record;
-    if (project === undefined || isThere(project.folder)) return [];
+    if (project === undefined || home.machine.isThere(project.folder)) return [];
     const message = [
       `"${name}" belongs to ${visible(project.folder)}, which no longer exists.`,
       `To keep its data: conclave up -c ${name} && conclave backup ${name}.backup -c ${name}`,

@@ -7,7 +7,6 @@ import { clusterOption } from '../../api/clusters.js';
 import { findNodeProcesses } from '../processes/process-table.js';
 import { listClusterNames } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { listFolder } from '../registry/presence.js';
 import type { Problem } from './findings.js';
 
 interface Owner {
@@ -28,7 +27,7 @@ export function findForeignOwners(home: Home): readonly Problem[] {
       .map(({ identity }) => identity.pid)
       .filter((pid) => isForeign(`/proc/${pid}`, owner));
     const files = [home.clusterFolder(cluster), home.ephemeralFolder(cluster)].flatMap((folder) =>
-      foreignFiles(folder, owner, DEPTH_MAX),
+      foreignFiles(home, folder, owner, DEPTH_MAX),
     );
     if (pids.length + files.length === 0) return [];
     return [{ finding: describe(home, cluster, owner, pids, files), repair: null }];
@@ -59,13 +58,13 @@ function describe(
   };
 }
 
-function foreignFiles(path: string, owner: Owner, depth: number): readonly string[] {
+function foreignFiles(home: Home, path: string, owner: Owner, depth: number): readonly string[] {
   // Every user can use the socket of a lock.
   const found = isForeign(path, owner) && !path.endsWith('.socket') ? [path] : [];
   if (depth === 0 || !isFolder(path)) return found;
   // A folder that this user may not list is itself a finding.
-  const names = attempt(() => listFolder(path)) ?? [];
-  return [...found, ...names.flatMap((name) => foreignFiles(join(path, name), owner, depth - 1))];
+  const names = attempt(() => home.machine.listFolder(path)) ?? [];
+  return [...found, ...names.flatMap((name) => foreignFiles(home, join(path, name), owner, depth - 1))];
 }
 
 function isForeign(path: string, owner: Owner): boolean {

@@ -3,11 +3,10 @@
 import { listed } from '../../../base/text/count.js';
 import { clusterOption } from '../../api/clusters.js';
 import { clusterListeningOn, nameListener, stopAdvice } from '../processes/port-users.js';
-import { processesOf } from '../processes/stop-nodes.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
-import { readableRecords } from '../registry/cluster-record.js';
+import { processesOf } from '../processes/process-table.js';
+import { type ClusterRecord, readableRecords } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { isPortFree, portsOf } from '../registry/ports.js';
+import { portsOf } from '../registry/ports.js';
 import { saveClusterRecord } from '../registry/registry.js';
 import { moveToFreePorts } from '../start/new-cluster.js';
 import { leavesPortAtStart } from '../start/reclaim-ports.js';
@@ -25,7 +24,8 @@ export async function findTakenPorts(home: Home): Promise<readonly Problem[]> {
       const { id } = member;
       const ofNode: number[] = [];
       for (const port of portsOf(member))
-        if (!(await isPortFree(port)) && !leavesPortAtStart(home, record, port)) ofNode.push(port);
+        if (!(await home.machine.isPortFree(port)) && !leavesPortAtStart(home, record, port))
+          ofNode.push(port);
       taken.push(...ofNode);
       if (ofNode.length > 0) failedNodes.push(id);
     }

@@ -1,16 +1,15 @@
 /** Finds processes that do not match their files, and endpoints that do not answer. */
 
-import { identityOf, sameProcess, stateOf } from '../../../base/process/process-identity.js';
+import { identityOf, sameProcess } from '../../../base/process/process-identity.js';
 import { describeEndpoint } from '../../api/status.js';
 import { startEndpoint, stopHungEndpoint } from '../endpoint/endpoint-process.js';
-import { IN_USE, obstacleAt } from '../endpoint/listeners.js';
 import { recordProcess } from '../processes/launch.js';
 import { forgetNodeProcess, readNodeProcess } from '../processes/node-files.js';
 import { clusterListeningOn, nameListener, stopAdvice } from '../processes/port-users.js';
 import { findNodeProcesses } from '../processes/process-table.js';
 import { endProcess } from '../processes/stop-nodes.js';
 import { type ClusterRecord, listClusterNames, readableRecords } from '../registry/cluster-record.js';
-import { ENDPOINT, newPortHint, readEndpoint } from '../registry/endpoint-file.js';
+import { ENDPOINT, IN_USE, newPortHint, readEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { leavesPortAtStart } from '../start/reclaim-ports.js';
 import { endpointStatus } from '../state/endpoint-status.js';
@@ -26,7 +25,8 @@ export function findOrphans(home: Home): readonly Problem[] {
     // Its record is lost or damaged, which is reported separately. The cluster may still be serving.
     if (record === undefined && listClusterNames(home).includes(cluster)) return [];
     const onFile = readNodeProcess(home, cluster, node);
-    const runsAlready = onFile !== null && stateOf(onFile) !== 'ended' && !sameProcess(onFile, identity);
+    const runsAlready =
+      onFile !== null && home.machine.stateOf(onFile) !== 'ended' && !sameProcess(onFile, identity);
     const known = record !== undefined && (node === ENDPOINT || record.members.some(({ id }) => id === node));
     if (known && !runsAlready) return [];
     const why = known ? 'although that node is already running' : 'which is not registered';
@@ -39,7 +39,7 @@ export function findOrphans(home: Home): readonly Problem[] {
           remedy: 'stop the process',
         },
         repair: underLock(home, cluster, async () => {
-          await endProcess(identity, GRACE_MS);
+          await endProcess(home, identity, GRACE_MS);
         }),
       },
     ];
@@ -57,7 +57,8 @@ export function findLostProcesses(home: Home, { earlier }: Examination): readonl
     const known = records.some(
       ({ name, members }) => name === cluster && members.some((member) => member.id === node),
     );
-    if (!known || isExplained(cluster, node) || (onFile !== null && stateOf(onFile) !== 'ended')) return [];
+    if (!known || isExplained(cluster, node) || (onFile !== null && home.machine.stateOf(onFile) !== 'ended'))
+      return [];
     return [
       {
         finding: {
@@ -79,7 +80,7 @@ export function findForeignPids(home: Home): readonly Problem[] {
       const onFile = readNodeProcess(home, name, id);
       // A node that stopped by itself leaves its pid on file.
       if (onFile === null || onFile.isStopping === true) return [];
-      if (stateOf(onFile) !== 'ended' || identityOf(onFile.pid) === null) return [];
+      if (home.machine.stateOf(onFile) !== 'ended' || identityOf(onFile.pid) === null) return [];
       return [
         {
           finding: {
@@ -108,7 +109,7 @@ async function examineEndpoint(home: Home, record: ClusterRecord): Promise<Probl
   const status = await endpointStatus(home, record);
   if (settings === null || status === null || status.reachable) return null;
   const { port } = settings;
-  if (status.pid === null && (await obstacleAt(settings)) === IN_USE) {
+  if (status.pid === null && (await home.machine.obstacleAt(settings)) === IN_USE) {
     if (leavesPortAtStart(home, record, port)) return null;
     const user = clusterListeningOn(home, port, cluster);
     const stop = user === null ? '' : ` (${stopAdvice(user)})`;

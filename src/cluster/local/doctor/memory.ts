@@ -1,6 +1,5 @@
 /** Finds nodes whose data has reached its limit, and nodes that crashed for lack of memory. */
 import { clusterOption } from '../../api/clusters.js';
-import { countMemoryKills } from '../processes/memory-kills.js';
 import { readNodeProcess } from '../processes/node-files.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -45,6 +44,6 @@ export function explainMemoryCrash(home: Home, record: ClusterRecord, id: string
     return `${node} ran out of memory. ${advice}`;
   const { isStopping, memoryKills } = readNodeProcess(home, record.name, id) ?? {};
   if (isStopping || end[0]?.level === 'fatal' || memoryKills === undefined) return null;
-  if ((countMemoryKills() ?? 0) <= memoryKills) return null;
+  if ((home.machine.countMemoryKills() ?? 0) <= memoryKills) return null;
   return `${node} crashed, and probably ran out of memory: since it started, the system has killed a process for that reason. ${advice}`;
 }

@@ -3,7 +3,7 @@
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { systemErrorCode, UserError } from '../../../base/errors/user-error.js';
+import { hasCode, systemErrorCode } from '../../../base/errors/user-error.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { REMOVED_CODE } from '../../../contracts/configuration/configuration.js';
 import { damageRemedy, hasToStayDown, repairOf } from '../../../server/wal/damage-remedy.js';
@@ -67,7 +67,7 @@ function lostFolder(node: MemberNode): NodeFault | null {
     checkDataFolders(home, record, [id]);
     return null;
   } catch (error) {
-    if (!(error instanceof UserError) || error.code !== 'DATA_LOST') throw error;
+    if (!hasCode(error, 'DATA_LOST')) throw error;
     return { ...notStarting(node, 'lost data', error.message, rebuildCommand(node)), lossAdvice: '' };
   }
 }

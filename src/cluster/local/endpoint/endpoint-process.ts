@@ -1,15 +1,7 @@
 /** Adds, starts, stops and removes the endpoint of a cluster. The caller holds the operation lock. */
 
-import { spawn } from 'node:child_process';
-import { closeSync, openSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
-import { withoutInherited } from '../../../base/process/inherited-descriptors.js';
-import { ownEnvironment } from '../../../base/process/own-environment.js';
-import { identityOfChild, signalProcess } from '../../../base/process/process-identity.js';
-import { SLOW_MACHINE } from '../../../base/progress/timeouts.js';
-import { builtFile } from '../../../base/system/built-file.js';
-import { timeouts } from '../../../base/system/process-timeouts.js';
+import { hasCode, UserError } from '../../../base/errors/user-error.js';
 import { DRAIN_TIMES } from '../../../contracts/liveness/draining.js';
 import { clusterOption, type UpResult } from '../../api/clusters.js';
 import type { EndpointChoice } from '../../api/endpoint.js';
@@ -29,20 +21,18 @@ import {
   type EndpointSettings,
   endpointAfter,
   endpointFile,
+  IN_USE,
   knownEndpoint,
   LISTENING,
+  NO_SUCH_ADDRESS,
   newPortHint,
   readEndpoint,
   writeEndpoint,
 } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
-import { PortClaims } from '../registry/port-claims.js';
 import { LOOPBACK, nextFreePorts, portsOf } from '../registry/ports.js';
-import { remove } from '../registry/remove.js';
 import { endpointStatus } from '../state/endpoint-status.js';
-import { IN_USE, NO_SUCH_ADDRESS, obstacleAt } from './listeners.js';
 
-const START_MS_MAX = 30_000;
 const GRACE_MS = DRAIN_TIMES.totalMs + 1000;
 const PORT_ATTEMPTS_MAX = 5;
 
@@ -61,7 +51,7 @@ export async function checkEndpointPlace(
   const place = { bind: address, port: newPort ?? 0 };
   const records = readableRecords(home);
   const owner = records.find(({ members }) => members.flatMap(portsOf).includes(place.port));
-  const obstacle = owner === undefined ? await obstacleAt(place) : IN_USE;
+  const obstacle = owner === undefined ? await home.machine.obstacleAt(place) : IN_USE;
   if (obstacle === null) return;
   if (NO_SUCH_ADDRESS.includes(obstacle))
     throw noSuchAddress(address, 'Choose one that it has, or 0.0.0.0 for all of them.');
@@ -147,10 +137,10 @@ export async function startEndpoint(home: Home, cluster: string): Promise<void> 
   const settings = readEndpoint(home, cluster);
   if (settings === null) return;
   const { bind, port } = settings;
-  new PortClaims({ home, name: cluster }).add(port);
+  home.machine.portClaims(home.clusterFolder(cluster)).add(port);
   const alive = (await settledProcessesOf(home, cluster, [ENDPOINT])).get(ENDPOINT)?.[0];
-  if (alive !== undefined && signalProcess(alive, 'SIGCONT')) return;
-  const answer = (await obstacleAt(settings)) ?? (await launch(home, cluster));
+  if (alive !== undefined && home.machine.signalProcess(alive, 'SIGCONT')) return;
+  const answer = (await home.machine.obstacleAt(settings)) ?? (await launch(home, cluster));
   if (answer === LISTENING) return;
   await stopEndpoint(home, cluster);
   if (NO_SUCH_ADDRESS.includes(answer))
@@ -209,45 +199,20 @@ async function addEndpoint(
     try {
       return await startEndpoint(home, name);
     } catch (error) {
-      if (!(error instanceof UserError) || error.code !== 'PORT_TAKEN' || attempt === PORT_ATTEMPTS_MAX)
-        throw error;
+      if (!hasCode(error, 'PORT_TAKEN') || attempt === PORT_ATTEMPTS_MAX) throw error;
     }
   }
 }
 
 async function removeEndpoint(home: Home, cluster: string): Promise<void> {
   await stopEndpoint(home, cluster);
-  withFileErrors(home.folder, () => remove(home.nodeFolder(cluster, ENDPOINT)));
+  home.machine.remove(home.nodeFolder(cluster, ENDPOINT));
 }
 
 /** Resolves with what the new process prints; empty if it ends or hangs instead. */
 async function launch(home: Home, cluster: string): Promise<string> {
   const logFile = home.nodeLogFile(cluster, ENDPOINT);
-  const log = withFileErrors(logFile, () => openSync(logFile, 'a', 0o600));
-  const child = spawn(
-    process.execPath,
-    [builtFile('node', 'endpoint-main.js'), endpointFile(home, cluster)],
-    {
-      detached: true,
-      stdio: withoutInherited(['ignore', 'pipe', log]),
-      cwd: '/',
-      env: { ...ownEnvironment(), NODE_EXTRA_CA_CERTS: undefined },
-    },
-  );
-  closeSync(log);
-  const answer = await new Promise<string>((resolve) => {
-    const settle = (text: string): void => {
-      timeout.cancel();
-      resolve(text);
-    };
-    const fail = (): void => settle('');
-    const timeout = timeouts.start(START_MS_MAX, fail, { excuses: SLOW_MACHINE, keepsAlive: false });
-    child.on('error', fail).on('close', fail);
-    child.stdout?.once('data', (text) => settle(String(text)));
-  });
-  child.stdout?.destroy();
-  child.unref();
-  const identity = identityOfChild(child);
+  const { answer, identity } = await home.machine.startEndpoint(endpointFile(home, cluster), logFile);
   if (identity !== null) recordProcess(home, cluster, ENDPOINT, identity);
   return answer;
 }

@@ -5,7 +5,6 @@
  */
 
 import { ownPidNamespace } from '../../../base/process/namespaces.js';
-import { stateOf } from '../../../base/process/process-identity.js';
 import { findOutOfSight } from '../processes/out-of-sight.js';
 import { type ClusterRecord, readClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -68,7 +67,7 @@ export function otherUsers(
   return {
     isAnyRunning:
       locks.some(({ isStale }) => isStale === false) ||
-      (dev?.users ?? []).some((user) => stateOf(user) !== 'ended'),
+      (dev?.users ?? []).some((user) => home.machine.stateOf(user) !== 'ended'),
     staleLocks: locks.flatMap(({ isStale, lock }) => (isStale ? lock : [])),
   };
 }

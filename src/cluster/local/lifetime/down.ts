@@ -1,7 +1,6 @@
 /** Takes a cluster down: stops all its processes, in whatever state they are. */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { removeDeadSocketsBelow } from '../../../base/process/socket-file.js';
 import type { DownResult } from '../../api/control.js';
 import { OUT_OF_SIGHT_HINT } from '../../api/status.js';
 import { releasePorts } from '../processes/kept-ports.js';
@@ -15,8 +14,8 @@ import { type LockWait, withOperationLock } from '../registry/operation-lock.js'
 import { keepStopped, removeCluster, setClusterAside } from '../registry/registry.js';
 import { queryNode } from '../state/node-probe.js';
 
-async function answeringNodes(record: ClusterRecord): Promise<readonly string[]> {
-  const answers = await Promise.all(record.members.map((member) => queryNode(record, member)));
+async function answeringNodes(home: Home, record: ClusterRecord): Promise<readonly string[]> {
+  const answers = await Promise.all(record.members.map((member) => queryNode(home, record, member)));
   return record.members
     .filter((_, position) => answers[position] !== null && answers[position] !== 'wrong password')
     .map(({ id }) => id);
@@ -25,8 +24,8 @@ async function answeringNodes(record: ClusterRecord): Promise<readonly string[]>
 /**
  * A node that answers is running, even if this user cannot see its process, so its data must not be deleted.
  */
-async function requireNoAnswers(record: ClusterRecord): Promise<void> {
-  const alive = await answeringNodes(record);
+async function requireNoAnswers(home: Home, record: ClusterRecord): Promise<void> {
+  const alive = await answeringNodes(home, record);
   if (alive.length === 0) return;
   throw new UserError(
     'NODE_RUNS',
@@ -52,7 +51,9 @@ export function takeDown(
     const wiped = wipe !== false || record.ephemeral;
     await requireInSight(home, name, true).catch(async (error: unknown) => {
       // Scripts know a deletion that is refused because a node answers by this code.
-      throw wiped && (await answeringNodes(record)).length > 0 ? outOfSightError('NODE_RUNS', name) : error;
+      throw wiped && (await answeringNodes(home, record)).length > 0
+        ? outOfSightError('NODE_RUNS', name)
+        : error;
     });
     const nodes = await stopCluster(home, record, graceMs);
     const result = { cluster: name, nodes, wiped };
@@ -60,7 +61,7 @@ export function takeDown(
       keepStopped(home, record);
       return result;
     }
-    await requireNoAnswers(record);
+    await requireNoAnswers(home, record);
     if (wipe === 'keep files') return { ...result, setAside: setClusterAside(home, name) };
     removeCluster(home, name);
     return result;
@@ -83,7 +84,9 @@ export async function stopCluster(
   const outcomes = await stopNodes(home, name, [...ids], graceMs ?? stopGraceMs(record), 0);
   releasePorts(home, record);
   await Promise.all(
-    [home.clusterFolder(name), home.ephemeralFolder(name), home.movesFolder].map(removeDeadSocketsBelow),
+    [home.clusterFolder(name), home.ephemeralFolder(name), home.movesFolder].map(
+      home.machine.removeDeadSocketsBelow,
+    ),
   );
   return [...outcomes].filter(([id]) => id !== ENDPOINT).map(([id, outcome]) => ({ id, outcome }));
 }

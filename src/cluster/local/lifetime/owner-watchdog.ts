@@ -4,12 +4,9 @@
  * another command has started.
  */
 
-import { type ChildProcessByStdio, spawn } from 'node:child_process';
-import type { Writable } from 'node:stream';
-import { withoutInherited } from '../../../base/process/inherited-descriptors.js';
 import { SPARED_SCRIPT } from '../../../base/process/marks.js';
-import { ownEnvironment } from '../../../base/process/own-environment.js';
-import { identityOfChild, type ProcessIdentity } from '../../../base/process/process-identity.js';
+import { type OwnProcess, startOwnProcess } from '../../../base/process/own-process.js';
+import type { ProcessIdentity } from '../../../base/process/process-identity.js';
 
 /**
  * The first line is the name of the cluster, the second says that the owner has cleaned up. If there is no second line, the shell
@@ -20,36 +17,32 @@ const SCRIPT = `${SPARED_SCRIPT} trap "" HUP INT TERM; read -r cluster && { read
 export class OwnerWatchdog {
   /** Runs for as long as the cluster may exist. Null if the shell did not start: then only the owner cleans up. */
   readonly process: ProcessIdentity | null;
-  private readonly shell: ChildProcessByStdio<Writable, null, null>;
+  private readonly shell: OwnProcess['child'];
 
   /** `cleanup` is a script for Node.js with its arguments. The name of the cluster is added to them. */
   constructor(cleanup: readonly string[]) {
-    this.shell = spawn('/bin/sh', ['-c', SCRIPT, 'conclave', process.execPath, ...cleanup], {
-      detached: true,
-      stdio: withoutInherited(['pipe', 'ignore', 'ignore']),
-      // Not the user's working directory, which must stay removable.
-      cwd: '/',
-      env: ownEnvironment(),
-    });
-    this.shell.unref();
-    for (const part of [this.shell, this.shell.stdin]) part.on('error', () => undefined);
-    this.process = identityOfChild(this.shell);
+    const words = ['-c', SCRIPT, 'conclave', process.execPath, ...cleanup];
+    const { child, identity } = startOwnProcess('/bin/sh', words, { stdio: ['pipe', 'ignore', 'ignore'] });
+    child.unref();
+    child.stdin?.on('error', () => undefined);
+    this.shell = child;
+    this.process = identity;
   }
 
   /** Call it before the cluster exists. */
   begin(cluster: string): void {
-    this.shell.stdin.write(`${cluster}\n`);
+    this.shell.stdin?.write(`${cluster}\n`);
   }
 
   /** Starts the cleanup although the owner is still running. */
   cleanUp(): void {
-    this.shell.stdin.end();
+    this.shell.stdin?.end();
   }
 
   /** Call it once the owner has cleaned up. */
   end(): void {
     // A thread that ended before the shell would leave it behind as a zombie.
     this.shell.ref();
-    this.shell.stdin.end('removed\n');
+    this.shell.stdin?.end('removed\n');
   }
 }

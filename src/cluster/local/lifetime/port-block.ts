@@ -4,12 +4,11 @@
  * system frees it when that process ends for any reason.
  */
 
-import { createServer, type Server } from 'node:net';
 import { UserError } from '../../../base/errors/user-error.js';
 import { PORT_MAX } from '../../../contracts/settings/cluster-settings.js';
 import { PortPool } from '../processes/port-pool.js';
 import type { Home } from '../registry/home.js';
-import { LOOPBACK, PORT_DISTANCE, PORTS_OF_NODE_MAX } from '../registry/ports.js';
+import { PORT_DISTANCE, PORTS_OF_NODE_MAX } from '../registry/ports.js';
 import { findSetting } from '../settings/settings-sources.js';
 
 /** Above those of other clusters, and below those that systems assign to outgoing connections. */
@@ -37,19 +36,7 @@ export async function takePortBlock(home: Home): Promise<PortBlock> {
     if (port > PORT_MAX - ROW_PORTS) {
       throw new UserError('NO_FREE_PORT', `No free ports for a temporary cluster at or above ${start}.`);
     }
-    const holder = pool.isReserved(port) ? null : await listenOn(port);
-    if (holder !== null) return { firstPort: port + 1, release: () => void holder.close() };
+    const holder = pool.isReserved(port) ? null : await home.machine.holdPort(port);
+    if (holder !== null) return { firstPort: port + 1, release: holder };
   }
-}
-
-/** Null if the port is taken. */
-function listenOn(port: number): Promise<Server | null> {
-  return new Promise((resolve) => {
-    const server = createServer((socket) => socket.destroy());
-    server.once('error', () => resolve(null));
-    server.listen({ port, host: LOOPBACK, exclusive: true }, () => {
-      server.unref();
-      resolve(server);
-    });
-  });
 }

@@ -1,12 +1,10 @@
 /** A temporary cluster that is always removed afterwards, even if its owner is killed. */
-import { existsSync } from 'node:fs';
 import type { ProcessIdentity } from '../../../base/process/process-identity.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import type { StartCluster } from '../../api/clusters.js';
 import { listClusterNames } from '../registry/cluster-record.js';
 import { type Home, temporaryNameLock } from '../registry/home.js';
-import { ownIdentity, releaseLock, takeFreeLock } from '../registry/operation-lock.js';
-import { removeIfEmpty } from '../registry/registry.js';
+import { releaseLock, takeFreeLock } from '../registry/operation-lock.js';
 import type { StartContext } from '../start/initial-data.js';
 import { bringUp } from '../start/start-cluster.js';
 import { takeDown } from './down.js';
@@ -27,11 +25,11 @@ export async function withTemporaryCluster<T>(
   work: (start: StartCluster) => Promise<T>,
 ): Promise<T> {
   const { home } = context;
-  const isNewHome = !existsSync(home.folder);
+  const isNewHome = !home.machine.isThere(home.folder);
   const ports = await takePortBlock(home);
   try {
     const watchdog = new OwnerWatchdog([builtFile('cli', 'remove-ephemeral.js'), home.folder]);
-    const cluster = takeName(home, purpose, watchdog.process ?? ownIdentity());
+    const cluster = takeName(home, purpose, watchdog.process ?? home.machine.ownIdentity());
     watchdog.begin(cluster);
     try {
       return await work(async ({ backgroundSync, password, sync, wait, ...settings }, signal) => {
@@ -49,7 +47,7 @@ export async function withTemporaryCluster<T>(
       });
     } finally {
       await removeTemporary(home, cluster);
-      if (isNewHome) removeIfEmpty(home.folder);
+      if (isNewHome) home.machine.removeIfEmpty(home.folder);
       // If the removal has failed, the watchdog tries again when this process ends.
       watchdog.end();
     }

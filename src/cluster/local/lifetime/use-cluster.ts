@@ -1,12 +1,8 @@
 /** Makes this process a user of a cluster that rests without users, and wakes the cluster for it. */
 
-import { spawn } from 'node:child_process';
-import { UserError } from '../../../base/errors/user-error.js';
-import { withoutInherited } from '../../../base/process/inherited-descriptors.js';
-import { ownEnvironment } from '../../../base/process/own-environment.js';
+import { hasCode } from '../../../base/errors/user-error.js';
+import { startOwnProcess } from '../../../base/process/own-process.js';
 import { retitledOrphans } from '../../../base/process/process-family.js';
-import { identityOfChild } from '../../../base/process/process-identity.js';
-import { isTableRefused } from '../../../base/process/table/system-table.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import type { ClusterUse, UpOptions } from '../../api/clusters.js';
 import { REDIS_PROGRAM } from '../../discovery/running-program.js';
@@ -14,13 +10,7 @@ import { findOutOfSight } from '../processes/out-of-sight.js';
 import { findNodeProcesses } from '../processes/process-table.js';
 import { readClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import {
-  ownIdentity,
-  RESTING_OPERATION,
-  readLock,
-  takeFreeLock,
-  withOperationLock,
-} from '../registry/operation-lock.js';
+import { RESTING_OPERATION, readLock, takeFreeLock, withOperationLock } from '../registry/operation-lock.js';
 import { familyOf, findDaemons } from './daemons.js';
 import { leaveCluster, otherUsers, userLock } from './dev-users.js';
 import { OwnerWatchdog } from './owner-watchdog.js';
@@ -45,7 +35,7 @@ export function joinCluster(home: Home, name: string): ClusterUse {
   if (use.count === 0) {
     use.watchdog.begin(name);
     try {
-      takeFreeLock(home, lock, { process: ownIdentity(), operation: 'use' });
+      takeFreeLock(home, lock, { process: home.machine.ownIdentity(), operation: 'use' });
     } catch (error) {
       use.watchdog.end();
       throw error;
@@ -63,7 +53,7 @@ export function joinCluster(home: Home, name: string): ClusterUse {
         use.watchdog.end();
         return hasStopped;
       } catch (error) {
-        if (!(error instanceof UserError) || error.code !== 'CLUSTER_BUSY') throw error;
+        if (!hasCode(error, 'CLUSTER_BUSY')) throw error;
         // The watchdog waits for as long as it takes.
         use.watchdog.cleanUp();
         return false;
@@ -71,7 +61,7 @@ export function joinCluster(home: Home, name: string): ClusterUse {
     },
     handOver: async (mark, awaitsClients) => {
       const record = readClusterRecord(home, name);
-      if (!record?.dev?.stopsAfterLast || isTableRefused()) return null;
+      if (!record?.dev?.stopsAfterLast || home.machine.isTableRefused()) return null;
       const marked = await familyOf(mark, []).find();
       // A Redis sets its title too, but is no client of the cluster.
       const unmarked = (await retitledOrphans()).flatMap(({ name = '', pid }) =>
@@ -80,14 +70,9 @@ export function joinCluster(home: Home, name: string): ClusterUse {
       const daemons = await findDaemons(home, record, familyOf(mark, unmarked));
       if ((awaitsClients ? daemons.running : daemons.clients).length === 0) return null;
       // As an argument, the mark does not make the keeper look like a daemon.
-      const keeper = spawn(process.execPath, [...leaving(0), name, mark, ...daemons.running.map(String)], {
-        detached: true,
-        stdio: withoutInherited(['ignore', 'ignore', 'ignore']),
-        cwd: '/',
-        env: ownEnvironment(),
-      }).on('error', () => undefined);
-      keeper.unref();
-      const identity = identityOfChild(keeper);
+      const words = [...leaving(0), name, mark, ...daemons.running.map(String)];
+      const { child, identity } = startOwnProcess(process.execPath, words);
+      child.unref();
       if (identity === null) return null;
       takeFreeLock(home, userLock(name, identity.pid), { process: identity, operation: 'use' });
       return { ...daemons, marked };
@@ -106,12 +91,9 @@ export async function wakeCluster(home: Home, name: string, options: UpOptions):
     await withOperationLock(home, name, RESTING_OPERATION, { ...options, keepsWaiting }, async () => {
       // A cluster that runs out of sight needs no start, and its ports may be in reach.
       if (!isResting(home, name) || (await findOutOfSight(home, name)).size > 0) return;
-      const [{ startLocked }, { nodeEntryFile }] = await Promise.all([
-        import('../start/start-cluster.js'),
-        import('../processes/launch.js'),
-      ]);
+      const { startLocked } = await import('../start/start-cluster.js');
       const request = { name, settings: {}, purpose: 'wake', wait: true, rollback: true } as const;
-      await startLocked({ home, entryFile: nodeEntryFile() }, request, options);
+      await startLocked({ home }, request, options);
     });
     return use;
   } catch (error) {

@@ -12,18 +12,18 @@ import { clusterOption } from '../../api/clusters.js';
 import type { AddRequest, NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { addCommand } from '../../api/operation-commands.js';
-import type { ClusterContext } from '../processes/launch.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
 import { endOperation, saveOperation } from '../registry/operations.js';
 import { presentRecord } from '../registry/present-record.js';
 import { awaitCaughtUp, whileCatchingUp } from './catching-up.js';
 import { areVoters, joinNodes } from './join-nodes.js';
 import { awaitMoves, requireShardMajorities } from './moving-replicas.js';
-import type { MemberOptions } from './request-change.js';
 import {
   askForMembers,
   leftUnfinished,
+  type MemberOptions,
   type RequestContext,
   requestChange,
   requestContext,
@@ -33,26 +33,25 @@ import { startJoining } from './start-new-nodes.js';
 
 /** Throws a `UserError` after it has removed the new nodes again, unless replicas of shards may be moving to them. */
 export function addNodes(
-  context: ClusterContext,
+  home: Home,
   cluster: string,
   request: AddRequest,
   options: MemberOptions,
 ): Promise<readonly NodeActionResult[]> {
-  const { home } = context;
   return withNodesInSight(home, cluster, 'node add', options, async () => {
     const record = requireClusterRecord(home, cluster);
     if (request.asLearners) checkLearners(record);
     checkWeight(record, request);
-    const command = addCommand(context.home.named(cluster), request);
+    const command = addCommand(home.named(cluster), request);
     const earlier = earlierChange(record, (one) => one.command === command);
     if (earlier === undefined) checkSize(record, request.count);
     const change = earlier ?? { kind: 'node add', command, joining: [], nodes: [] };
     const asked = requestContext(home, record, options);
-    if (change.nodes.length > 0) return continueMoves(context, asked, change, options);
+    if (change.nodes.length > 0) return continueMoves(asked, change, options);
     const known = await askForMembers(asked);
     const before = request.asLearners ? [] : await requireShardMajorities(asked);
     const movesReplicas = before.length > 0;
-    const added = await joinNodes(context, asked, known, { ...request, change }, async (requests, ids) => {
+    const added = await joinNodes(asked, known, { ...request, change }, async (requests, ids) => {
       if (request.asLearners) await awaitCaughtUp(requests, ids, options.onProgress);
       else if (!areVoters(known, ids)) {
         await whileCatchingUp(requests, ids, options.onProgress, (watched) =>
@@ -70,14 +69,13 @@ export function addNodes(
 
 /** An earlier command has given the new nodes their vote. Some may have been removed or demoted since. */
 async function continueMoves(
-  context: ClusterContext,
   asked: RequestContext,
   change: MemberChange,
   options: MemberOptions,
 ): Promise<readonly NodeActionResult[]> {
   const { home, record } = asked;
   const ids = change.nodes.filter((id) => record.members.some((member) => member.id === id));
-  const started = ids.length === 0 ? [] : await startJoining(context, asked, ids);
+  const started = ids.length === 0 ? [] : await startJoining(asked, ids);
   const known = await askForMembers(asked);
   registerVoters(
     home,

@@ -1,7 +1,6 @@
 /** Watches how new nodes receive the data of their cluster. */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { pause, pollUntil } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { clusterOption } from '../../api/clusters.js';
@@ -74,7 +73,7 @@ export async function awaitCaughtUp(
   };
   await whileCatchingUp(context, ids, look, async ({ signal }) => {
     const { deadline, home, record } = context;
-    if (await pollUntil({ deadline, signal }, () => behind.size === 0)) return;
+    if (await home.machine.pollUntil({ deadline, signal }, () => behind.size === 0)) return;
     throw new UserError(
       'TIMEOUT',
       `${[...behind].join(', ')} received nothing for ${durationText(deadline.timeoutMs)}.`,
@@ -102,7 +101,7 @@ async function watch(
       else deadline.advance(`${id} ${unit}`, amount);
     }
     if (!done.aborted) onProgress(progress);
-    await pause(PROGRESS_INTERVAL_MS, done);
+    await home.machine.sleep(PROGRESS_INTERVAL_MS, done).catch(() => undefined);
   }
 }
 

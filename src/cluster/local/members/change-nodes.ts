@@ -1,24 +1,24 @@
 /** Removes, promotes and demotes members of a running cluster. */
 
-import { UserError } from '../../../base/errors/user-error.js';
+import { hasCode, UserError } from '../../../base/errors/user-error.js';
 import type { MemberReport } from '../../../contracts/report/member-report.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { MemberAction, NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { resolveSelectors } from '../nodes/resolve-selectors.js';
-import type { ClusterContext } from '../processes/launch.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
 import { endOperation, saveOperation } from '../registry/operations.js';
 import { whileCatchingUp } from './catching-up.js';
 import { whileDrained } from './drain-members.js';
 import { areLearners, areRemoved, areVoters } from './join-nodes.js';
 import { awaitMoves, requireShardMajorities } from './moving-replicas.js';
-import type { MemberOptions } from './request-change.js';
 import {
   askForMembers,
   leftUnfinished,
+  type MemberOptions,
   type RequestContext,
   requestChange,
   requestContext,
@@ -32,7 +32,7 @@ interface Procedure {
   /** Whether the change shows in the members. */
   isDone(members: readonly MemberReport[], ids: readonly string[]): boolean;
   /** What follows on this machine. */
-  finish(context: ClusterContext, record: ClusterRecord, ids: readonly string[]): Promise<void> | void;
+  finish(home: Home, record: ClusterRecord, ids: readonly string[]): Promise<void> | void;
 }
 
 const PROCEDURES: Readonly<Record<MemberAction, Procedure>> = {
@@ -40,7 +40,7 @@ const PROCEDURES: Readonly<Record<MemberAction, Procedure>> = {
     outcome: 'removed',
     already: 'removed',
     isDone: areRemoved,
-    finish: async ({ home }, record, ids) => {
+    finish: async (home, record, ids) => {
       // They learn of their removal and stop on their own; this waits for that.
       await stopNodes(home, record.name, ids, stopGraceMs(record));
       forgetMembers(home, record, ids);
@@ -50,25 +50,24 @@ const PROCEDURES: Readonly<Record<MemberAction, Procedure>> = {
     outcome: 'promoted',
     already: 'was already a voter',
     isDone: areVoters,
-    finish: ({ home }, record, ids) => void registerVoters(home, record, ids, true),
+    finish: (home, record, ids) => void registerVoters(home, record, ids, true),
   },
   demote: {
     outcome: 'demoted',
     already: 'was already a learner',
     isDone: areLearners,
-    finish: ({ home }, record, ids) => void registerVoters(home, record, ids, false),
+    finish: (home, record, ids) => void registerVoters(home, record, ids, false),
   },
 };
 
 /** Throws a `UserError` if the cluster refuses, or if no majority answers in time. */
 export function changeNodes(
-  context: ClusterContext,
+  home: Home,
   cluster: string,
   action: MemberAction,
   selector: string,
   options: MemberOptions,
 ): Promise<readonly NodeActionResult[]> {
-  const { home } = context;
   return withNodesInSight(home, cluster, `node ${action}`, options, async () => {
     const record = requireClusterRecord(home, cluster);
     const requests = requestContext(home, record, options);
@@ -81,7 +80,7 @@ export function changeNodes(
     const ids =
       earlier?.nodes ??
       (await resolveSelectors(home, withForeignMembers(record, known), [selector], options.timeoutMs));
-    const command = `conclave ${kind} ${ids.join()}${clusterOption(context.home.named(cluster))}`;
+    const command = `conclave ${kind} ${ids.join()}${clusterOption(home.named(cluster))}`;
     const change: MemberChange = { kind, command, joining: [], nodes: ids, selector };
     const { already, finish, isDone, outcome } = PROCEDURES[action];
     const due = ids.filter((id) => !isDone(known, [id]));
@@ -91,13 +90,13 @@ export function changeNodes(
       if (record.sharding === undefined) await request(requests, action, due, options);
       else await changeWithShards(requests, action, known, ids, options);
     } catch (error) {
-      const isRefused = error instanceof UserError && error.code === 'CHANGE_REFUSED';
+      const isRefused = hasCode(error, 'CHANGE_REFUSED');
       if (requests.sent.size > 0 || (earlier !== undefined && !isRefused))
         throw leftUnfinished(error, change);
       endOperation(home, record, change);
       throw error;
     }
-    await finish(context, record, ids);
+    await finish(home, record, ids);
     // Finishing an earlier change of these nodes would undo this one.
     const overruled = (record.operations ?? []).filter(
       (one) => 'joining' in one && one.joining.length === 0 && one.nodes.every((id) => ids.includes(id)),

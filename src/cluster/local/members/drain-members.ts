@@ -3,8 +3,7 @@
 import { DRAIN_TIMES } from '../../../contracts/liveness/draining.js';
 import { ClientError } from '../../api/client-error.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
-import { connectToNode } from '../../client/connect-to-node.js';
-import type { NodeConnection } from '../../client/node-connection.js';
+import type { Connection } from '../machine.js';
 import type { MemberAddress } from '../registry/cluster-record.js';
 import { clientPassword } from '../registry/password.js';
 import { observeNodes } from '../state/status.js';
@@ -21,10 +20,10 @@ export async function whileDrained(
 ): Promise<void> {
   const timeoutMs = answerTimeoutMs(record);
   const options = { cluster: record, password: clientPassword(record), timeoutMs, signal };
-  const connections: NodeConnection[] = [];
+  const connections: Connection[] = [];
   const drain = async (member: MemberAddress): Promise<void> => {
     try {
-      const connection = await connectToNode(member, options);
+      const connection = await home.machine.connectToNode(member, options);
       connections.push(connection);
       await connection.call(['DRAIN'], DRAIN_TIMES.totalMs + timeoutMs);
     } catch (error) {

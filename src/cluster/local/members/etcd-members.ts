@@ -4,11 +4,11 @@
  */
 
 import { errorMessage, UserError } from '../../../base/errors/user-error.js';
-import { poll } from '../../../base/system/poll.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { Patience } from '../../api/control.js';
 import { clientUrl, peerUrl } from '../processes/etcd-settings.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
 
 /** etcd answers a change of its members only once that is committed. */
 const CHANGE_MS_MAX = 5000;
@@ -22,9 +22,14 @@ interface EtcdMember {
  * Removes the node's member and adds a new one at the same address: etcd must not mistake a member without data for one that
  * still has what it acknowledged. The others need a majority. Repeats what etcd refuses for the moment.
  */
-export async function renewEtcdMember(record: ClusterRecord, id: string, options: Patience): Promise<void> {
+export async function renewEtcdMember(
+  home: Home,
+  record: ClusterRecord,
+  id: string,
+  options: Patience,
+): Promise<void> {
   const peerURLs = record.members.filter((member) => member.id === id).map(peerUrl);
-  await poll(options, async (deadline) => {
+  await home.machine.poll(options, async (deadline) => {
     const failure = await renew(record, id, peerURLs);
     if (failure === null) return true;
     if (deadline.isOver) {

@@ -5,7 +5,6 @@ import type { MemberReport } from '../../../contracts/report/member-report.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { AddRequest, NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
-import type { ClusterContext } from '../processes/launch.js';
 import { stopNodes } from '../processes/stop-nodes.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -25,7 +24,6 @@ interface Join extends Pick<AddRequest, 'count' | 'name' | 'weight'> {
  * until it ends. The caller holds the operation lock.
  */
 export async function joinNodes(
-  context: ClusterContext,
   asked: RequestContext,
   known: readonly MemberReport[],
   { change, count, name, weight }: Join,
@@ -37,11 +35,11 @@ export async function joinNodes(
   const isContinued = change.joining.length > 0 && !isUndone;
   if (change.joining.length > 0 && isUndone) await discard(asked, change.joining);
   const names = isContinued ? change.joining : chooseNames(asked.record, known, count, name);
-  const fresh = isContinued ? null : await startNewNodes(context, asked, { ...change, joining: names });
+  const fresh = isContinued ? null : await startNewNodes(asked, { ...change, joining: names });
   const record = fresh?.record ?? asked.record;
   const requests: RequestContext = { ...asked, record };
   try {
-    const started = fresh?.started ?? (await startJoining(context, requests, names));
+    const started = fresh?.started ?? (await startJoining(requests, names));
     const words = record.members
       .filter(({ id }) => names.includes(id) && !areMembers(known, [id]))
       .flatMap((one) => [one.id, one.host, `${one.clientPort}`, `${one.peerPort}`]);

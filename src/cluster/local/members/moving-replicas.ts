@@ -4,7 +4,6 @@
  */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { poll } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import { newestSharding, type ShardState } from '../../../contracts/report/shard-state.js';
 import { movesBetween, replicasMoved, type ShardMove } from '../../../contracts/shards/placement.js';
@@ -26,7 +25,7 @@ export async function requireShardMajorities(
 ): Promise<readonly ShardState[]> {
   const { deadline, home, record } = context;
   if (record.sharding === undefined) return [];
-  return poll(context, async () => {
+  return home.machine.poll(context, async () => {
     const nodes = await observeNodes(home, record);
     const shards = observeShards(
       record,
@@ -66,7 +65,7 @@ export async function awaitMoves(
   const { deadline, home, record } = context;
   if (record.sharding === undefined) return;
   deadline.advance('placement', 1);
-  await poll(context, async () => {
+  await home.machine.poll(context, async () => {
     const nodes = await observeNodes(home, record);
     // A node that is cut off cannot learn that it may delete its copy.
     const shards = observeShards(

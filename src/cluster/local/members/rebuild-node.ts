@@ -4,11 +4,8 @@
  * raft/recovery.ts). This file makes sure that such a quorum exists before it changes anything.
  */
 
-import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UserError, usageError, withFileErrors } from '../../../base/errors/user-error.js';
-import { makeFolder } from '../../../base/system/make-folder.js';
-import { poll } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { decodeLoss, encodeLoss, LOSS_FILE } from '../../../server/wal/loss.js';
@@ -19,7 +16,6 @@ import type { NodeActionResult, OnRebuilding } from '../../api/control.js';
 import { answerTimeoutMs, electionMsMax } from '../../api/timeouts.js';
 import { start } from '../nodes/start-actions.js';
 import { awaitWholeShards } from '../nodes/whole-shards.js';
-import type { ClusterContext } from '../processes/launch.js';
 import { requireInSight, withNodesInSight } from '../processes/out-of-sight.js';
 import { processesBeforeStart } from '../processes/stop-nodes.js';
 import {
@@ -34,7 +30,7 @@ import type { Home } from '../registry/home.js';
 import { lossHint, readGroupLosses, readNodeLoss } from '../registry/intact-data.js';
 import type { LockWait } from '../registry/operation-lock.js';
 import { setAside } from '../registry/registry.js';
-import { remove } from '../registry/remove.js';
+import { writeWhole } from '../registry/write-whole.js';
 import { NodeProgress } from '../state/node-progress.js';
 import { findLeader, hasQuorum, ledReportOf, type ObservedNode, observeNodes } from '../state/status.js';
 import { diagnose } from '../state/trouble.js';
@@ -51,12 +47,11 @@ export interface RebuildOptions extends LockWait {
  * `UserError`; a rejected request changes nothing.
  */
 export function rebuildNode(
-  context: ClusterContext,
+  home: Home,
   cluster: string,
   id: string,
   options: RebuildOptions,
 ): Promise<NodeActionResult> {
-  const { home } = context;
   requireClusterRecord(home, cluster);
   return withNodesInSight(home, cluster, 'node rebuild', options, async () => {
     await checkRebuild(home, cluster, id);
@@ -68,13 +63,13 @@ export function rebuildNode(
     let pid = processes.get(id)?.[0]?.pid ?? null;
     if (pid === null) {
       await requireQuorumOfOthers(home, record, id, options);
-      withFileErrors(home.folder, () => makeWay(home, cluster, id, folder));
+      makeWay(home, cluster, id, folder);
       if (record.etcdProgram === undefined) startFromScratch(home, record, id, folder);
       else {
-        await renewEtcdMember(record, id, options);
+        await renewEtcdMember(home, record, id, options);
         adoptDataFolder(home, record, id);
       }
-      const [result] = await start({ ...context, record, processes, wait: options }, [id]);
+      const [result] = await start({ home, record, processes, wait: options }, [id]);
       pid = result?.pid ?? null;
     }
     await awaitRecovery(home, record, id, options);
@@ -95,7 +90,7 @@ export async function checkRebuild(home: Home, cluster: string, id: string): Pro
   const isBeingRebuilt =
     [readNodeLoss(home, record, id), ...readGroupLosses(home, record, id).values()].some(
       (loss) => loss?.of === 'disk' && loss.reason !== NEW_REPLICA.reason,
-    ) || existsSync(folderAside(nodeDataFolder(home, record, id)));
+    ) || home.machine.isThere(folderAside(nodeDataFolder(home, record, id)));
   if (isRunning && !isBeingRebuilt) throw stillRunning(record, id);
   const hint = isRunning ? null : lossHint(home, record);
   if (hint === null) return;
@@ -136,7 +131,7 @@ async function requireQuorumOfOthers(
   { timeoutMs, signal }: RebuildOptions,
 ): Promise<void> {
   const electionMs = Math.min(timeoutMs, answerTimeoutMs(record) + electionMsMax(record));
-  await poll({ signal, timeoutMs: electionMs }, async (deadline) => {
+  await home.machine.poll({ signal, timeoutMs: electionMs }, async (deadline) => {
     const nodes = await observeNodes(home, record);
     const error = missingQuorumOfOthers(record, nodes, id);
     if (error === null) return true;
@@ -183,19 +178,19 @@ function missingQuorumOfOthers(
 /** Keeps the old data, even if the rebuild is started several times. */
 function makeWay(home: Home, cluster: string, id: string, folder: string): void {
   const aside = folderAside(folder);
-  if (!existsSync(folder)) return;
-  if (existsSync(aside) && isUnfinished(folder)) remove(folder);
+  if (!home.machine.isThere(folder)) return;
+  if (home.machine.isThere(aside) && isUnfinished(home, folder)) home.machine.remove(folder);
   else {
     setAside(home, cluster, aside, id);
-    renameSync(folder, aside);
+    home.machine.move(folder, aside);
   }
 }
 
 /** The folder holds only what an interrupted rebuild wrote. */
-function isUnfinished(folder: string): boolean {
-  const names = readdirSync(folder);
+function isUnfinished(home: Home, folder: string): boolean {
+  const names = home.machine.listFolder(folder);
   if (!names.includes(LOSS_FILE)) return names.length === 0;
-  return decodeLoss(readFileSync(join(folder, LOSS_FILE), 'utf8'))?.of === 'disk';
+  return decodeLoss(home.machine.readText(join(folder, LOSS_FILE)) ?? '')?.of === 'disk';
 }
 
 /**
@@ -203,11 +198,8 @@ function isUnfinished(folder: string): boolean {
  * data.
  */
 function startFromScratch(home: Home, record: ClusterRecord, id: string, folder: string): void {
-  withFileErrors(home.folder, () => {
-    makeFolder(folder);
-    const note = encodeLoss({ of: 'disk', reason: 'its data was lost, and it is being rebuilt' });
-    writeFileSync(join(folder, LOSS_FILE), note, { mode: 0o600, flush: true });
-  });
+  const note = encodeLoss({ of: 'disk', reason: 'its data was lost, and it is being rebuilt' });
+  writeWhole(home, join(folder, LOSS_FILE), note);
   adoptDataFolder(home, record, id);
 }
 
@@ -227,7 +219,7 @@ async function awaitRecovery(
   options: RebuildOptions,
 ): Promise<void> {
   const progress = new NodeProgress();
-  await poll(options, async (deadline) => {
+  await home.machine.poll(options, async (deadline) => {
     const nodes = await observeNodes(home, record);
     progress.extend(deadline, nodes);
     const node = nodes.find(({ member }) => member.id === id);
@@ -259,13 +251,7 @@ async function awaitRecovery(
 const KEPT_SHARE = 0.5;
 
 /** Does no damage unless the node could also be rebuilt. The lock keeps other losses away until it has recovered. */
-export function damageTail(
-  context: ClusterContext,
-  cluster: string,
-  id: string,
-  wait: LockWait,
-): Promise<void> {
-  const { home } = context;
+export function damageTail(home: Home, cluster: string, id: string, wait: LockWait): Promise<void> {
   return withNodesInSight(home, cluster, 'node rebuild', wait, async () => {
     await checkRebuild(home, cluster, id);
     const record = requireClusterRecord(home, cluster);
@@ -275,7 +261,7 @@ export function damageTail(
     await requireQuorumOfOthers(home, record, id, wait);
     const folder = join(nodeDataFolder(home, record, id), 'log');
     if (!withFileErrors(home.folder, () => wipeLastBatch(folder, KEPT_SHARE))) return;
-    await start({ ...context, record, processes, wait }, [id]);
+    await start({ home, record, processes, wait }, [id]);
     await awaitRecovery(home, record, id, wait);
   });
 }

@@ -8,15 +8,13 @@ import { ENGINES, hasOwnLog } from '../../../contracts/report/engines.js';
 import { hasToStayDown, repairOf } from '../../../server/wal/damage-remedy.js';
 import { DamagedLogError, DamagedSnapshotError } from '../../../server/wal/errors.js';
 import { examineData } from '../../../server/wal/examine-data.js';
-import { ClientError } from '../../api/client-error.js';
+import { unanswered } from '../../api/client-error.js';
 import { clusterChanged, clusterOption } from '../../api/clusters.js';
 import type { Patience, Survivor } from '../../api/control.js';
 import { operationOf } from '../../api/operation.js';
 import type { ClusterStatus } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
-import { connectToNode } from '../../client/connect-to-node.js';
 import { start } from '../nodes/start-actions.js';
-import type { ClusterContext } from '../processes/launch.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
 import { processesBeforeStart, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import {
@@ -30,11 +28,11 @@ import {
 import type { Home } from '../registry/home.js';
 import { intactMembers, isIntactMajority, lossHint, withoutRemovedVoters } from '../registry/intact-data.js';
 import type { LockWait } from '../registry/operation-lock.js';
-import { clientPassword } from '../registry/password.js';
 import { recoveredFrom } from '../registry/recovered-cluster.js';
 import { saveClusterRecord } from '../registry/registry.js';
 import { startLocked } from '../start/start-cluster.js';
 import { compareCopies, hasOneLog, rankCopies } from '../state/best-copy.js';
+import { withConnection } from '../state/node-probe.js';
 import { observeNodes } from '../state/status.js';
 import { canServe } from '../state/trouble.js';
 import { findLostShards } from './lost-shards.js';
@@ -44,12 +42,11 @@ import { findLostShards } from './lost-shards.js';
  * or could have one: then nothing has to be lost.
  */
 export function examineSurvivor(
-  context: ClusterContext,
+  home: Home,
   cluster: string,
   id: string | null,
   patience: Patience,
 ): Promise<Survivor> {
-  const { home } = context;
   return withNodesInSight(home, cluster, 'recover', patience, async () => {
     const record = requireClusterRecord(home, cluster);
     const survivor = await chooseSurvivor(home, record, id);
@@ -59,22 +56,23 @@ export function examineSurvivor(
       record,
       record.members.map((member) => member.id),
     );
-    await start({ ...context, record, processes, wait: patience }, [survivor.id]);
+    await start({ home, record, processes, wait: patience }, [survivor.id]);
     return {
       ...survivor,
-      lastWriteMs: hasOwnLog(ENGINES[record.engine]) ? await timeOfLastWrite(record, survivor.id) : null,
+      lastWriteMs: hasOwnLog(ENGINES[record.engine])
+        ? await timeOfLastWrite(home, record, survivor.id)
+        : null,
     };
   });
 }
 
 /** Examines the cluster again, since anything may have happened while the user was reading about `confirmed`. */
 export function recover(
-  context: ClusterContext,
+  home: Home,
   cluster: string,
   confirmed: Survivor,
   wait: LockWait,
 ): Promise<ClusterStatus> {
-  const { home } = context;
   return withNodesInSight(home, cluster, 'recover', wait, async () => {
     let record = requireClusterRecord(home, cluster);
     const { better, id, isConfirmed, merged, others, shards } = await chooseSurvivor(
@@ -99,7 +97,7 @@ export function recover(
       saveClusterRecord(home, record);
     }
     const request = { name: cluster, settings: {}, purpose: 'recover', wait: true, rollback: false } as const;
-    return (await startLocked(context, request, { ...wait, isPatient: true })).status;
+    return (await startLocked({ home }, request, { ...wait, isPatient: true })).status;
   });
 }
 
@@ -202,23 +200,13 @@ async function requireLostMajority(
 }
 
 /** Milliseconds since the epoch, from the newest entries of the node's log; null if they hold no time or it does not answer. */
-async function timeOfLastWrite(record: ClusterRecord, id: string): Promise<number | null> {
+async function timeOfLastWrite(home: Home, record: ClusterRecord, id: string): Promise<number | null> {
   const member = record.members.find((one) => one.id === id);
   if (member === undefined) return null;
-  try {
-    const options = { password: clientPassword(record), timeoutMs: answerTimeoutMs(record) };
-    const connection = await connectToNode(member, options);
-    try {
-      const entries = await connection.call(['RAFT', 'LOG'], answerTimeoutMs(record));
-      const times = (Array.isArray(entries) ? entries : []).map(timeOf);
-      return Math.max(...times, 0) || null;
-    } finally {
-      connection.close();
-    }
-  } catch (error) {
-    if (error instanceof ClientError) return null;
-    throw error;
-  }
+  const entries = await withConnection(home, record, member, {}, (connection) =>
+    connection.call(['RAFT', 'LOG'], answerTimeoutMs(record)),
+  ).catch(unanswered);
+  return Math.max(...(Array.isArray(entries) ? entries : []).map(timeOf), 0) || null;
 }
 
 function timeOf(entry: Reply): number {

@@ -10,28 +10,32 @@ import { clusterOption } from '../../api/clusters.js';
 import type { NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { checkSelector } from '../../api/selectors.js';
-import type { ClusterContext } from '../processes/launch.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
 import { endOperation } from '../registry/operations.js';
 import { awaitCaughtUp, whileCatchingUp } from './catching-up.js';
 import { whileDrained } from './drain-members.js';
 import { areLearners, areRemoved, areVoters, joinNodes } from './join-nodes.js';
 import { awaitMoves, requireShardMajorities } from './moving-replicas.js';
-import type { MemberOptions } from './request-change.js';
-import { askForMembers, type RequestContext, requestChange, requestContext } from './request-change.js';
+import {
+  askForMembers,
+  type MemberOptions,
+  type RequestContext,
+  requestChange,
+  requestContext,
+} from './request-change.js';
 import { earlierChange, forgetMembers, registerVoters, setNodeAside } from './save-members.js';
 
 /** After a failure, the new node is removed again, unless it may have taken the place of the old one. */
 export function replaceNode(
-  context: ClusterContext,
+  home: Home,
   cluster: string,
   former: string,
   name: string | null,
   options: MemberOptions,
 ): Promise<readonly NodeActionResult[]> {
-  const { home } = context;
   return withNodesInSight(home, cluster, 'node replace', options, async () => {
     const record = requireClusterRecord(home, cluster);
     const members = record.members.map(({ id }) => id);
@@ -47,7 +51,7 @@ export function replaceNode(
     const known = await askForMembers(asked);
     const change: MemberChange = earlier ?? {
       kind: 'node replace',
-      command: `conclave node replace ${former}${clusterOption(context.home.named(cluster))}`,
+      command: `conclave node replace ${former}${clusterOption(home.named(cluster))}`,
       joining: [],
       nodes: [former],
       asLearners: roleOf(record, known, former) === 'learner',
@@ -55,18 +59,12 @@ export function replaceNode(
     const { asLearners = false } = change;
     const before = await requireShardMajorities(asked);
     const weight = known.find(({ id }) => id === former)?.weight ?? undefined;
-    const added = await joinNodes(
-      context,
-      asked,
-      known,
-      { count: 1, name, weight, change },
-      (requests, ids) => {
-        const exchange = { former, ids, known, asLearners };
-        return record.sharding === undefined || asLearners
-          ? exchangeAtOnce(requests, exchange, options)
-          : exchangeReplicas(requests, exchange, before, options);
-      },
-    );
+    const added = await joinNodes(asked, known, { count: 1, name, weight, change }, (requests, ids) => {
+      const exchange = { former, ids, known, asLearners };
+      return record.sharding === undefined || asLearners
+        ? exchangeAtOnce(requests, exchange, options)
+        : exchangeReplicas(requests, exchange, before, options);
+    });
     // A voter without its data would look like a loss.
     registerVoters(home, record, [former], false);
     await stopNodes(home, cluster, [former], stopGraceMs(record));

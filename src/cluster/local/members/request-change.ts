@@ -5,7 +5,7 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { ErrorReply } from '../../../base/resp/reply.js';
-import { Deadline, poll } from '../../../base/system/poll.js';
+import { Deadline } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import { toReadable } from '../../../base/text/printable.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
@@ -16,12 +16,11 @@ import { clusterOption } from '../../api/clusters.js';
 import type { OnCatchingUp, Patience } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
-import { connectToNode } from '../../client/connect-to-node.js';
-import type { NodeConnection } from '../../client/node-connection.js';
+import type { Connection } from '../machine.js';
 import { type ClusterRecord, isMajority, type MemberAddress } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { withoutRemovedVoters } from '../registry/intact-data.js';
-import { clientPassword } from '../registry/password.js';
+import { withConnection } from '../state/node-probe.js';
 import { NodeProgress } from '../state/node-progress.js';
 import { findLeader, observeNodes } from '../state/status.js';
 import { type Diagnosis, diagnose, stalledHint, type Trouble, troubleOf } from '../state/trouble.js';
@@ -44,7 +43,7 @@ export function requestContext(home: Home, record: ClusterRecord, options: Patie
   return {
     home,
     record,
-    deadline: new Deadline(options.timeoutMs),
+    deadline: new Deadline(options.timeoutMs, home.machine.timeouts),
     signal: options.signal,
     sent: new Set(),
   };
@@ -98,7 +97,7 @@ export function requestChange(
 /** Waits only for nodes that run, since they may answer a little later. */
 async function requireMajority({ deadline, home, record, signal }: RequestContext): Promise<void> {
   const progress = new NodeProgress();
-  await poll({ deadline, signal }, async () => {
+  await home.machine.poll({ deadline, signal }, async () => {
     const nodes = await observeNodes(home, record);
     progress.extend(deadline, nodes);
     const diagnosis = diagnose(home, record, nodes);
@@ -114,10 +113,10 @@ async function requireMajority({ deadline, home, record, signal }: RequestContex
 /** Calls `attempt` until it returns null. Otherwise it returns why it has to be repeated. */
 async function repeat(
   context: RequestContext,
-  attempt: (connection: NodeConnection) => Promise<string | null>,
+  attempt: (connection: Connection) => Promise<string | null>,
 ): Promise<void> {
-  const { deadline, signal } = context;
-  await poll(context, async () => {
+  const { deadline, home, signal } = context;
+  await home.machine.poll(context, async () => {
     signal?.throwIfAborted();
     const reason = await withRecipient(context, attempt);
     if (reason === null) return true;
@@ -128,21 +127,12 @@ async function repeat(
 
 async function withRecipient(
   { home, record, signal }: RequestContext,
-  attempt: (connection: NodeConnection) => Promise<string | null>,
+  attempt: (connection: Connection) => Promise<string | null>,
 ): Promise<string | null> {
   const recipient = await findRecipient(home, record);
   if (recipient === null) return 'no node could take the request';
   try {
-    const options = { password: clientPassword(record), timeoutMs: answerTimeoutMs(record), signal };
-    const connection = await connectToNode(recipient, options);
-    const abort = (): void => connection.close();
-    signal?.addEventListener('abort', abort, { once: true });
-    try {
-      return await attempt(connection);
-    } finally {
-      signal?.removeEventListener('abort', abort);
-      connection.close();
-    }
+    return await withConnection(home, record, recipient, { signal }, attempt);
   } catch (error) {
     signal?.throwIfAborted();
     if (error instanceof ClientError) return error.message;
@@ -163,7 +153,7 @@ async function findRecipient(home: Home, record: ClusterRecord): Promise<MemberA
 
 async function membersFrom(
   record: ClusterRecord,
-  connection: NodeConnection,
+  connection: Connection,
 ): Promise<readonly MemberReport[] | null> {
   return parseMembers(
     await connection.call([record.engine.toUpperCase(), 'MEMBERS'], answerTimeoutMs(record)),

@@ -17,7 +17,6 @@ import type { Home } from '../registry/home.js';
 import { withOperation } from '../registry/operations.js';
 import { presentRecord } from '../registry/present-record.js';
 import { saveClusterRecord, setAside } from '../registry/registry.js';
-import { remove } from '../registry/remove.js';
 
 /** Registers new members with the change that adds them, before they start, so that `down` and `doctor` find them. */
 export function registerMembers(
@@ -75,8 +74,8 @@ export function forgetMembers(home: Home, known: ClusterRecord, ids: readonly st
     runs: Object.fromEntries(runs),
   });
   for (const id of ids) {
-    remove(nodeDataFolder(home, record, id));
-    remove(home.nodeFolder(record.name, id));
+    home.machine.remove(nodeDataFolder(home, record, id));
+    home.machine.remove(home.nodeFolder(record.name, id));
   }
   return left;
 }
@@ -84,7 +83,7 @@ export function forgetMembers(home: Home, known: ClusterRecord, ids: readonly st
 /** Returns where the data of the node is now; null if it has none. */
 export function setNodeAside(home: Home, record: ClusterRecord, id: string): string | null {
   const place = setAside(home, record.name, nodeDataFolder(home, record, id), id);
-  remove(home.nodeFolder(record.name, id));
+  home.machine.remove(home.nodeFolder(record.name, id));
   return place;
 }
 

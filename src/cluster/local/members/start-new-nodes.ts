@@ -5,7 +5,6 @@ import { checkNewName } from '../../api/clusters.js';
 import { type NodeActionResult, NodesFailedError } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { start } from '../nodes/start-actions.js';
-import type { ClusterContext } from '../processes/launch.js';
 import { PortPool } from '../processes/port-pool.js';
 import { processesBeforeStart, stopNodes } from '../processes/stop-nodes.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
@@ -27,11 +26,7 @@ export interface NewNodes {
 /**
  * Chooses other ports if a program takes one before the node opens it. All nodes run, or none is left: then it throws why.
  */
-export async function startNewNodes(
-  context: ClusterContext,
-  requests: RequestContext,
-  change: MemberChange,
-): Promise<NewNodes> {
+export async function startNewNodes(requests: RequestContext, change: MemberChange): Promise<NewNodes> {
   const { home, record: known } = requests;
   const names = change.joining;
   const avoid = new Set<number>();
@@ -39,7 +34,7 @@ export async function startNewNodes(
     const addresses = await addressesFor(home, known, names, avoid);
     const record = registerMembers(home, known, addresses, change);
     try {
-      return { record, addresses, started: await startJoining(context, { ...requests, record }, names) };
+      return { record, addresses, started: await startJoining({ ...requests, record }, names) };
     } catch (error) {
       await stopNodes(home, known.name, names, ROLLBACK_GRACE_MS);
       forgetMembers(home, record, names);
@@ -51,13 +46,12 @@ export async function startNewNodes(
 
 /** Starts those of the registered nodes that are down. Throws unless all of them run. */
 export async function startJoining(
-  context: ClusterContext,
   { deadline, home, record, signal }: RequestContext,
   names: readonly string[],
 ): Promise<readonly NodeActionResult[]> {
   const processes = await processesBeforeStart(home, record, names);
   const started = await start(
-    { ...context, record, processes, wait: { timeoutMs: deadline.timeoutMs, signal } },
+    { home, record, processes, wait: { timeoutMs: deadline.timeoutMs, signal } },
     names,
   );
   const failed = started.flatMap(({ failure }) => failure ?? []);

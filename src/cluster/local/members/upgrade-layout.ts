@@ -67,7 +67,7 @@ async function upgradePrefix(
   if (isCurrent || isUnconfirmed) return kept;
   // One would do, but the others would notice only after this command has ended.
   for (const gateway of gateways) {
-    const reply = await askGateway(record, gateway, 'UPGRADE', options.timeoutMs);
+    const reply = await askGateway(home, record, gateway, 'UPGRADE', options.timeoutMs);
     if (reply instanceof ErrorReply) throw new Error(reply.message);
   }
   const prefix = gateways[0]?.report.prefix;

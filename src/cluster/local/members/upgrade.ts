@@ -5,7 +5,6 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { packageVersion } from '../../../base/system/package-version.js';
-import { poll } from '../../../base/system/poll.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import { clusterOption } from '../../api/clusters.js';
@@ -26,7 +25,6 @@ import { LocalRestartable } from '../nodes/restartable.js';
 import { SERVING_VOTERS_MIN } from '../nodes/spare-node.js';
 import { awaitWholeShards } from '../nodes/whole-shards.js';
 import { firstReleaseNodes } from '../processes/first-release.js';
-import { nodeEntryFile } from '../processes/launch.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
 import { processesBeforeStart } from '../processes/stop-nodes.js';
 import {
@@ -113,7 +111,7 @@ class Upgrade {
   private async observe(): Promise<readonly ObservedNode[]> {
     const { home, options, record } = this;
     const progress = new NodeProgress();
-    return poll(options, async (deadline) => {
+    return home.machine.poll(options, async (deadline) => {
       const nodes = await observeLocalNodes(home, record);
       progress.extend(deadline, nodes);
       const groups = groupTroubles(
@@ -150,7 +148,7 @@ class Upgrade {
       return leadersLast(record, await observeLocalNodes(home, record), left, 'Upgrading', outdated.length);
     };
     const Nodes = record.attached === undefined ? LocalRestartable : RestartableGateway;
-    const nodes = new Nodes({ home, entryFile: nodeEntryFile() }, cluster, options);
+    const nodes = new Nodes(home, cluster, options);
     const ids = [...new Set([...first.ids, ...outdated])];
     const done = await restartInTurn(nodes, ids, awaitTurn, { onStep: this.onStep });
     await this.awaitHealth();
@@ -199,7 +197,7 @@ class Upgrade {
 
 class RestartableGateway extends LocalRestartable {
   override restart(ids: readonly string[]): Promise<readonly NodeActionResult[]> {
-    return withWritesHeld(this.record, () => super.restart(ids));
+    return withWritesHeld(this.home, this.record, () => super.restart(ids));
   }
 }
 

@@ -1,15 +1,12 @@
 /** Starts, stops, restarts, kills, pauses and resumes single nodes. */
 
-import { type ProcessIdentity, signalProcess, stateOf } from '../../../base/process/process-identity.js';
+import type { ProcessIdentity, stateOf } from '../../../base/process/process-identity.js';
 import { PsRefusedError } from '../../../base/process/table/system-programs.js';
-import { isTableRefused } from '../../../base/process/table/system-table.js';
 import { isChild } from '../../../base/process/unlisted-processes.js';
-import { pollUntil } from '../../../base/system/poll.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import { ENGINES, hasOwnLog } from '../../../contracts/report/engines.js';
 import type { ActionPatience, NodeAction, NodeActionResult } from '../../api/control.js';
 import { resolveSelector } from '../../api/selectors.js';
-import type { ClusterContext } from '../processes/launch.js';
 import { requireInSight, withNodesInSight } from '../processes/out-of-sight.js';
 import {
   processesBeforeStart,
@@ -24,6 +21,7 @@ import {
   settledMembersOf,
   votingMembersOf,
 } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
 import type { LockWait } from '../registry/operation-lock.js';
 import { keepStopped } from '../registry/registry.js';
 import { holdVersion } from '../registry/version-hold.js';
@@ -31,8 +29,7 @@ import { reclaimPorts } from '../start/reclaim-ports.js';
 import { observeFor } from '../state/after-election.js';
 import { awaitApplied } from '../state/await-applied.js';
 import { observeNodes } from '../state/status.js';
-import type { NodeContext } from './start-actions.js';
-import { restart, start } from './start-actions.js';
+import { type NodeContext, restart, start } from './start-actions.js';
 import { awaitWholeShards } from './whole-shards.js';
 
 export type { NodeAction, NodeActionResult } from '../../api/control.js';
@@ -42,33 +39,32 @@ const STARTING: readonly NodeAction[] = ['start', 'restart'];
 
 /** Throws a `UserError` for an unknown cluster, node or selector, and if too few nodes start. */
 export async function actOnNodes(
-  context: ClusterContext,
+  home: Home,
   cluster: string,
   action: NodeAction,
   selector: string,
   options: LockWait & ActionPatience,
 ): Promise<readonly NodeActionResult[]> {
-  const results = await withSelectedNodes(context, cluster, action, selector, options, (present, ids) =>
+  const results = await withSelectedNodes(home, cluster, action, selector, options, (present, ids) =>
     carryOut(action, present, ids),
   );
   if (options.untilApplied !== true || !STARTING.includes(action)) return results;
   // The lock is free again, so that a node with a long log can be stopped meanwhile.
-  const record = requireClusterRecord(context.home, cluster);
+  const record = requireClusterRecord(home, cluster);
   const ids = results.map(({ id }) => id);
-  if (hasOwnLog(ENGINES[record.engine])) await awaitApplied(context.home, record, ids, options);
+  if (hasOwnLog(ENGINES[record.engine])) await awaitApplied(home, record, ids, options);
   return results;
 }
 
 /** Does `work` under the operation lock, with the nodes that `selector` matches for `action`. */
 export function withSelectedNodes(
-  context: ClusterContext,
+  home: Home,
   cluster: string,
   action: NodeAction,
   selector: string,
   wait: LockWait & ActionPatience,
   work: (context: NodeContext, ids: readonly string[]) => Promise<readonly NodeActionResult[]>,
 ): Promise<readonly NodeActionResult[]> {
-  const { home } = context;
   requireClusterRecord(home, cluster);
   // Actions that only send signals must work on a full disk, too.
   const onlySignals = !STARTING.includes(action);
@@ -80,7 +76,7 @@ export function withSelectedNodes(
       : await settledProcessesOf(home, cluster, members);
     const settled = settledMembersOf(record).map(({ id }) => id);
     const eligible = (STARTING.includes(action) ? neededMembersOf(record) : members).filter((id) =>
-      isEligible(action, processes.get(id) ?? []),
+      isEligible(home, action, processes.get(id) ?? []),
     );
     const chosen = resolveSelector(selector, {
       cluster,
@@ -96,7 +92,7 @@ export function withSelectedNodes(
     if (record.isResting && (action === 'start' || action === 'restart')) holdVersion(home, record);
     const stopped = record.isResting ? keepStopped(home, record) : record;
     const present = STARTING.includes(action) ? await reclaimPorts(home, stopped) : stopped;
-    return work({ ...context, record: present, processes, wait }, chosen);
+    return work({ home, record: present, processes, wait }, chosen);
   };
   if (action === 'kill' && wait.ignoresLock) return requireInSight(home, cluster, onlySignals).then(act);
   return withNodesInSight(
@@ -109,8 +105,8 @@ export function withSelectedNodes(
 }
 
 /** Selectors such as `random` choose among the nodes on which the action has an effect. */
-function isEligible(action: NodeAction, processes: readonly ProcessIdentity[]): boolean {
-  const states = processes.map(stateOf);
+function isEligible(home: Home, action: NodeAction, processes: readonly ProcessIdentity[]): boolean {
+  const states = processes.map(home.machine.stateOf);
   switch (action) {
     case 'start':
       return states.length === 0;
@@ -177,20 +173,26 @@ async function signalAll(
   [done, unchanged]: readonly [done: string, unchanged: string],
   expected: ReturnType<typeof stateOf>,
 ): Promise<readonly NodeActionResult[]> {
-  requirePermission(context.processes, ids);
+  const { home } = context;
+  requirePermission(home, context.processes, ids);
   const areChildren = ids.every((id) => (context.processes.get(id) ?? []).every(({ pid }) => isChild(pid)));
   // No other command could see that the node is paused.
-  if (expected !== 'ended' && isTableRefused() && !areChildren)
+  if (expected !== 'ended' && home.machine.isTableRefused() && !areChildren)
     throw new PsRefusedError('pause or resume a node that another command has started');
   const incidents = new IncidentFile(context.home.clusterFolder(context.record.name), Date.now);
   return Promise.all(
     ids.map(async (id) => {
       const processes = context.processes.get(id) ?? [];
-      const before = processes.map(stateOf);
+      const before = processes.map(home.machine.stateOf);
       if (expected !== 'running') incidents.mark('begin', `process ${id}`);
-      const sent = processes.filter((identity) => signalProcess(identity, signal));
+      const sent = processes.filter((identity) => home.machine.signalProcess(identity, signal));
       await Promise.all(
-        sent.map((identity) => pollUntil({ timeoutMs: SIGNAL_MS_MAX }, () => stateOf(identity) === expected)),
+        sent.map((identity) =>
+          home.machine.pollUntil(
+            { timeoutMs: SIGNAL_MS_MAX },
+            () => home.machine.stateOf(identity) === expected,
+          ),
+        ),
       );
       const pid = expected === 'ended' ? null : (sent[0]?.pid ?? null);
       if (sent.length === 0) return { id, outcome: 'was not running', pid: null };

@@ -3,7 +3,6 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import { groupOf } from '../../../contracts/shards/slots.js';
 import { GROUP_ID, type GroupId } from '../../../protocols/consensus/types.js';
-import { isLocked } from '../../../server/wal/files/folder-lock.js';
 import { nodeFileSystem } from '../../../server/wal/files/node-file-system.js';
 import { forgetLoss } from '../../../server/wal/loss.js';
 import { groupFolder } from '../../../server/wal/shared/group-folders.js';
@@ -40,14 +39,14 @@ export function acceptNodeLoss(
       );
     }
     const folder = nodeDataFolder(home, record, id);
-    if (await isLocked(folder)) {
+    if (await home.machine.isLocked(folder)) {
       throw new UserError(
         'NODE_RUNNING',
         `${id} is running, and the others may still restore what it has lost.`,
         `To accept the loss, stop it first: conclave node stop ${id}${clusterOption(home.named(cluster))}`,
       );
     }
-    if (readLossIn(folder, record, id) !== null) await forgetLoss(nodeFileSystem, folder);
+    if (readLossIn(home, folder, record, id) !== null) await forgetLoss(nodeFileSystem, folder);
     for (const group of await groupsToAccept(home, record, id))
       await forgetLoss(nodeFileSystem, groupFolder(folder, group));
   });

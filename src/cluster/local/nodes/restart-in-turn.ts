@@ -1,7 +1,6 @@
 /** Restarts one node after the other, for `node restart --rolling` and `upgrade`. They differ in when a node may go. */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { poll } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { NodeActionResult, RollingListener } from '../../api/control.js';
@@ -68,33 +67,36 @@ async function awaitCaughtUp(
   ids: readonly string[],
   listener: RollingListener,
 ): Promise<void> {
-  const { patience, record } = cluster;
+  const { home, patience, record } = cluster;
   // The gateway to an attached etcd is in no group, and can restart whatever the state of etcd.
   if (record.attached !== undefined) return;
   const readiness = new Readiness();
-  await poll({ ...patience, timeoutMs: patience.timeoutMs + electionMsMax(record) }, async (deadline) => {
-    const nodes = await cluster.observe();
-    const groups = readiness.update(record, nodes, deadline);
-    const missingAt = async (node: ObservedNode): Promise<string | null> => {
-      const { id } = node.member;
-      if (hasEnded(node)) {
-        const hint = `To see why: conclave logs ${id}${clusterOption(record)}`;
-        throw new UserError('NODE_ENDED', `${id} exited before it had caught up.`, hint);
+  await home.machine.poll(
+    { ...patience, timeoutMs: patience.timeoutMs + electionMsMax(record) },
+    async (deadline) => {
+      const nodes = await cluster.observe();
+      const groups = readiness.update(record, nodes, deadline);
+      const missingAt = async (node: ObservedNode): Promise<string | null> => {
+        const { id } = node.member;
+        if (hasEnded(node)) {
+          const hint = `To see why: conclave logs ${id}${clusterOption(record)}`;
+          throw new UserError('NODE_ENDED', `${id} exited before it had caught up.`, hint);
+        }
+        const lacks = groups.flatMap((group) => {
+          const replica = nodeIn(group, id);
+          return (replica && readiness.lackOf(group, replica)) ?? [];
+        });
+        return lacks[0] ?? (node.membership === undefined ? cluster.missingRead(node, nodes) : null);
+      };
+      const awaited = nodes.filter(({ member }) => ids.includes(member.id));
+      const missing = (await Promise.all(awaited.map(missingAt))).find((text) => text !== null);
+      if (missing === undefined) return true;
+      if (deadline.isOver) {
+        const problem = `No progress for ${durationText(deadline.timeoutMs)} while waiting for ${ids.join(', ')} to catch up: ${missing}.`;
+        throw new UserError('TIMEOUT', problem, stalledHint(cluster, nodes));
       }
-      const lacks = groups.flatMap((group) => {
-        const replica = nodeIn(group, id);
-        return (replica && readiness.lackOf(group, replica)) ?? [];
-      });
-      return lacks[0] ?? (node.membership === undefined ? cluster.missingRead(node, nodes) : null);
-    };
-    const awaited = nodes.filter(({ member }) => ids.includes(member.id));
-    const missing = (await Promise.all(awaited.map(missingAt))).find((text) => text !== null);
-    if (missing === undefined) return true;
-    if (deadline.isOver) {
-      const problem = `No progress for ${durationText(deadline.timeoutMs)} while waiting for ${ids.join(', ')} to catch up: ${missing}.`;
-      throw new UserError('TIMEOUT', problem, stalledHint(cluster, nodes));
-    }
-    listener.onWait?.(missing);
-    return undefined;
-  });
+      listener.onWait?.(missing);
+      return undefined;
+    },
+  );
 }

@@ -1,8 +1,7 @@
 /** All that a restart of one node after the other sees of a cluster, and does to it. */
 
 import { type NodeActionResult, NodesFailedError, type Patience } from '../../api/control.js';
-import type { ClusterContext } from '../processes/launch.js';
-import { processesOf } from '../processes/stop-nodes.js';
+import { processesOf } from '../processes/process-table.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { missingRound } from '../state/confirm.js';
@@ -24,15 +23,11 @@ export interface Restartable {
 
 /** The caller holds the operation lock. */
 export class LocalRestartable implements Restartable {
-  readonly home: Home;
-
   constructor(
-    private readonly context: ClusterContext,
+    readonly home: Home,
     private readonly cluster: string,
     readonly patience: Patience,
-  ) {
-    this.home = context.home;
-  }
+  ) {}
 
   /** Every start of a node changes it. */
   get record(): ClusterRecord {
@@ -46,14 +41,14 @@ export class LocalRestartable implements Restartable {
   missingRead(node: ObservedNode, nodes: readonly ObservedNode[]): Promise<string | null> {
     const { record } = this;
     const held = shardGroups(record, nodes).filter(({ replicas }) => replicas.includes(node.member.id));
-    return missingRound(record, [node], 'every node', record.sharding === undefined ? null : held);
+    return missingRound(this.home, record, [node], 'every node', record.sharding === undefined ? null : held);
   }
 
   async restart(ids: readonly string[]): Promise<readonly NodeActionResult[]> {
-    const { cluster, context, home, patience, record } = this;
+    const { cluster, home, patience, record } = this;
     const members = record.members.map(({ id }) => id);
     const processes = processesOf(home, cluster, members);
-    const results = await restart({ ...context, record, processes, wait: patience }, ids);
+    const results = await restart({ home, record, processes, wait: patience }, ids);
     const failures = results.flatMap(({ failure }) => failure ?? []);
     const [first] = failures;
     if (first !== undefined) throw new NodesFailedError(first.code, first.message, first.hint, failures);

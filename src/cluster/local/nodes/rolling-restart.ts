@@ -11,8 +11,8 @@ import {
   type RollingProgress,
   RollingStoppedError,
 } from '../../api/control.js';
-import type { ClusterContext } from '../processes/launch.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
 import type { ObservedNode } from '../state/status.js';
 import { withSelectedNodes } from './node-actions.js';
 import { restartInTurn, type Turn } from './restart-in-turn.js';
@@ -22,14 +22,14 @@ import { hasEnded } from './stuck-shards.js';
 
 /** The selector is resolved once, so `followers` are those of the beginning. */
 export function rollSelected(
-  context: ClusterContext,
+  home: Home,
   cluster: string,
   selector: string,
   patience: Patience,
   listener: RollingListener,
 ): Promise<readonly NodeActionResult[]> {
-  return withSelectedNodes(context, cluster, 'restart', selector, patience, (_, ids) =>
-    roll(new LocalRestartable(context, cluster, patience), ids, listener),
+  return withSelectedNodes(home, cluster, 'restart', selector, patience, (_, ids) =>
+    roll(new LocalRestartable(home, cluster, patience), ids, listener),
   );
 }
 

@@ -1,7 +1,6 @@
 /** Decides which node a rolling restart takes next, and refuses a step that would leave a group without a majority. */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { poll } from '../../../base/system/poll.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { canExchange } from '../../../contracts/report/links.js';
 import { clusterOption } from '../../api/clusters.js';
@@ -33,32 +32,35 @@ export function awaitSpareNode(
   count: number,
   listener: RollingListener,
 ): Promise<Turn & { readonly nodes: readonly ObservedNode[] }> {
-  const { patience, record } = cluster;
+  const { home, patience, record } = cluster;
   const readiness = new Readiness();
-  return poll({ ...patience, timeoutMs: patience.timeoutMs + electionMsMax(record) }, async (deadline) => {
-    const nodes = await cluster.observe();
-    const waiting = nodes.filter(({ member }) => left.includes(member.id));
-    // They serve no one, so they cost nothing. One alone might find no majority to catch up with.
-    const absent = waiting.filter(({ process }) => process !== 'running').map(({ member }) => member.id);
-    if (absent.length > 0) return { ids: absent, step: `Bringing back ${absent.join(', ')}`, nodes };
-    const groups = readiness.update(record, nodes, deadline);
-    // The restart of a node that hangs may be what allows the others to go.
-    const silent = waiting.find((node) => troubleOf(node, nodes) === 'silent')?.member.id;
-    const turn =
-      silent === undefined
-        ? leadersLast(record, nodes, left, 'Restarting', count)
-        : { ids: [silent], step: `Restarting ${silent}, which does not answer` };
-    const [next = ''] = turn.ids;
-    // It is better to refuse now than halfway.
-    for (const id of silent === undefined ? [next, ...left] : [next])
-      for (const group of groups) refuseIfHopeless(cluster, group, id, left);
-    const gap = await findGap(cluster, readiness, nodes, groups, next);
-    if (gap === null) return { ...turn, nodes };
-    if (deadline.isOver)
-      throw refusal(cluster, gap.group, next, { problem: gap.missing, hint: stalledHint(cluster, nodes) });
-    listener.onWait?.(gap.missing);
-    return undefined;
-  });
+  return home.machine.poll(
+    { ...patience, timeoutMs: patience.timeoutMs + electionMsMax(record) },
+    async (deadline) => {
+      const nodes = await cluster.observe();
+      const waiting = nodes.filter(({ member }) => left.includes(member.id));
+      // They serve no one, so they cost nothing. One alone might find no majority to catch up with.
+      const absent = waiting.filter(({ process }) => process !== 'running').map(({ member }) => member.id);
+      if (absent.length > 0) return { ids: absent, step: `Bringing back ${absent.join(', ')}`, nodes };
+      const groups = readiness.update(record, nodes, deadline);
+      // The restart of a node that hangs may be what allows the others to go.
+      const silent = waiting.find((node) => troubleOf(node, nodes) === 'silent')?.member.id;
+      const turn =
+        silent === undefined
+          ? leadersLast(record, nodes, left, 'Restarting', count)
+          : { ids: [silent], step: `Restarting ${silent}, which does not answer` };
+      const [next = ''] = turn.ids;
+      // It is better to refuse now than halfway.
+      for (const id of silent === undefined ? [next, ...left] : [next])
+        for (const group of groups) refuseIfHopeless(cluster, group, id, left);
+      const gap = await findGap(cluster, readiness, nodes, groups, next);
+      if (gap === null) return { ...turn, nodes };
+      if (deadline.isOver)
+        throw refusal(cluster, gap.group, next, { problem: gap.missing, hint: stalledHint(cluster, nodes) });
+      listener.onWait?.(gap.missing);
+      return undefined;
+    },
+  );
 }
 
 interface Gap {

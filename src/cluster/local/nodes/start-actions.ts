@@ -5,12 +5,10 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import type { ProcessIdentity } from '../../../base/process/process-identity.js';
-import { poll } from '../../../base/system/poll.js';
 import type { NodeActionResult } from '../../api/control.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import { resumeEndpoint } from '../endpoint/endpoint-process.js';
 import { firstReleaseNodes, requireCompatiblePeers } from '../processes/first-release.js';
-import type { ClusterContext } from '../processes/launch.js';
 import {
   describeFailures,
   type FailedNode,
@@ -20,17 +18,17 @@ import {
 } from '../processes/node-failure.js';
 import { type StartedNodes, startEachNode } from '../processes/start-nodes.js';
 import { requirePermission, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
-import { nodeDataFolder } from '../registry/cluster-record.js';
+import { type ClusterRecord, nodeDataFolder } from '../registry/cluster-record.js';
 import { checkDataFolders } from '../registry/data-folders.js';
-import { isFull } from '../registry/full-disk.js';
+import type { Home } from '../registry/home.js';
 import type { LockWait } from '../registry/operation-lock.js';
 import { findEnded, silentNode } from '../state/await-cluster.js';
 import { NodeProgress } from '../state/node-progress.js';
 import { hasStarted, observeLocalNodes } from '../state/status.js';
 
 /** What an action on nodes works with. */
-export interface NodeContext extends ClusterContext {
+export interface NodeContext {
+  readonly home: Home;
   readonly record: ClusterRecord;
   readonly processes: ReadonlyMap<string, readonly ProcessIdentity[]>;
   readonly wait: LockWait;
@@ -50,7 +48,7 @@ export async function restart(
   ids: readonly string[],
 ): Promise<readonly NodeActionResult[]> {
   const { home, record, processes } = context;
-  requirePermission(processes, ids);
+  requirePermission(home, processes, ids);
   const failed = ids.flatMap((id) => [...lostData(context, id), ...lacksRoom(context, id)].slice(0, 1));
   const sound = ids.filter((id) => !failed.some((one) => one.id === id));
   // It would keep running, and the others could not connect to it.
@@ -73,7 +71,7 @@ function lostData({ home, record }: NodeContext, id: string): readonly FailedNod
 
 function lacksRoom({ home, record, processes }: NodeContext, id: string): readonly FailedNode[] {
   const folder = nodeDataFolder(home, record, id);
-  if ((processes.get(id) ?? []).length === 0 || !isFull(folder)) return [];
+  if ((processes.get(id) ?? []).length === 0 || !home.machine.isFull(folder)) return [];
   const message = `${id} was not restarted and is still running: the disk that holds ${folder} is full, so it might not start again.`;
   return [failedNode(id, new UserError('DISK_FULL', message, 'Free some space first.'))];
 }
@@ -89,7 +87,7 @@ async function startAll(
   const isFailed = (failed: readonly FailedNode[], id: string): boolean =>
     failed.some((one) => one.id === id);
   const down = ids.filter((id) => isDown(id) && !isFailed(failedBefore, id));
-  const started = startEachNode(context, record, down);
+  const started = await startEachNode(home, record, down);
   const failed = [...failedBefore, ...(await awaitAnswers(context, started))];
   const able = record.members
     .map(({ id }) => id)
@@ -113,7 +111,7 @@ async function awaitAnswers(
 ): Promise<readonly FailedNode[]> {
   const answered = new Set<string>();
   const progress = new NodeProgress();
-  return poll(wait, async (deadline) => {
+  return home.machine.poll(wait, async (deadline) => {
     const ended = findEnded(home, record, launched);
     const silent = record.members.filter(
       ({ id }) =>

@@ -1,7 +1,6 @@
 /** Waits until nodes that have started again count for all their shards, so that another node may go down. */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { poll } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import type { ShardState } from '../../../contracts/report/shard-state.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
@@ -30,7 +29,7 @@ export async function awaitWholeShards(
   if (record.sharding === undefined) return;
   const goals = new Map<ShardId, number>();
   const progress = new NodeProgress();
-  await poll({ signal, timeoutMs: timeoutMs + electionMsMax(record) }, async (deadline) => {
+  await home.machine.poll({ signal, timeoutMs: timeoutMs + electionMsMax(record) }, async (deadline) => {
     const nodes = await observeNodes(home, record);
     progress.extend(deadline, nodes);
     const shards = observeShards(record, nodes).filter(({ replicas }) =>

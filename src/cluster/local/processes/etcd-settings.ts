@@ -1,12 +1,12 @@
 /** How the nodes of a local cluster reach and run etcd: each has a member of its own beside it. */
 
-import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
 import { ETCD_QUOTA_BYTES, ETCD_REQUEST_BYTES_MAX } from '../../../base/resp/limits.js';
 import { findProgram, isExecutable } from '../../../base/system/programs.js';
 import { type NodeConfiguration, SURVIVOR_FILE } from '../../../contracts/configuration/configuration.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
 
 /** As with `etcdctl`, so that other data in the same etcd stays apart. */
 export const PREFIX = 'conclave/';
@@ -46,13 +46,14 @@ export function etcdPart(
 
 /** The settings of the node's member, as etcd reads them from a file. It ignores its environment then. */
 export function etcdSettings(
+  home: Home,
   record: ClusterRecord,
   node: string,
   dataFolder: string,
 ): Readonly<Record<string, string | number | boolean | readonly string[]>> {
   const { clusterId, electionTimeoutMs, heartbeatMs, members } = record;
   const own = members.filter(({ id }) => id === node);
-  const isSoleSurvivor = existsSync(join(dataFolder, SURVIVOR_FILE));
+  const isSoleSurvivor = home.machine.isThere(join(dataFolder, SURVIVOR_FILE));
   const [clientUrls, peerUrls] = [own.map(clientUrl).join(), own.map(peerUrl).join()];
   return {
     name: node,

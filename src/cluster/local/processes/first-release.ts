@@ -1,14 +1,14 @@
 /** Recognizes running nodes of the first release, which cannot connect to any later one. */
-import { readFileSync } from 'node:fs';
-import { UserError } from '../../../base/errors/user-error.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
-import { upgradeCommand } from '../registry/cluster-record.js';
+import { attempt, UserError } from '../../../base/errors/user-error.js';
+import { type ClusterRecord, upgradeCommand } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { processesOf } from './stop-nodes.js';
+import { processesOf } from './process-table.js';
 
 /** Judges by the file that each node was started with, so it also works for those that do not answer. */
 export function firstReleaseNodes(home: Home, { members, name }: ClusterRecord): readonly string[] {
-  const old = members.map(({ id }) => id).filter((id) => lacksFounders(home.nodeConfigurationFile(name, id)));
+  const old = members
+    .map(({ id }) => id)
+    .filter((id) => lacksFounders(home, home.nodeConfigurationFile(name, id)));
   if (old.length === 0) return [];
   return [...processesOf(home, name, old)].flatMap(([id, processes]) => (processes.length > 0 ? id : []));
 }
@@ -40,12 +40,8 @@ function upgradeNeeded(record: ClusterRecord, message: string): UserError {
   );
 }
 
-function lacksFounders(file: string): boolean {
-  try {
-    const { founders, members }: Record<string, unknown> = JSON.parse(readFileSync(file, 'utf8'));
-    return members !== undefined && founders === undefined;
-  } catch {
-    // The node has never run, or `doctor` reports the file.
-    return false;
-  }
+/** False if the node has never run, or has a file that `doctor` reports. */
+function lacksFounders(home: Home, file: string): boolean {
+  const { founders, members } = Object(attempt(() => home.machine.readJson(file)));
+  return members !== undefined && founders === undefined;
 }

@@ -3,16 +3,15 @@
  * runs on older data that has scripts. Every engine stores the scripts of EVAL and SCRIPT LOAD, but no node lists them, and the answer is
  * needed before one runs. So it looks for their marks in the files, whose formats no longer change.
  */
-import { closeSync, openSync, readdirSync, readSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { attempt, systemErrorCode } from '../../../base/errors/user-error.js';
+import { attempt } from '../../../base/errors/user-error.js';
 import { NEWER_REDIS_VERSION } from '../../../base/resp/catalog/description.js';
 import { pagePath } from '../../../base/system/page-path.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
+import type { Files } from '../machine.js';
 import { type ClusterRecord, nodeDataFolder } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { leaveNotice } from '../registry/notices.js';
-import { isThere } from '../registry/presence.js';
 import { storedVersion } from '../registry/version-hold.js';
 
 const WARNED_FILE = 'warned-of-fractions';
@@ -24,7 +23,7 @@ const PIECE_BYTES = 1024 * 1024;
 /** Call it before nodes start, since they raise the version of the data. After a dry run, the start warns again. */
 export function warnOfFractions(home: Home, record: ClusterRecord, isDryRun = false): void {
   const warned = join(home.clusterFolder(record.name), WARNED_FILE);
-  if (!hasFormerSpelling(home, record) || isThere(warned)) return;
+  if (!hasFormerSpelling(home, record) || home.machine.isThere(warned)) return;
   const hasScripts = findScripts(home, record);
   if (hasScripts === false) return;
   leaveNotice(
@@ -35,7 +34,7 @@ export function warnOfFractions(home: Home, record: ClusterRecord, isDryRun = fa
   the script no longer finds the old one, and begins a second one.
   To keep the old names, pass string.format('%.17g', number) instead.
   See: ${pagePath('docs/operating/fractions-in-scripts.md')}\n`,
-    () => isDryRun || attempt(() => writeFileSync(warned, '', { mode: 0o600 })),
+    () => isDryRun || attempt(() => home.machine.save(warned, '', { sync: 'nothing' })),
   );
 }
 
@@ -50,31 +49,16 @@ function hasFormerSpelling(home: Home, record: ClusterRecord): boolean {
 function findScripts(home: Home, record: ClusterRecord): boolean | undefined {
   if (record.attached !== undefined) return undefined;
   const folders = record.members.map(({ id }) => nodeDataFolder(home, record, id));
-  return attempt(() => folders.some(hasMarkBelow));
+  return attempt(() => folders.some((folder) => hasMarkBelow(home.machine, folder)));
 }
 
-function hasMarkBelow(path: string): boolean {
-  try {
-    const facts = statSync(path);
-    if (facts.isDirectory()) return readdirSync(path).some((name) => hasMarkBelow(join(path, name)));
-    return facts.isFile() && hasMark(path);
-  } catch (error) {
-    // A new node has no data yet, and a running one deletes a log only after it has saved a snapshot.
-    if (systemErrorCode(error) === 'ENOENT') return false;
-    throw error;
-  }
-}
-
-function hasMark(path: string): boolean {
-  const piece = Buffer.allocUnsafe(PIECE_BYTES + MARK_BYTES_MAX);
-  const file = openSync(path, 'r');
-  try {
-    for (let position = 0; ; position += PIECE_BYTES) {
-      const bytes = piece.subarray(0, readSync(file, piece, 0, piece.length, position));
-      if (bytes.length === 0) return false;
-      if (SCRIPT_MARK.test(bytes.toString('latin1'))) return true;
-    }
-  } finally {
-    closeSync(file);
+/** A new node has no data yet, and a running one deletes a log only after it has saved a snapshot, so what is missing has no mark. */
+function hasMarkBelow(files: Files, path: string): boolean {
+  if (!files.factsOf(path)?.isFile())
+    return files.listFolder(path).some((name) => hasMarkBelow(files, join(path, name)));
+  for (let position = 0; ; position += PIECE_BYTES) {
+    const piece = files.readBytes(path, position, PIECE_BYTES + MARK_BYTES_MAX);
+    if (!piece?.length) return false;
+    if (SCRIPT_MARK.test(piece.toString('latin1'))) return true;
   }
 }

@@ -5,7 +5,6 @@ import { INJECTED_FAULT } from '../../../contracts/faults/disk-rule.js';
 import { repairOf } from '../../../server/wal/damage-remedy.js';
 import { clusterOption } from '../../api/clusters.js';
 import { type ClusterRecord, votingMembersOf } from '../registry/cluster-record.js';
-import { isFull } from '../registry/full-disk.js';
 import type { Home } from '../registry/home.js';
 import { findFatal, LogFileReader } from '../registry/node-log.js';
 import { portsOf } from '../registry/ports.js';
@@ -43,7 +42,7 @@ export function explainEnd(home: Home, record: ClusterRecord, launched: Launched
   const end = launched.ended();
   if (end === null) return null;
   const logFile = home.nodeLogFile(record.name, launched.id);
-  const reader = new LogFileReader(logFile, launched.logOffset, LOG_BYTES_MAX);
+  const reader = new LogFileReader(home.machine, logFile, launched.logOffset, LOG_BYTES_MAX);
   const lines = [...reader.next(), ...reader.rest()];
   const fatal = findFatal(lines);
   const { id } = launched;
@@ -71,7 +70,7 @@ export function explainEnd(home: Home, record: ClusterRecord, launched: Launched
   if (fatal !== null) {
     return new NodeEndedError(launched.id, fatal.code, fatal.code, `${start}: ${fatal.message}`, hint);
   }
-  if (isFull(home.folder)) {
+  if (home.machine.isFull(home.folder)) {
     const advice = 'Free some space, or set CONCLAVE_HOME to a folder on another disk.';
     const message = `${start}: the disk that holds ${home.folder} is full.`;
     return new NodeEndedError(launched.id, null, 'DISK_FULL', message, advice);

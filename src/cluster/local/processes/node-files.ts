@@ -1,11 +1,8 @@
 /** The files of one node: its configuration, its data folder and its recorded process. */
 
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withFileErrors } from '../../../base/errors/user-error.js';
-import { namespaceOf } from '../../../base/process/namespaces.js';
+import { attempt, withFileErrors } from '../../../base/errors/user-error.js';
 import { isProcessIdentity, type ProcessIdentity } from '../../../base/process/process-identity.js';
-import { makeFolder } from '../../../base/system/make-folder.js';
 import { tryParseJson } from '../../../base/text/json.js';
 import { ETCD_FILE, type NodeConfiguration } from '../../../contracts/configuration/configuration.js';
 import { storedSettingsOf } from '../../../contracts/settings/cluster-settings.js';
@@ -13,11 +10,8 @@ import { FORMATS, versionFor } from '../../../contracts/versions/formats.js';
 import { type ClusterRecord, foundersOf, nodeDataFolder } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { nodeLimits } from '../registry/node-limits.js';
-import { ifPresent } from '../registry/presence.js';
-import { remove } from '../registry/remove.js';
 import { writeJson, writeWhole } from '../registry/write-whole.js';
 import { etcdFolder, etcdPart, etcdSettings } from './etcd-settings.js';
-import { countMemoryKills } from './memory-kills.js';
 
 /** Writes `node.json`, readable by its owner only, since it holds the cluster's secret and password. */
 export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: string): void {
@@ -45,22 +39,19 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
     limits: nodeLimits(record.electionTimeoutMs),
     ...etcdPart(record, node),
   };
-  withFileErrors(home.folder, () => {
-    makeFolder(home.nodeFolder(record.name, node));
-    makeFolder(configuration.dataFolder);
-    writeWhole(home.nodeConfigurationFile(record.name, node), JSON.stringify(configuration, null, 2), 0o600, {
-      flush: !record.skipsSync,
-    });
-    if (record.etcdProgram !== undefined) {
-      const settings = etcdSettings(record, node, configuration.dataFolder);
-      writeJson(join(home.nodeFolder(record.name, node), ETCD_FILE), settings);
-    }
+  withFileErrors(home.folder, () => home.machine.makeFolder(configuration.dataFolder));
+  writeWhole(home, home.nodeConfigurationFile(record.name, node), JSON.stringify(configuration, null, 2), {
+    sync: record.skipsSync ? 'nothing' : 'content',
   });
+  if (record.etcdProgram !== undefined) {
+    const settings = etcdSettings(home, record, node, configuration.dataFolder);
+    writeJson(home, join(home.nodeFolder(record.name, node), ETCD_FILE), settings);
+  }
 }
 
 /** Before a new cluster moves to other ports: the members have saved each other's addresses when they started. */
 export function forgetEtcdData(home: Home, record: ClusterRecord, node: string): void {
-  if (record.etcdProgram !== undefined) remove(etcdFolder(nodeDataFolder(home, record, node)));
+  if (record.etcdProgram !== undefined) home.machine.remove(etcdFolder(nodeDataFolder(home, record, node)));
 }
 
 /** The process of a node as recorded in its file. */
@@ -79,24 +70,31 @@ export interface RecordedProcess extends ProcessIdentity {
  */
 export function readNodeProcess(home: Home, cluster: string, node: string): RecordedProcess | null {
   const file = home.nodeProcessFile(cluster, node);
-  const parsed = ifPresent(file, () => tryParseJson(readFileSync(file, 'utf8')));
+  const parsed = tryParseJson(home.machine.readText(file) ?? '');
   return isProcessIdentity(parsed) ? parsed : null;
 }
 
 export function writeNodeProcess(home: Home, cluster: string, node: string, identity: RecordedProcess): void {
   const recorded = {
-    memoryKills: countMemoryKills(),
-    network: namespaceOf(identity.pid, 'net'),
+    memoryKills: home.machine.countMemoryKills(),
+    network: home.machine.namespaceOf(identity.pid, 'net'),
     ...identity,
   };
-  withFileErrors(home.folder, () =>
-    // Not a secret: other users who may enter the folder need to see whose process it is.
-    // The process does not survive a power failure, so its record need not either.
-    writeWhole(home.nodeProcessFile(cluster, node), JSON.stringify(recorded), 0o644, { flush: false }),
-  );
+  const file = home.nodeProcessFile(cluster, node);
+  // Other users need to see whose process it is. The process does not survive a power failure, so its record need not either.
+  const options = { isPublic: true, sync: 'nothing' } as const;
+  withFileErrors(home.folder, () => home.machine.save(file, JSON.stringify(recorded), options));
 }
 
 /** From now on the node counts as stopped on purpose. */
 export function forgetNodeProcess(home: Home, cluster: string, node: string): void {
-  withFileErrors(home.folder, () => remove(home.nodeProcessFile(cluster, node)));
+  home.machine.remove(home.nodeProcessFile(cluster, node));
+}
+
+/**
+ * Like `readNodeProcess`, but null if this user may not read the file. Used where the process table is
+ * enough.
+ */
+export function readIfAllowed(home: Home, cluster: string, node: string): RecordedProcess | null {
+  return attempt(() => readNodeProcess(home, cluster, node)) ?? null;
 }

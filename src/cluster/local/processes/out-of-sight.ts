@@ -4,21 +4,16 @@
  */
 
 import { attempt, UserError } from '../../../base/errors/user-error.js';
-import { namespaceOf, ownPidNamespace } from '../../../base/process/namespaces.js';
-import { stateOf } from '../../../base/process/process-identity.js';
+import { ownPidNamespace } from '../../../base/process/namespaces.js';
 import { holdsSocketLock } from '../../../base/process/socket-lock.js';
-import { isTableRefused } from '../../../base/process/table/system-table.js';
 import { isChild, setConfirmed } from '../../../base/process/unlisted-processes.js';
-import { pollUntil } from '../../../base/system/poll.js';
-import { isLocked } from '../../../server/wal/files/folder-lock.js';
 import { describeOutOfSight, OUT_OF_SIGHT_HINT } from '../../api/status.js';
+import type { NodeProcess } from '../machine.js';
 import { ENDPOINT } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
-import { listFolder } from '../registry/presence.js';
-import type { RecordedProcess } from './node-files.js';
-import { findContainedNodes, findNodeProcesses, type NodeProcess } from './process-table.js';
-import { processesOf, readIfAllowed } from './stop-nodes.js';
+import { type RecordedProcess, readIfAllowed } from './node-files.js';
+import { findNodeProcesses, processesOf } from './process-table.js';
 
 /** A node that has just been started takes this long at most to lock its folder. */
 const LOCKING_MS_MAX = 3000;
@@ -32,7 +27,7 @@ export type Distance = 'hidden' | 'other network';
 /** The nodes that run out of sight, and the `ENDPOINT` if it does. It needs no record, since that may be lost. */
 export async function findOutOfSight(home: Home, cluster: string): Promise<ReadonlyMap<string, Distance>> {
   const folders = [home.clusterFolder(cluster), home.ephemeralFolder(cluster)];
-  const nodes = new Set(folders.flatMap((folder) => attempt(() => listFolder(folder)) ?? []));
+  const nodes = new Set(folders.flatMap((folder) => attempt(() => home.machine.listFolder(folder)) ?? []));
   const found = await outOfSightAmong(home, cluster, [...nodes].sort());
   return new Map([...found, ...containedNodes(home, cluster).map((node) => [node, 'hidden'] as const)]);
 }
@@ -50,20 +45,22 @@ export async function outOfSightAmong(
 /** Null if the node is in sight, or does not run. */
 async function distanceOf(home: Home, cluster: string, node: string): Promise<Distance | null> {
   const onFile = readIfAllowed(home, cluster, node);
-  if (onFile !== null && stateOf(onFile) !== 'ended') return networkDistance(onFile);
+  if (onFile !== null && home.machine.stateOf(onFile) !== 'ended') return networkDistance(home, onFile);
   if (!(await holdsFolder(home, cluster, node))) {
     const mayBeContained = onFile !== null && onFile.pidNamespace !== ownPidNamespace();
     return mayBeContained && containedNodes(home, cluster).includes(node) ? 'hidden' : null;
   }
   const [seen] = attempt(() => processesOf(home, cluster, [node]).get(node)) ?? [];
-  if (seen !== undefined) return networkDistance(seen);
+  if (seen !== undefined) return networkDistance(home, seen);
   // A node that has ended since the first look is missing from the process table too.
   return (await holdsFolder(home, cluster, node)) ? 'hidden' : null;
 }
 
 /** The locks of earlier releases do not reach beyond their network, but the host of a container sees its processes. */
 function containedNodes(home: Home, cluster: string): readonly string[] {
-  return findContainedNodes(home).flatMap((found) => (found.cluster === cluster ? found.node : []));
+  return home.machine
+    .findServers(home.folder, 'in containers')
+    .flatMap((found) => (found.cluster === cluster ? found.node : []));
 }
 
 /** Throws `OUT_OF_SIGHT`. With `onlySignals`, another network is no obstacle, and a cluster whose sandbox is gone can still be stopped. */
@@ -71,7 +68,7 @@ export async function requireInSight(home: Home, cluster: string, onlySignals = 
   const distances = [...(await findOutOfSight(home, cluster)).values()];
   if (distances.includes('hidden') || (distances.length > 0 && !onlySignals))
     throw outOfSightError('OUT_OF_SIGHT', cluster);
-  if (!isTableRefused()) return;
+  if (!home.machine.isTableRefused()) return;
   const processes = findNodeProcesses(home).filter((found) => found.cluster === cluster);
   await Promise.all(processes.map((found) => confirmPid(home, found)));
 }
@@ -81,12 +78,12 @@ async function confirmPid(home: Home, { cluster, identity, node }: NodeProcess):
   const { pid } = identity;
   if (isChild(pid)) return;
   const folders = lockedFolders(home, cluster, node);
-  await pollUntil({ timeoutMs: LOCKING_MS_MAX }, async () => {
+  await home.machine.pollUntil({ timeoutMs: LOCKING_MS_MAX }, async () => {
     const holdsLock = (await Promise.all(folders.map((folder) => holdsSocketLock(folder, pid)))).includes(
       true,
     );
     setConfirmed(pid, holdsLock);
-    return holdsLock || stateOf(identity) === 'ended';
+    return holdsLock || home.machine.stateOf(identity) === 'ended';
   });
 }
 
@@ -109,13 +106,16 @@ export function withNodesInSight<T>(
 }
 
 /** The file is for users who may not inspect the process. */
-function networkDistance({ network, pid }: RecordedProcess): Distance | null {
-  const [own, other] = [namespaceOf('self', 'net'), namespaceOf(pid, 'net') ?? network];
+function networkDistance(home: Home, { network, pid }: RecordedProcess): Distance | null {
+  const [own, other] = [
+    home.machine.namespaceOf('self', 'net'),
+    home.machine.namespaceOf(pid, 'net') ?? network,
+  ];
   return own !== undefined && other !== undefined && own !== other ? 'other network' : null;
 }
 
 async function holdsFolder(home: Home, cluster: string, node: string): Promise<boolean> {
-  return (await Promise.all(lockedFolders(home, cluster, node).map(isLocked))).includes(true);
+  return (await Promise.all(lockedFolders(home, cluster, node).map(home.machine.isLocked))).includes(true);
 }
 
 /** A running node has locked one of these. */

@@ -1,14 +1,16 @@
 /** Decides which ports a cluster may take: those that no program uses, that no cluster of its home has, and that none of another home keeps. */
+
+import { basename, dirname } from 'node:path';
 import { attempt } from '../../../base/errors/user-error.js';
+import type { PortClaims } from '../machine.js';
 import { readClusterRecord } from '../registry/cluster-record.js';
 import { knownEndpoint } from '../registry/endpoint-file.js';
-import type { Home } from '../registry/home.js';
+import { Home } from '../registry/home.js';
 import { readLock } from '../registry/operation-lock.js';
-import { type Claimant, PortClaims } from '../registry/port-claims.js';
-import { isPortFree, type PortSource, portsOf } from '../registry/ports.js';
+import { type PortSource, portsOf } from '../registry/ports.js';
 import { RESERVATIONS_LOCK, readReservation } from '../registry/reservations.js';
 import { immovablePorts, keepsPorts } from './kept-ports.js';
-import { portsOfOthers } from './port-users.js';
+import { type Claimant, portsOfOthers } from './port-users.js';
 
 export class PortPool implements PortSource {
   private readonly skipped: Set<number>;
@@ -20,17 +22,30 @@ export class PortPool implements PortSource {
     avoid: Iterable<number> = [],
   ) {
     this.skipped = new Set([...portsOfOthers(home, name), ...avoid]);
-    this.claims = new PortClaims({ home, name });
+    this.claims = home.machine.portClaims(home.clusterFolder(name));
   }
 
   isReserved(port: number): boolean {
-    return this.skipped.has(port) || this.claims.rivals(port).some((rival) => needs(rival, port));
+    return (
+      this.skipped.has(port) ||
+      this.claims
+        .rivals(port)
+        .map((folder) => ({
+          home: new Home(dirname(dirname(folder)), this.home.machine),
+          name: basename(folder),
+        }))
+        .some((rival) => needs(rival, port))
+    );
   }
 
   /** A cluster of another home that claims the port, and still needs it. */
   rivalFor(port: number): Claimant | undefined {
     return this.claims
       .rivals(port)
+      .map((folder) => ({
+        home: new Home(dirname(dirname(folder)), this.home.machine),
+        name: basename(folder),
+      }))
       .find((rival) => rival.home.folder !== this.home.folder && needs(rival, port));
   }
 
@@ -40,7 +55,7 @@ export class PortPool implements PortSource {
     // Each cluster looks again after its own claim. So if two claim a port at once, at least one of them gives way.
     this.claims.add(port);
     // The probe comes last, because it occupies the port for a moment.
-    const isTaken = !this.isReserved(port) && (await isPortFree(port));
+    const isTaken = !this.isReserved(port) && (await this.home.machine.isPortFree(port));
     if (!isTaken) this.claims.remove(port);
     this.skipped.add(port);
     return isTaken;

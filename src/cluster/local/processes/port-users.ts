@@ -9,7 +9,6 @@ import {
 } from '../registry/cluster-record.js';
 import { ENDPOINT, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
-import type { Claimant } from '../registry/port-claims.js';
 import { portsOf } from '../registry/ports.js';
 import { reservedPorts } from '../registry/reservations.js';
 import { findNodeProcesses } from './process-table.js';
@@ -67,4 +66,9 @@ export function stopAdvice(cluster: ClusterRecord): string {
 function partWith(home: Home, { members, name }: ClusterRecord, port: number): string | undefined {
   if (knownEndpoint(home, name)?.port === port) return ENDPOINT;
   return members.find((member) => portsOf(member).includes(port))?.id;
+}
+
+export interface Claimant {
+  readonly home: Home;
+  readonly name: string;
 }

@@ -1,6 +1,7 @@
 /** Starts nodes independently of each other: one that cannot start does not keep the others down. */
 
 import { hasLostPower } from '../../../server/wal/examine-data.js';
+import type { NodeOrder } from '../machine.js';
 import { type ClusterRecord, isMajority, nodeDataFolder } from '../registry/cluster-record.js';
 import { claimDataFolders } from '../registry/data-folders.js';
 import type { Home } from '../registry/home.js';
@@ -8,7 +9,8 @@ import { completeRecovery } from '../registry/recovered-cluster.js';
 import { saveClusterRecord } from '../registry/registry.js';
 import { requireCompatiblePeers } from './first-release.js';
 import { warnOfFractions } from './fraction-warning.js';
-import { type LaunchContext, type LaunchedNode, launchNodes } from './launch.js';
+import { keepPorts } from './kept-ports.js';
+import { type LaunchedNode, launchNode } from './launch.js';
 import { type FailedNode, failedNode } from './node-failure.js';
 
 export interface StartedNodes {
@@ -19,12 +21,12 @@ export interface StartedNodes {
 }
 
 /** Returns before the nodes have opened their ports. The caller holds the operation lock. */
-export function startEachNode(
-  context: LaunchContext,
+export async function startEachNode(
+  home: Home,
   planned: ClusterRecord,
   ids: readonly string[],
-): StartedNodes {
-  const { home } = context;
+  onLog?: NodeOrder['onLog'],
+): Promise<StartedNodes> {
   requireCompatiblePeers(home, planned, ids);
   const failed: FailedNode[] = [];
   let record = notePowerFailure(home, completeRecovery(home, planned));
@@ -38,8 +40,16 @@ export function startEachNode(
   saveClusterRecord(home, record);
   const sound = ids.filter((id) => !failed.some((one) => one.id === id));
   if (sound.length > 0) warnOfFractions(home, record);
-  const launches = launchNodes(context, record, sound);
-  return { record, launched: launches.launched, failed: [...failed, ...launches.failed] };
+  keepPorts(home, record);
+  const launched: LaunchedNode[] = [];
+  for (const id of sound) {
+    try {
+      launched.push(await launchNode(home, record, id, onLog));
+    } catch (error) {
+      failed.push(failedNode(id, error));
+    }
+  }
+  return { record, launched, failed };
 }
 
 /** A node that starts repairs its log, which removes the evidence. A majority that had stopped cleanly has every acknowledged write. */

@@ -1,24 +1,15 @@
 /** Stops node processes: with SIGTERM first, then with SIGKILL, and always within a time limit. */
 
-import { attempt, UserError } from '../../../base/errors/user-error.js';
-import {
-  isEnding,
-  maySignal,
-  notPermitted,
-  type ProcessIdentity,
-  sameProcess,
-  signalProcess,
-  stateOf,
-} from '../../../base/process/process-identity.js';
-import { pollUntil } from '../../../base/system/poll.js';
+import { hasCode, UserError } from '../../../base/errors/user-error.js';
+import { notPermitted, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import { DRAIN_TIMES } from '../../../contracts/liveness/draining.js';
 import { endLongScript, SCRIPT_CHECK_MS } from '../../../contracts/liveness/script-files.js';
 import type { StopOutcome } from '../../api/control.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { forgetNodeProcess, type RecordedProcess, readNodeProcess, writeNodeProcess } from './node-files.js';
-import { findNodeProcesses } from './process-table.js';
+import { forgetNodeProcess, type RecordedProcess, readIfAllowed, writeNodeProcess } from './node-files.js';
+import { processesOf } from './process-table.js';
 
 /** A killed process disappears at once, unless the kernel is waiting for a disk. */
 const KILLED_MS_MAX = 5000;
@@ -52,23 +43,23 @@ export async function stopNodes(
   scriptGraceMs: number = graceMs - AFTER_SCRIPT_MS,
 ): Promise<ReadonlyMap<string, StopOutcome>> {
   const processes = processesOf(home, cluster, nodes);
-  requirePermission(processes, nodes);
-  const beganMs = performance.now();
-  const scriptTimer = setInterval(() => {
-    if (performance.now() - beganMs < scriptGraceMs) return;
+  requirePermission(home, processes, nodes);
+  const beganMs = home.machine.timeouts.nowMs();
+  const stopEndingScripts = home.machine.every(SCRIPT_CHECK_MS, () => {
+    if (home.machine.timeouts.nowMs() - beganMs < scriptGraceMs) return;
     for (const node of nodes) endLongScript(home.nodeFolder(cluster, node), 'stop');
-  }, SCRIPT_CHECK_MS);
+  });
   // All before the first signal: the nodes see from their files which others stop with them, and wait until those have drained.
   const onFile = new Map(nodes.map((node) => [node, recordStop(home, cluster, node)]));
   const endings = await Promise.allSettled(
     nodes.map(async (node) => {
       const outcome = await stopRecorded(home, cluster, node, onFile.get(node) ?? null, () =>
-        endAll(processes.get(node) ?? [], graceMs),
+        endAll(home, processes.get(node) ?? [], graceMs),
       );
       return [node, outcome] as const;
     }),
   );
-  clearInterval(scriptTimer);
+  stopEndingScripts();
   // Throw only after every process has settled: the caller may start or delete something next.
   const outcomes = endings.map((ending) => {
     if (ending.status === 'rejected') throw ending.reason;
@@ -106,7 +97,7 @@ function forgetIfWritable(home: Home, cluster: string, node: string): void {
   try {
     forgetNodeProcess(home, cluster, node);
   } catch (error) {
-    if (!(error instanceof UserError) || error.code !== 'DISK_READ_ONLY') throw error;
+    if (!hasCode(error, 'DISK_READ_ONLY')) throw error;
   }
 }
 
@@ -123,28 +114,6 @@ function tryToWrite(home: Home, cluster: string, node: string, recorded: Recorde
 }
 
 /**
- * The running processes of each node, with the recorded one first. Throws `HOME_NOT_READABLE` if neither the
- * process table nor the file shows them.
- */
-export function processesOf(
-  home: Home,
-  cluster: string,
-  nodes: readonly string[],
-): ReadonlyMap<string, readonly ProcessIdentity[]> {
-  const running = findNodeProcesses(home).filter((found) => found.cluster === cluster);
-  return new Map(
-    nodes.map((node) => {
-      const found = running.filter((one) => one.node === node).map((one) => one.identity);
-      const onFile =
-        found.length === 0 ? readNodeProcess(home, cluster, node) : readIfAllowed(home, cluster, node);
-      const missing =
-        onFile !== null && stateOf(onFile) !== 'ended' && !found.some((one) => sameProcess(one, onFile));
-      return [node, missing ? [onFile, ...found] : onFileFirst(found, onFile)];
-    }),
-  );
-}
-
-/**
  * Like `processesOf`, but waits for processes that are exiting: a node can be started again only when its
  * previous process has released its ports and its data.
  */
@@ -157,9 +126,9 @@ export async function settledProcessesOf(
   // Some may have ended since they were found.
   const ending = [...found.values()]
     .flat()
-    .filter((identity) => isEnding(identity) || stateOf(identity) === 'ended');
+    .filter((identity) => home.machine.isEnding(identity) || home.machine.stateOf(identity) === 'ended');
   if (ending.length === 0) return found;
-  await Promise.all(ending.map((identity) => hasEnded(identity, KILLED_MS_MAX)));
+  await Promise.all(ending.map((identity) => hasEnded(home, identity, KILLED_MS_MAX)));
   return processesOf(home, cluster, nodes);
 }
 
@@ -176,40 +145,32 @@ export async function processesBeforeStart(
     const onFile = readIfAllowed(home, record.name, node);
     return onFile?.isStopping === true ? onFile : [];
   });
-  await Promise.all(stopping.map((identity) => hasEnded(identity, stopGraceMs(record))));
+  await Promise.all(stopping.map((identity) => hasEnded(home, identity, stopGraceMs(record))));
   return settledProcessesOf(home, record.name, nodes);
 }
 
-/**
- * Like `readNodeProcess`, but null if this user may not read the file. Used where the process table is
- * enough.
- */
-export function readIfAllowed(home: Home, cluster: string, node: string): RecordedProcess | null {
-  return attempt(() => readNodeProcess(home, cluster, node)) ?? null;
-}
-
-function onFileFirst(
-  found: readonly ProcessIdentity[],
-  onFile: ProcessIdentity | null,
-): readonly ProcessIdentity[] {
-  const isOnFile = (one: ProcessIdentity): boolean => onFile !== null && sameProcess(one, onFile);
-  return [...found.filter(isOnFile), ...found.filter((one) => !isOnFile(one))];
-}
-
-async function endAll(processes: readonly ProcessIdentity[], graceMs: number): Promise<StopOutcome> {
-  const outcomes = await Promise.all(processes.map((identity) => endProcess(identity, graceMs)));
+async function endAll(
+  home: Home,
+  processes: readonly ProcessIdentity[],
+  graceMs: number,
+): Promise<StopOutcome> {
+  const outcomes = await Promise.all(processes.map((identity) => endProcess(home, identity, graceMs)));
   if (outcomes.includes('killed')) return 'killed';
   return outcomes.includes('stopped') ? 'stopped' : 'was not running';
 }
 
 /** Throws `PROCESS_STUCK` if the process survives SIGKILL. */
-export async function endProcess(identity: ProcessIdentity, graceMs: number): Promise<StopOutcome> {
-  if (!signalProcess(identity, 'SIGTERM')) return 'was not running';
+export async function endProcess(
+  home: Home,
+  identity: ProcessIdentity,
+  graceMs: number,
+): Promise<StopOutcome> {
+  if (!home.machine.signalProcess(identity, 'SIGTERM')) return 'was not running';
   // SIGTERM is already pending, so a paused process handles it first when it resumes.
-  signalProcess(identity, 'SIGCONT');
-  if (await hasEnded(identity, graceMs)) return 'stopped';
-  signalProcess(identity, 'SIGKILL');
-  if (await hasEnded(identity, KILLED_MS_MAX)) return 'killed';
+  home.machine.signalProcess(identity, 'SIGCONT');
+  if (await hasEnded(home, identity, graceMs)) return 'stopped';
+  home.machine.signalProcess(identity, 'SIGKILL');
+  if (await hasEnded(home, identity, KILLED_MS_MAX)) return 'killed';
   throw new UserError(
     'PROCESS_STUCK',
     `Process ${identity.pid} did not exit, not even after SIGKILL.`,
@@ -218,17 +179,18 @@ export async function endProcess(identity: ProcessIdentity, graceMs: number): Pr
 }
 
 /** Waits for the process to end, at most `timeoutMs`. Returns whether it has. */
-function hasEnded(identity: ProcessIdentity, timeoutMs: number): Promise<boolean> {
-  return pollUntil({ timeoutMs }, () => stateOf(identity) === 'ended');
+function hasEnded(home: Home, identity: ProcessIdentity, timeoutMs: number): Promise<boolean> {
+  return home.machine.pollUntil({ timeoutMs }, () => home.machine.stateOf(identity) === 'ended');
 }
 
 /** Throws `NOT_PERMITTED` if processes of `nodes` belong to another user, and names them. */
 export function requirePermission(
+  home: Home,
   processes: ReadonlyMap<string, readonly ProcessIdentity[]>,
   nodes: readonly string[],
 ): void {
   const others = nodes.flatMap((node) => {
-    const foreign = (processes.get(node) ?? []).filter((identity) => !maySignal(identity));
+    const foreign = (processes.get(node) ?? []).filter((identity) => !home.machine.maySignal(identity));
     return foreign.map(({ pid }) => `process ${pid} (${node})`);
   });
   if (others.length > 0) throw notPermitted(`Nothing was done: ${others.join(', ')}`);

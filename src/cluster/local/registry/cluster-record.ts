@@ -3,12 +3,10 @@
  * since every command pays for that; `registry.ts` writes it.
  */
 
-import { readdirSync } from 'node:fs';
 import * as v from 'valibot';
 import { closest } from '../../../base/errors/did-you-mean.js';
 import { attempt, explainReadError, systemErrorCode, UserError } from '../../../base/errors/user-error.js';
 import { parseJson } from '../../../base/input/json-file.js';
-import { readBounded } from '../../../base/input/read-failure.js';
 import { decodeText } from '../../../base/input/text-encoding.js';
 import { isProcessIdentity, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import { isObject } from '../../../base/text/json.js';
@@ -22,11 +20,10 @@ import { FORMATS, versionFor } from '../../../contracts/versions/formats.js';
 import type { NamedCluster } from '../../api/backend.js';
 import { checkClusterName, clusterOption, type ProjectSummary } from '../../api/clusters.js';
 import type { Operation } from '../../api/operation.js';
+import type { Holder } from '../machine.js';
 import { withoutMarks } from './former-marks.js';
-import type { Holder } from './holders.js';
 import type { Home } from './home.js';
 import type { NodePorts } from './ports.js';
-import { isThere, listFolder } from './presence.js';
 
 /** Where a node listens. */
 export interface MemberAddress extends Address, NodePorts {}
@@ -200,7 +197,7 @@ export function connectionKeyOf({ clusterId, engine, members, password }: Cluste
 export function readClusterRecord(home: Home, name: string): ClusterRecord | null {
   checkClusterName(name);
   const file = home.recordFile(name);
-  const parsed = readJsonFile(file);
+  const parsed = home.machine.readJson(file);
   if (parsed === null) {
     if (!hasNodes(home, name)) return null;
     throw new UserError(
@@ -221,7 +218,7 @@ export function readClusterRecord(home: Home, name: string): ClusterRecord | nul
 
 function nameOfCluster(home: Home, clusterId: string): string | undefined {
   const idOf = (name: string): unknown =>
-    attempt(() => Object(readJsonFile(home.recordFile(name))).clusterId);
+    attempt(() => Object(home.machine.readJson(home.recordFile(name))).clusterId);
   return listClusterNames(home).find((name) => idOf(name) === clusterId);
 }
 
@@ -230,7 +227,9 @@ function nameOfCluster(home: Home, clusterId: string): string | undefined {
  * deleted last.
  */
 function hasNodes(home: Home, name: string): boolean {
-  return listFolder(home.clusterFolder(name)).some((node) => isThere(home.nodeConfigurationFile(name, node)));
+  return home.machine
+    .listFolder(home.clusterFolder(name))
+    .some((node) => home.machine.isThere(home.nodeConfigurationFile(name, node)));
 }
 
 /** Like `readClusterRecord`, but throws if the cluster does not exist, and lists those that do. */
@@ -260,24 +259,17 @@ function missingClusterHint(cluster: NamedCluster, known: readonly string[]): st
 
 /** Names of all clusters, sorted. Includes those whose file is lost or not readable. */
 export function listClusterNames(home: Home): readonly string[] {
-  try {
-    const entries = readdirSync(home.clustersFolder, { withFileTypes: true });
-    return entries
-      .filter((entry) => entry.isDirectory())
-      .map((entry) => entry.name)
-      .filter((name) => isThere(home.recordFile(name)) || hasNodes(home, name))
-      .sort();
-  } catch (error) {
-    if (systemErrorCode(error) === 'ENOENT') return [];
-    throw explainReadError(error, home.clustersFolder);
-  }
+  return home.machine
+    .listSubfolders(home.clustersFolder)
+    .filter((name) => home.machine.isThere(home.recordFile(name)) || hasNodes(home, name))
+    .sort();
 }
 
 /** Null if the file does not exist. Throws a `UserError` if it is not JSON. */
-export function readJsonFile(file: string): unknown {
+export function parseJsonFile(file: string, read: (code: string) => Buffer): unknown {
   const source = { name: file, code: 'DAMAGED_FILE', hint: RESTORE };
   try {
-    return parseJson(decodeText(readBounded(file, source.code), file), source);
+    return parseJson(decodeText(read(source.code), file), source);
   } catch (error) {
     if (systemErrorCode(error) === 'ENOENT') return null;
     if (!(error instanceof UserError)) throw explainReadError(error, file);

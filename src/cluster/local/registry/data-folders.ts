@@ -8,14 +8,11 @@
  * A copy made during the last run passes for the original: nothing distinguishes them.
  */
 
-import { closeSync, fsyncSync, openSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { explainReadError, UserError, withFileErrors } from '../../../base/errors/user-error.js';
-import { makeFolder } from '../../../base/system/make-folder.js';
-import { replaceFile } from '../../../base/system/replace-file.js';
+import { join } from 'node:path';
+import { attempt, UserError, withFileErrors } from '../../../base/errors/user-error.js';
+import { tryParseJson } from '../../../base/text/json.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { checkFormat, withFormatErrors } from '../../../contracts/versions/file-format.js';
-import type { FormatName } from '../../../contracts/versions/formats.js';
 import { BEGUN_FILE } from '../../../server/wal/begun.js';
 import { damageRemedy, repairOf } from '../../../server/wal/damage-remedy.js';
 import { refuseNewerData } from '../../../server/wal/newer-data.js';
@@ -25,7 +22,7 @@ import { type ClusterRecord, nodeDataFolder, votingMembersOf } from './cluster-r
 import { readFaults } from './fault-files.js';
 import { forgetFalseLoss, hasFirstReleaseLog, hasUncountedRuns } from './first-release.js';
 import type { Home } from './home.js';
-import { isAbsence, isThere } from './presence.js';
+import { writeWhole } from './write-whole.js';
 
 /** In the data folder and in the log folder. */
 const OWNER_FILE = 'owner';
@@ -49,13 +46,13 @@ export function checkDataFolders(home: Home, record: ClusterRecord, ids: readonl
     const known = record.runs?.[id];
     if (known === undefined && !hasUncountedRuns(record, id)) continue;
     const folder = nodeDataFolder(home, record, id);
-    const found = readOwner(folder, record, id);
+    const found = readOwner(home, folder, record, id);
     if (typeof found === 'string' || found < (known ?? 0)) throw dataLost(folder, record, id, found);
     if (known === undefined) continue;
-    const logFound = readOwner(logFolderOf(folder), record, id);
+    const logFound = readOwner(home, logFolderOf(folder), record, id);
     if (typeof logFound === 'number' && logFound >= known) continue;
     // The node itself reports a lost log, as long as its note that there was one still exists.
-    if (logFound === 'missing' && isThere(join(folder, BEGUN_FILE))) continue;
+    if (logFound === 'missing' && home.machine.isThere(join(folder, BEGUN_FILE))) continue;
     throw dataLost(logFolderOf(folder), record, id, logFound);
   }
 }
@@ -69,12 +66,10 @@ export function claimDataFolders(home: Home, record: ClusterRecord, ids: readonl
   for (const id of ids) forgetFalseLoss(home, record, id);
   if (!mustKeepData(record)) return record;
   const runs = new Map(
-    ids.map((id) => [id, nextRun(readOwner(nodeDataFolder(home, record, id), record, id))]),
+    ids.map((id) => [id, nextRun(readOwner(home, nodeDataFolder(home, record, id), record, id))]),
   );
   // Write the folders before the registry, so that the node can still start after a crash in between.
-  withFileErrors(home.folder, () => {
-    for (const [id, run] of runs) writeOwner(home, record, id, run);
-  });
+  for (const [id, run] of runs) writeOwner(home, record, id, run);
   return { ...record, runs: { ...record.runs, ...Object.fromEntries(runs) } };
 }
 
@@ -84,7 +79,7 @@ export function claimDataFolders(home: Home, record: ClusterRecord, ids: readonl
  */
 export function runsOnDisk(home: Home, record: ClusterRecord): Readonly<Record<string, number>> {
   const runs = record.members.map(({ id }) => {
-    const owner = readOwner(nodeDataFolder(home, record, id), record, id);
+    const owner = readOwner(home, nodeDataFolder(home, record, id), record, id);
     return [id, typeof owner === 'number' ? owner : 1] as const;
   });
   return Object.fromEntries(runs.filter(([, run]) => run > 0));
@@ -92,7 +87,7 @@ export function runsOnDisk(home: Home, record: ClusterRecord): Readonly<Record<s
 
 /** Marks a new folder as that of the last run, for a node whose data is known to be lost. */
 export function adoptDataFolder(home: Home, record: ClusterRecord, id: string): void {
-  withFileErrors(home.folder, () => writeOwner(home, record, id, record.runs?.[id] ?? 0));
+  writeOwner(home, record, id, record.runs?.[id] ?? 0);
 }
 
 function dataLost(folder: string, record: ClusterRecord, id: string, found: Owner): UserError {
@@ -134,58 +129,31 @@ function logFolderOf(dataFolder: string): string {
 }
 
 /** The first release wrote the file only under Paxos, and without a run. Its data counts as that of run 0. */
-function readOwner(folder: string, record: ClusterRecord, id: string): Owner {
+function readOwner(home: Home, folder: string, record: ClusterRecord, id: string): Owner {
   const file = join(folder, OWNER_FILE);
-  const uncounted = (): Owner => (hasFirstReleaseLog(folder) ? 0 : 'missing');
-  try {
-    const match = /^(\S+) (\S+)(?: (\d+))?\n$/.exec(readFileSync(file, 'utf8'));
-    if (match === null) return 'damaged';
-    // Until a recovery has prepared the folder, it names the former cluster.
-    const isOfCluster = match[1] === record.clusterId || operationOf(record, 'recover')?.isPrepared === false;
-    if (!isOfCluster || match[2] !== id) return 'another';
-    return match[3] === undefined ? uncounted() : Number(match[3]);
-  } catch (error) {
-    if (isAbsence(error)) return uncounted();
-    throw explainReadError(error, file);
-  }
+  const uncounted = (): Owner => (hasFirstReleaseLog(home, folder) ? 0 : 'missing');
+  const text = home.machine.readText(file);
+  if (text === null) return uncounted();
+  const match = /^(\S+) (\S+)(?: (\d+))?\n$/.exec(text);
+  if (match === null) return 'damaged';
+  // Until a recovery has prepared the folder, it names the former cluster.
+  const isOfCluster = match[1] === record.clusterId || operationOf(record, 'recover')?.isPrepared === false;
+  if (!isOfCluster || match[2] !== id) return 'another';
+  return match[3] === undefined ? uncounted() : Number(match[3]);
 }
 
 function writeOwner(home: Home, record: ClusterRecord, id: string, run: number): void {
   const folder = nodeDataFolder(home, record, id);
-  makeFolder(home.nodeFolder(record.name, id));
-  for (const owned of [folder, logFolderOf(folder)]) {
-    makeFolder(owned);
-    writeOwnerFile(owned, `${record.clusterId} ${id} ${run}\n`);
-  }
-}
-
-/** Writes the file atomically and durably. */
-function writeOwnerFile(folder: string, text: string): void {
-  replaceFile(join(folder, OWNER_FILE), text, { mode: 0o600, flush: true, suffix: 'tmp' });
-  for (const changed of [folder, dirname(folder)]) syncFolder(changed);
-}
-
-function syncFolder(folder: string): void {
-  const opened = openSync(folder, 'r');
-  try {
-    fsyncSync(opened);
-  } finally {
-    closeSync(opened);
-  }
+  withFileErrors(home.folder, () => home.machine.makeFolder(home.nodeFolder(record.name, id)));
+  for (const owned of [folder, logFolderOf(folder)])
+    writeWhole(home, join(owned, OWNER_FILE), `${record.clusterId} ${id} ${run}\n`, { sync: 'folder' });
 }
 
 /** The tools must not start, repair or replace a node whose files a newer version wrote. Throws `DATA_TOO_NEW` or `HOME_TOO_NEW`. */
 export function refuseNewerNode(home: Home, record: ClusterRecord, id: string): void {
-  refuseNewerFile('node', home.nodeConfigurationFile(record.name, id));
+  const file = home.nodeConfigurationFile(record.name, id);
+  // It is about to be replaced, so one that is missing or damaged passes.
+  checkFormat('node', file, tryParseJson(attempt(() => home.machine.readText(file)) ?? ''));
   readFaults(home, record.name, id);
   withFormatErrors(() => refuseNewerData(nodeDataFolder(home, record, id)));
-}
-
-/** For a JSON file that is about to be replaced. One that is missing or damaged passes. */
-function refuseNewerFile(format: FormatName, file: string): void {
-  try {
-    checkFormat(format, file, JSON.parse(readFileSync(file, 'utf8')));
-  } catch (error) {
-    if (error instanceof UserError) throw error;
-  }
 }

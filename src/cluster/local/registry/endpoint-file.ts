@@ -2,16 +2,14 @@
 
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { attempt, UserError, withFileErrors } from '../../../base/errors/user-error.js';
+import { attempt, hasCode, UserError } from '../../../base/errors/user-error.js';
 import { ALL_ADDRESSES, ALL_IPV4_ADDRESSES } from '../../../base/system/bind-address.js';
-import { makeFolder } from '../../../base/system/make-folder.js';
 import { PORT_MAX, PORT_MIN } from '../../../contracts/settings/cluster-settings.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { NamedCluster } from '../../api/backend.js';
 import { clusterOption } from '../../api/clusters.js';
 import { asksForEndpoint, type EndpointChoice } from '../../api/endpoint.js';
-import { readJsonFile } from './cluster-record.js';
 import type { Home } from './home.js';
 import { LOOPBACK } from './ports.js';
 import { writeJson } from './write-whole.js';
@@ -27,6 +25,10 @@ export const HEALTH_CHECK = 'ENDPOINT PID\r\n';
 export function healthReply(pid: number): string {
   return `:${pid}\r\n`;
 }
+
+export const IN_USE = 'EADDRINUSE';
+/** The system errors for an address, or a family of addresses, that this machine does not have. */
+export const NO_SUCH_ADDRESS: readonly (string | null)[] = ['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EINVAL'];
 
 export interface EndpointSettings {
   readonly port: number;
@@ -60,7 +62,7 @@ export function readEndpoint(home: Home, cluster: string): EndpointSettings | nu
   const file = endpointFile(home, cluster);
   let problem = 'it names no port';
   try {
-    const parsed = readJsonFile(file);
+    const parsed = home.machine.readJson(file);
     if (parsed === null) return null;
     checkFormat('endpoint', file, parsed);
     const { bind, port, standalone } = Object(parsed);
@@ -69,7 +71,7 @@ export function readEndpoint(home: Home, cluster: string): EndpointSettings | nu
     else if (Number.isInteger(port) && port >= PORT_MIN && port <= PORT_MAX)
       return { port, standalone: standalone === true, bind };
   } catch (error) {
-    if (!(error instanceof UserError) || error.code !== 'DAMAGED_FILE') throw error;
+    if (!hasCode(error, 'DAMAGED_FILE')) throw error;
   }
   throw new UserError('DAMAGED_FILE', `${file} is damaged: ${problem}.`, newPortHint(home.named(cluster)));
 }
@@ -88,10 +90,7 @@ export function writeEndpoint(
   const versionWithoutBind = standalone ? 2 : 1;
   const version = bind === undefined ? versionWithoutBind : FORMATS.endpoint.version;
   const content = { version, port, ...(standalone ? { standalone } : {}), bind };
-  withFileErrors(home.folder, () => {
-    makeFolder(home.nodeFolder(cluster, ENDPOINT));
-    writeJson(endpointFile(home, cluster), content);
-  });
+  writeJson(home, endpointFile(home, cluster), content);
 }
 
 /** The commands repeat the settings, if they are known, because removing the endpoint forgets them. */

@@ -1,9 +1,6 @@
 /** The files in which the nodes keep their faults; see `contracts/faults/saved-fault.ts`. */
 
-import { lstatSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withFileErrors } from '../../../base/errors/user-error.js';
-import { makeFolder } from '../../../base/system/make-folder.js';
 import { type FaultIdentity, type FaultReport, journalFileName } from '../../../contracts/faults/journal.js';
 import { describeNodeFault, isForEveryNode } from '../../../contracts/faults/node-fault.js';
 import {
@@ -17,8 +14,6 @@ import { JournalSegment } from '../../../contracts/journal/journal-segment.js';
 import { JournalSummary } from '../../../contracts/journal/journal-summary.js';
 import { withFormatErrors } from '../../../contracts/versions/file-format.js';
 import type { Home } from './home.js';
-import { ifPresent, listFolder } from './presence.js';
-import { remove } from './remove.js';
 import { writeWhole } from './write-whole.js';
 
 /** So many journals outlast their faults, for reports and for tests that ask afterwards. */
@@ -30,8 +25,9 @@ const ENDED_JOURNALS_BYTES_MAX = 4 * 1024 * 1024;
 export function readFaults(home: Home, cluster: string, node: string): readonly SavedFault[] {
   const folder = home.nodeFaultsFolder(cluster, node);
   const nowMs = Date.now();
-  return listFolder(folder)
-    .flatMap((name) => (faultIdOf(name) === null ? [] : (readFault(join(folder, name)) ?? [])))
+  return home.machine
+    .listFolder(folder)
+    .flatMap((name) => (faultIdOf(name) === null ? [] : (readFault(home, join(folder, name)) ?? [])))
     .filter(({ untilMs }) => untilMs === null || untilMs > nowMs);
 }
 
@@ -42,10 +38,7 @@ export function faultNames(home: Home, cluster: string, node: string): readonly 
 
 export function writeFault(home: Home, cluster: string, node: string, fault: SavedFault): void {
   const folder = home.nodeFaultsFolder(cluster, node);
-  withFileErrors(home.folder, () => {
-    makeFolder(folder);
-    writeWhole(join(folder, faultFileName(fault.id)), encodeFault(fault));
-  });
+  writeWhole(home, join(folder, faultFileName(fault.id)), encodeFault(fault));
 }
 
 /** Gives nodes that are about to join those faults of the members that every node needs. */
@@ -64,7 +57,7 @@ export function passOnFaults(
 
 export function removeFault(home: Home, cluster: string, node: string, id: string): void {
   const file = join(home.nodeFaultsFolder(cluster, node), faultFileName(id));
-  withFileErrors(file, () => remove(file));
+  home.machine.remove(file);
 }
 
 /** Counts what can be read, and never throws: a fault must be listed and healed whatever has happened to its journal. */
@@ -86,14 +79,15 @@ export function removeOldJournals(home: Home, cluster: string, inForce: readonly
   const folder = home.faultJournalsFolder(cluster);
   const needed = inForce.map(journalFileName);
   try {
-    const ended = listFolder(folder)
+    const ended = home.machine
+      .listFolder(folder)
       .filter((name) => !needed.some((first) => name.startsWith(first)))
-      .map((name) => ({ name, status: lstatSync(join(folder, name)) }))
+      .map((name) => ({ name, status: home.machine.factsOf(join(folder, name)) ?? { mtimeMs: 0, size: 0 } }))
       .sort((one, other) => other.status.mtimeMs - one.status.mtimeMs);
     let bytesLeft = ENDED_JOURNALS_BYTES_MAX;
     for (const [place, { name, status }] of ended.entries()) {
       if (place < ENDED_JOURNALS_MAX && status.size <= bytesLeft) bytesLeft -= status.size;
-      else remove(join(folder, name));
+      else home.machine.remove(join(folder, name));
     }
   } catch {
     // This must not keep a fault from beginning or ending, and the next change of faults tries again.
@@ -101,6 +95,7 @@ export function removeOldJournals(home: Home, cluster: string, inForce: readonly
 }
 
 /** Null if the node has just removed it. */
-function readFault(file: string): SavedFault | null {
-  return ifPresent(file, () => withFormatErrors(() => decodeFault(readFileSync(file, 'utf8'), file)));
+function readFault(home: Home, file: string): SavedFault | null {
+  const text = home.machine.readText(file);
+  return text === null ? null : withFormatErrors(() => decodeFault(text, file));
 }

@@ -2,17 +2,13 @@
  * Recognizes what release 2cb29b9 left in a node's folder. The next release, 7a08f8db, mistook its durable marks for damage:
  * it replaced them and noted a loss, although nothing was lost. The data no longer shows that, but the node's log file does.
  */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withFileErrors } from '../../../base/errors/user-error.js';
 import { BEGUN_FILE } from '../../../server/wal/begun.js';
 import { SEGMENT_SUFFIX } from '../../../server/wal/log/segment-header.js';
 import { LOSS_FILE } from '../../../server/wal/loss.js';
 import { type ClusterRecord, foundersOf, nodeDataFolder } from './cluster-record.js';
 import type { Home } from './home.js';
 import { LogFileReader } from './node-log.js';
-import { isThere, listFolder } from './presence.js';
-import { remove } from './remove.js';
 
 const LOG_BYTES_MAX = 64 * 1024 * 1024;
 const DAMAGED_MARK = /the durable mark of .* is damaged/;
@@ -26,9 +22,11 @@ export function hasUncountedRuns(record: ClusterRecord, id: string): boolean {
 }
 
 /** Whether the folder has a log that no later release has opened. */
-export function hasFirstReleaseLog(dataFolder: string): boolean {
-  const hasLog = listFolder(join(dataFolder, 'log')).some((name) => name.endsWith(SEGMENT_SUFFIX));
-  return hasLog && !isThere(join(dataFolder, BEGUN_FILE));
+export function hasFirstReleaseLog(home: Home, dataFolder: string): boolean {
+  const hasLog = home.machine
+    .listFolder(join(dataFolder, 'log'))
+    .some((name) => name.endsWith(SEGMENT_SUFFIX));
+  return hasLog && !home.machine.isThere(join(dataFolder, BEGUN_FILE));
 }
 
 /**
@@ -37,7 +35,12 @@ export function hasFirstReleaseLog(dataFolder: string): boolean {
  */
 export function isFalseLoss(home: Home, record: ClusterRecord, id: string, report: string): boolean {
   if (!DAMAGED_MARK.test(report)) return false;
-  const lines = new LogFileReader(home.nodeLogFile(record.name, id), null, LOG_BYTES_MAX).next();
+  const lines = new LogFileReader(
+    home.machine,
+    home.nodeLogFile(record.name, id),
+    null,
+    LOG_BYTES_MAX,
+  ).next();
   let wasRecovering = false;
   for (const { fields, message } of lines.toReversed()) {
     if (fields.event === 'recoveryEnded') return false;
@@ -54,7 +57,5 @@ export function isFalseLoss(home: Home, record: ClusterRecord, id: string, repor
 /** Call it before the node's next run is counted, which syncs the folder. */
 export function forgetFalseLoss(home: Home, record: ClusterRecord, id: string): void {
   const file = join(nodeDataFolder(home, record, id), LOSS_FILE);
-  withFileErrors(file, () => {
-    if (isThere(file) && isFalseLoss(home, record, id, readFileSync(file, 'utf8'))) remove(file);
-  });
+  if (isFalseLoss(home, record, id, home.machine.readText(file) ?? '')) home.machine.remove(file);
 }

@@ -1,10 +1,6 @@
 /** The home folder of conclave and the paths inside it. */
 
-import { randomUUID } from 'node:crypto';
-import { realpathSync } from 'node:fs';
-import { homedir, tmpdir, userInfo } from 'node:os';
-import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
-import { UserError } from '../../../base/errors/user-error.js';
+import { join } from 'node:path';
 import {
   CONFIGURATION_FILE,
   FAULTS_FOLDER,
@@ -14,12 +10,14 @@ import {
 import { JOURNALS_FOLDER } from '../../../contracts/faults/journal.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { NamedCluster } from '../../api/backend.js';
+import type { Machine } from '../machine.js';
 
-/** Only computes paths, all absolute; reads and creates nothing. */
+/** Computes paths, which are all absolute. Whatever is done with them goes through `machine`. */
 export class Home {
   /** `isSeenFromProject`: the user works in a project, where a command without `-c` does not reach the cluster `default`. */
   constructor(
     readonly folder: string,
+    readonly machine: Machine,
     private readonly isSeenFromProject = false,
   ) {}
 
@@ -119,46 +117,6 @@ export class Home {
   lockFile(cluster: string): string {
     return join(this.locksFolder, `${cluster}.lock`);
   }
-}
-
-/**
- * `CONCLAVE_HOME`, or else `conclave` in the XDG data folder. As the XDG specification requires, a relative
- * `XDG_DATA_HOME` is ignored: each working directory would get its own home. Symbolic links are resolved, so
- * that all processes of a cluster have the same path on their command line.
- */
-export function resolveHome(environment: NodeJS.ProcessEnv): Home {
-  const given = environment.XDG_DATA_HOME ?? '';
-  const dataFolder = (): string => (isAbsolute(given) ? given : join(userFolder(), '.local', 'share'));
-  return new Home(withoutLinks(resolve(environment.CONCLAVE_HOME || join(dataFolder(), 'conclave'))));
-}
-
-/** A folder that does not exist yet gets the path that it will have once the first write has created it. */
-export function withoutLinks(folder: string): string {
-  try {
-    return realpathSync(folder);
-  } catch {
-    const parent = dirname(folder);
-    return parent === folder ? folder : join(withoutLinks(parent), basename(folder));
-  }
-}
-
-/** Services and containers may have an empty or relative `HOME`; then the user database has the folder. */
-function userFolder(): string {
-  try {
-    const folder = homedir();
-    return isAbsolute(folder) ? folder : userInfo().homedir;
-  } catch {
-    throw new UserError(
-      'NO_HOME',
-      'This user has no home folder.',
-      'Set CONCLAVE_HOME to a folder for the files of conclave.',
-    );
-  }
-}
-
-/** The folder does not exist yet: the cluster creates it, and removes it in the end. */
-export function temporaryHome(): Home {
-  return new Home(join(realpathSync(tmpdir()), `conclave-${randomUUID()}`));
 }
 
 /** The lock that reserves the name of a temporary cluster. No cluster can have this name. */

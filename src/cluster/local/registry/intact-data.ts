@@ -3,7 +3,6 @@
  * data. If those are no majority, the others cannot be restored from them.
  */
 
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
 import { REMOVED_CODE } from '../../../contracts/configuration/configuration.js';
@@ -26,7 +25,6 @@ import { checkDataFolders } from './data-folders.js';
 import { isFalseLoss } from './first-release.js';
 import type { Home } from './home.js';
 import { LogFileReader } from './node-log.js';
-import { ifPresent } from './presence.js';
 
 const LOG_BYTES_MAX = 64 * 1024;
 
@@ -108,7 +106,7 @@ export function lastFatalLine(home: Home, record: ClusterRecord, id: string): Lo
 
 /** The end of a node's log. */
 export function lastLines(home: Home, record: ClusterRecord, id: string): readonly LogLine[] {
-  const reader = new LogFileReader(home.nodeLogFile(record.name, id), null, LOG_BYTES_MAX);
+  const reader = new LogFileReader(home.machine, home.nodeLogFile(record.name, id), null, LOG_BYTES_MAX);
   return [...reader.next(), ...reader.rest()];
 }
 
@@ -133,7 +131,7 @@ export function readNodeLoss(home: Home, record: ClusterRecord, id: string): Los
   );
   return ofGroups.reduce(
     (greatest, [, loss]) => greaterLoss(greatest, loss),
-    readLossIn(nodeDataFolder(home, record, id), record, id),
+    readLossIn(home, nodeDataFolder(home, record, id), record, id),
   );
 }
 
@@ -143,15 +141,15 @@ export function readGroupLosses(home: Home, record: ClusterRecord, id: string): 
     record.sharding === undefined ? [] : [GROUP_ID, ...shardIds(record.sharding.shards).map(groupOf)];
   return new Map(
     groups.flatMap((group) => {
-      const loss = readLossIn(groupFolder(nodeDataFolder(home, record, id), group), record, id);
+      const loss = readLossIn(home, groupFolder(nodeDataFolder(home, record, id), group), record, id);
       return loss === null ? [] : [[group, loss] as const];
     }),
   );
 }
 
-export function readLossIn(folder: string, record: ClusterRecord, id: string): Loss | null {
+export function readLossIn(home: Home, folder: string, record: ClusterRecord, id: string): Loss | null {
   const file = join(folder, LOSS_FILE);
-  const text = ifPresent(file, () => readFileSync(file, 'utf8'));
+  const text = home.machine.readText(file);
   if (text === null) return null;
   const loss = decodeLoss(text);
   if (loss !== null) return loss;

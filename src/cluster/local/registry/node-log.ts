@@ -1,10 +1,8 @@
 /** Reads the log file of a node: one JSON object per line (pino), possibly mixed with plain text. */
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
-import { explainReadError } from '../../../base/errors/user-error.js';
 import { isObject, tryParseJson } from '../../../base/text/json.js';
 import type { LogLevel, LogLine } from '../../api/observer.js';
-import { ifPresent } from './presence.js';
+import type { Files } from '../machine.js';
 
 const STANDARD_FIELDS = new Set(['level', 'time', 'msg', 'pid', 'hostname', 'node']);
 /** In pino's order, where they are numbered 10, 20 and so on. */
@@ -45,6 +43,7 @@ export class LogFileReader {
 
   /** `offset`: the first byte to read; null: start at most `bytesMax` bytes before the end. */
   constructor(
+    private readonly files: Files,
     private readonly path: string,
     private offset: number | null,
     private readonly bytesMax: number,
@@ -68,29 +67,16 @@ export class LogFileReader {
 
   /** `cut`: the text starts in the middle of the file, probably in the middle of a line. */
   private readNew(): { text: string; cut: boolean } {
-    const descriptor = openIfThere(this.path);
-    if (descriptor === null) return { text: '', cut: false };
-    try {
-      const { size } = fstatSync(descriptor);
-      // A file that became shorter was replaced, so read it from the start.
-      const start =
-        this.offset !== null && this.offset <= size ? this.offset : Math.max(0, size - this.bytesMax);
-      const cut = this.offset === null && start > 0;
-      const buffer = Buffer.alloc(size - start);
-      const length = readSync(descriptor, buffer, 0, buffer.length, start);
-      this.offset = start + length;
-      return { text: this.decoder.write(buffer.subarray(0, length)), cut };
-    } catch (error) {
-      throw explainReadError(error, this.path);
-    } finally {
-      closeSync(descriptor);
-    }
+    const size = this.files.factsOf(this.path)?.size;
+    if (size === undefined) return { text: '', cut: false };
+    // A file that became shorter was replaced, so read it from the start.
+    const start =
+      this.offset !== null && this.offset <= size ? this.offset : Math.max(0, size - this.bytesMax);
+    const cut = this.offset === null && start > 0;
+    const bytes = this.files.readBytes(this.path, start) ?? Buffer.alloc(0);
+    this.offset = start + bytes.length;
+    return { text: this.decoder.write(bytes), cut };
   }
-}
-
-/** Null if the file does not exist. Throws `HOME_NOT_READABLE`. */
-function openIfThere(path: string): number | null {
-  return ifPresent(path, () => openSync(path, 'r'));
 }
 
 function parseObject(raw: string): Record<string, unknown> | null {

@@ -3,40 +3,21 @@
  * if its owner no longer runs, here or in another container; otherwise others wait for it.
  */
 
-import { randomBytes } from 'node:crypto';
-import { linkSync, readFileSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
-import {
-  attempt,
-  explainFileError,
-  explainReadError,
-  systemErrorCode,
-  UserError,
-  withFileErrors,
-} from '../../../base/errors/user-error.js';
+import { attempt, hasCode, UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { isOtherPidNamespace } from '../../../base/process/namespaces.js';
-import {
-  identityOf,
-  isProcessIdentity,
-  type ProcessIdentity,
-} from '../../../base/process/process-identity.js';
-import { makeFolder } from '../../../base/system/make-folder.js';
-import { Deadline, poll } from '../../../base/system/poll.js';
+import { isProcessIdentity } from '../../../base/process/process-identity.js';
+import { Deadline } from '../../../base/system/poll.js';
 import { tryParseJson } from '../../../base/text/json.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
+import type { Holder } from '../machine.js';
 import { makeRoom } from './full-disk.js';
-import { announce, type Holder, isAlive, newHolder, removeDeadSockets, withdraw } from './holders.js';
 import type { Home } from './home.js';
-import { ifPresent, isAbsence, listFolder } from './presence.js';
-import { removeIfEmpty } from './registry.js';
-import { remove } from './remove.js';
 import { writeWhole } from './write-whole.js';
 
 const BRIEF_RETRY_MS = 2;
 const BRIEF_WAIT_MS_MAX = 5000;
 /** Breaking a lock takes microseconds, so the owner of an older breaker file must have died. */
 const BREAKER_AGE_MS_MAX = 5000;
-/** Not a secret: other users who may enter the folder need to see what they are waiting for. */
-const LOCK_MODE = 0o644;
 /** The operations that change the members, and so can make requests fail. */
 const DISTURBING = /^(?:node (?!kill|pause|resume|stop|start)|recover|upgrade)/;
 /** The operations that stop or start nodes on purpose. */
@@ -95,16 +76,17 @@ export function readLock(home: Home, cluster: string): { owner: LockOwner | null
   const file = home.lockFile(cluster);
   try {
     for (;;) {
-      const text = readFileSync(file, 'utf8');
+      const text = home.machine.readText(file);
+      if (text === null) return null;
       const owner = parseOwner(text);
-      if (owner !== null && isAlive(home.locksFolder, owner.process)) return { owner, stale: false };
+      if (owner !== null && home.machine.isAlive(home.locksFolder, owner.process))
+        return { owner, stale: false };
       // The owner may have finished while it was asked, and another may have taken the lock.
-      if (readFileSync(file, 'utf8') === text) return { owner, stale: true };
+      if (home.machine.readText(file) === text) return { owner, stale: true };
     }
   } catch (error) {
-    if (isAbsence(error)) return null;
-    if (isForbidden(error)) return { owner: null, stale: false };
-    throw explainReadError(error, file);
+    if (hasCode(error, 'HOME_NOT_READABLE')) return { owner: null, stale: false };
+    throw error;
   }
 }
 
@@ -115,29 +97,27 @@ export function isRestartingNodes(home: Home, cluster: string): boolean {
 
 /** The names of all locks, including stale ones. */
 export function listLocks(home: Home): readonly string[] {
-  return listFolder(home.locksFolder).flatMap((file) => /^(.*)\.lock$/.exec(file)?.[1] ?? []);
+  return home.machine.listFolder(home.locksFolder).flatMap((file) => /^(.*)\.lock$/.exec(file)?.[1] ?? []);
 }
 
 /** Removes the lock if its owner no longer runs. Returns whether the lock is free now. */
 export function breakStaleLock(home: Home, cluster: string): boolean {
   const file = home.lockFile(cluster);
   const breaker = `${file}.breaking`;
-  try {
-    writeFileSync(breaker, '', { flag: 'wx' });
-  } catch (error) {
-    if (systemErrorCode(error) !== 'EEXIST') throw explainFileError(error, breaker);
-    removeOldBreaker(breaker);
+  if (!withFileErrors(breaker, () => home.machine.createLock(breaker, ''))) {
+    const sinceMs = attempt(() => home.machine.factsOf(breaker)?.mtimeMs) ?? Number.POSITIVE_INFINITY;
+    if (home.machine.wallMs() - sinceMs > BREAKER_AGE_MS_MAX) attempt(() => home.machine.remove(breaker));
     return false;
   }
   try {
     // Read it again now that no one else can break it: the lock may have a new owner.
     const lock = readLock(home, cluster);
     if (lock?.stale !== true) return lock === null;
-    withFileErrors(file, () => unlinkSync(file));
-    withdraw(home.locksFolder, lock.owner?.process);
+    home.machine.remove(file);
+    home.machine.withdraw(home.locksFolder, lock.owner?.process);
     return true;
   } finally {
-    remove(breaker);
+    home.machine.remove(breaker);
   }
 }
 
@@ -145,7 +125,7 @@ export function breakStaleLock(home: Home, cluster: string): boolean {
 export function withBriefLock<T>(home: Home, name: string, operation: string, work: () => T): T {
   const deadline = new Deadline(BRIEF_WAIT_MS_MAX);
   for (;;) {
-    const outcome = tryToTake(home, name, { process: ownIdentity(), operation }, false);
+    const outcome = tryToTake(home, name, { process: home.machine.ownIdentity(), operation }, false);
     if (typeof outcome === 'string') break;
     if (deadline.isOver) throw busyError(name, outcome.heldBy);
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BRIEF_RETRY_MS);
@@ -164,18 +144,16 @@ export function takeFreeLock(home: Home, name: string, owner: LockOwner): boolea
 
 /** Takes over a lock that another process has taken for this one, so that other containers still see it after that one has ended. */
 export function adoptLock(home: Home, name: string, operation: string): void {
-  const owner = { process: newHolder(ownIdentity()), operation };
-  withFileErrors(home.folder, () => {
-    makeFolder(home.locksFolder);
-    announce(home.locksFolder, owner.process);
-    writeWhole(home.lockFile(name), JSON.stringify(owner), LOCK_MODE, { flush: false });
-  });
+  const owner = { process: home.machine.newHolder(home.machine.ownIdentity()), operation };
+  home.machine.makeFolder(home.locksFolder);
+  home.machine.announce(home.locksFolder, owner.process);
+  writeWhole(home, home.lockFile(name), JSON.stringify(owner), { isPublic: true, sync: 'nothing' });
 }
 
 function takeLock(home: Home, cluster: string, operation: string, wait: LockWait): Promise<() => void> {
-  const owner = { process: ownIdentity(), operation };
+  const owner = { process: home.machine.ownIdentity(), operation };
   let hasReported = false;
-  return poll(wait, (deadline) => {
+  return home.machine.poll(wait, (deadline) => {
     const outcome = tryToTake(home, cluster, owner, wait.isOptional === true);
     if (outcome === 'disk not writable') return () => undefined;
     if (outcome === 'taken') return () => releaseLock(home, cluster);
@@ -196,8 +174,15 @@ function tryToTake(
   isOptional: boolean,
 ): 'taken' | 'disk not writable' | { readonly heldBy: LockOwner | null } {
   for (;;) {
-    const outcome = tryLock(home, name, owner, isOptional);
-    if (outcome !== 'held by another') return outcome;
+    const holder = home.machine.newHolder(owner.process);
+    const text = JSON.stringify({ ...owner, process: holder });
+    try {
+      if (withFileErrors(home.folder, () => home.machine.createLock(home.lockFile(name), text, holder)))
+        return 'taken';
+    } catch (error) {
+      if (isOptional && hasCode(error, 'DISK_FULL', 'DISK_READ_ONLY')) return 'disk not writable';
+      throw error;
+    }
     const lock = readLock(home, name);
     if (lock !== null && !(lock.stale && breakStaleLock(home, name))) return { heldBy: lock.owner };
   }
@@ -216,68 +201,18 @@ export function busyError(cluster: string, owner: LockOwner | null): UserError {
   );
 }
 
-/** Creates the file with its content in one step, so that no process reads half a lock. */
-function tryLock(
-  home: Home,
-  cluster: string,
-  owner: LockOwner,
-  isOptional: boolean,
-): 'taken' | 'held by another' | 'disk not writable' {
-  const file = home.lockFile(cluster);
-  return withFileErrors(home.folder, () => {
-    const draft = `${file}.${process.pid}-${randomBytes(4).toString('hex')}`;
-    const holder = newHolder(owner.process);
-    try {
-      makeFolder(home.locksFolder);
-      writeFileSync(draft, JSON.stringify({ ...owner, process: holder }), { mode: LOCK_MODE });
-      announce(home.locksFolder, holder);
-      linkSync(draft, file);
-      return 'taken';
-    } catch (error) {
-      withdraw(home.locksFolder, holder);
-      const code = systemErrorCode(error);
-      // ENOENT: another command removed the empty folder between the two steps.
-      if (code === 'EEXIST' || code === 'ENOENT') return 'held by another';
-      if (isOptional && (code === 'ENOSPC' || code === 'EROFS')) return 'disk not writable';
-      throw error;
-    } finally {
-      remove(draft);
-      removeIfEmpty(home.locksFolder);
-    }
-  });
-}
-
 /** Only for the owner of the lock. */
 export function releaseLock(home: Home, cluster: string): void {
   const file = home.lockFile(cluster);
-  const text = attempt(() => ifPresent(file, () => readFileSync(file, 'utf8')));
-  withFileErrors(file, () => remove(file));
-  withdraw(home.locksFolder, parseOwner(text ?? '')?.process);
-  removeDeadSockets(home.locksFolder);
-  removeIfEmpty(home.locksFolder);
-}
-
-export function ownIdentity(): ProcessIdentity {
-  const identity = identityOf(process.pid);
-  if (identity !== null) return identity;
-  throw new Error('this process cannot find itself in the process table');
-}
-
-function removeOldBreaker(breaker: string): void {
-  try {
-    if (Date.now() - statSync(breaker).mtimeMs > BREAKER_AGE_MS_MAX) unlinkSync(breaker);
-  } catch {
-    // Its owner has just removed it.
-  }
+  const text = attempt(() => home.machine.readText(file));
+  home.machine.remove(file);
+  home.machine.withdraw(home.locksFolder, parseOwner(text ?? '')?.process);
+  home.machine.removeDeadSockets(home.locksFolder);
+  home.machine.removeIfEmpty(home.locksFolder);
 }
 
 function parseOwner(text: string): LockOwner | null {
   const parsed: Partial<Record<keyof LockOwner, unknown>> = Object(tryParseJson(text));
   if (!isProcessIdentity(parsed.process) || typeof parsed.operation !== 'string') return null;
   return { process: parsed.process, operation: parsed.operation };
-}
-
-function isForbidden(error: unknown): boolean {
-  const code = systemErrorCode(error);
-  return code === 'EACCES' || code === 'EPERM';
 }

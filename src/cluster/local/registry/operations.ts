@@ -1,5 +1,6 @@
 /** Saves operations of several steps in the record of their cluster. The caller holds the operation lock to change them. */
 
+import { isOtherPidNamespace } from '../../../base/process/namespaces.js';
 import { clusterChanged } from '../../api/clusters.js';
 import {
   isSameOperation,
@@ -9,14 +10,13 @@ import {
   operationOf,
   type UnfinishedOperation,
 } from '../../api/operation.js';
+import type { Holder } from '../machine.js';
 import { type ClusterRecord, readClusterRecord, type SavedOperation } from './cluster-record.js';
-import { announce, type Holder, isAlive, isRival, newHolder, withdraw } from './holders.js';
 import type { Home } from './home.js';
 import { digestsAfter } from './loaded-files.js';
-import { busyError, type LockWait, ownIdentity, readLock, withOperationLock } from './operation-lock.js';
+import { busyError, type LockWait, readLock, withOperationLock } from './operation-lock.js';
 import { isSameCluster, presentRecord } from './present-record.js';
 import { saveClusterRecord } from './registry.js';
-import { remove } from './remove.js';
 import { copyToNodes } from './restore-record.js';
 
 export { operationOf } from '../../api/operation.js';
@@ -32,9 +32,9 @@ export function saveOperation(home: Home, known: ClusterRecord, operation: Saved
   const record = withOperation(present, operation);
   const former = workerOn(present, operation);
   const isTakenOver = former?.socket !== operation.worker?.socket;
-  if (isTakenOver) announce(home.clusterFolder(record.name), operation.worker);
+  if (isTakenOver) home.machine.announce(home.clusterFolder(record.name), operation.worker);
   saveClusterRecord(home, record);
-  if (isTakenOver) withdraw(home.clusterFolder(record.name), former);
+  if (isTakenOver) home.machine.withdraw(home.clusterFolder(record.name), former);
   return record;
 }
 
@@ -48,13 +48,13 @@ export function endOperation(
   const present = presentRecord(home, known);
   const record = { ...present, ...result, operations: othersThan(present, operation) };
   saveClusterRecord(home, record);
-  withdraw(home.clusterFolder(record.name), workerOn(present, operation));
+  home.machine.withdraw(home.clusterFolder(record.name), workerOn(present, operation));
   return record;
 }
 
 /** This process as the worker on an operation. Its socket belongs into the folder of the cluster. */
-export function ownWorker(): Holder {
-  return newHolder(ownIdentity());
+export function ownWorker(home: Home): Holder {
+  return home.machine.newHolder(home.machine.ownIdentity());
 }
 
 export function workerOn({ operations }: ClusterRecord, operation: Operation): Holder | undefined {
@@ -71,7 +71,11 @@ export function unfinishedOf(
 ): readonly UnfinishedOperation[] {
   return operations.map(({ command, kind, worker }) => {
     if (worker !== undefined)
-      return { kind, command, pid: isAlive(home.clusterFolder(name), worker) ? worker.pid : null };
+      return {
+        kind,
+        command,
+        pid: home.machine.isAlive(home.clusterFolder(name), worker) ? worker.pid : null,
+      };
     const lock = readLock(home, name);
     return {
       kind,
@@ -99,11 +103,15 @@ export function markOperation(
       return;
     }
     const worker = workerOn(record, operation);
-    if (worker !== undefined && isRival(home.clusterFolder(record.name), worker)) {
+    if (worker !== undefined && isRival(home, home.clusterFolder(record.name), worker)) {
       throw busyError(known.name, { process: worker, operation: operation.kind });
     }
     if (state !== 'ended') {
-      saveOperation(home, record, state === 'running' ? { ...operation, worker: ownWorker() } : operation);
+      saveOperation(
+        home,
+        record,
+        state === 'running' ? { ...operation, worker: ownWorker(home) } : operation,
+      );
       return;
     }
     const { loaded, pastBeginning } = wait;
@@ -112,6 +120,12 @@ export function markOperation(
       ...(pastBeginning && { pastBeginning }),
     });
     if (pastBeginning) copyToNodes(home, ended, { pastBeginning });
-    if (operationOf(ended, 'move') === undefined) remove(home.moveJournalFile(known.name));
+    if (operationOf(ended, 'move') === undefined) home.machine.remove(home.moveJournalFile(known.name));
   });
+}
+
+/** Whether the worker is alive, and is not this process. */
+export function isRival({ machine }: Home, folder: string, worker: Holder): boolean {
+  const isOwn = worker.pid === machine.ownIdentity().pid && !isOtherPidNamespace(worker.pidNamespace);
+  return !isOwn && machine.isAlive(folder, worker);
 }

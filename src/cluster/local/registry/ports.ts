@@ -1,7 +1,7 @@
 /** Chooses ports on the loopback interface. Another program may still take one before the node binds it. */
-import { createServer } from 'node:net';
-import { systemErrorCode, UserError, usageError } from '../../../base/errors/user-error.js';
+import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { PORT_MAX, PORT_MIN } from '../../../contracts/settings/cluster-settings.js';
+import type { Home } from './home.js';
 
 export const LOOPBACK = '127.0.0.1';
 /** How far the ports of one purpose are above those of the previous one. */
@@ -23,21 +23,6 @@ export function portsOf({ clientPort, etcdPort, peerPort }: NodePorts): readonly
 /** Whether the nodes need a port for etcd. */
 export interface PortNeeds {
   readonly forEtcd: boolean;
-}
-
-/**
- * Whether no program listens on the port right now. Throws `PORT_FORBIDDEN` if this user may not listen
- * there.
- */
-export function isPortFree(port: number): Promise<boolean> {
-  return new Promise((resolve, reject) => {
-    const server = createServer();
-    server.once('error', (error) => {
-      if (systemErrorCode(error) === 'EACCES') reject(portForbiddenError(port));
-      else resolve(false);
-    });
-    server.listen({ port, host: LOOPBACK, exclusive: true }, () => server.close(() => resolve(true)));
-  });
 }
 
 export interface PortSource {
@@ -64,6 +49,7 @@ export async function chooseFreePorts(
 
 /** Exactly the ports that start at `basePort`; throws if one of them is taken. `reservationOf` says why a port is reserved, or returns null. */
 export async function requirePorts(
+  home: Home,
   count: number,
   basePort: number,
   reservationOf: (port: number) => string | null,
@@ -84,17 +70,10 @@ export async function requirePorts(
   for (const port of ofNodes.flatMap(portsOf)) {
     const reservation = reservationOf(port);
     if (reservation !== null) throw portTakenError(port, reservation);
-    if (!(await isPortFree(port))) throw portTakenError(port, 'another program is listening there');
+    if (!(await home.machine.isPortFree(port)))
+      throw portTakenError(port, 'another program is listening there');
   }
   return ofNodes;
-}
-
-function portForbiddenError(port: number): UserError {
-  return new UserError(
-    'PORT_FORBIDDEN',
-    `You may not listen on port ${port}.`,
-    'Choose a higher port with --base-port.',
-  );
 }
 
 function portTakenError(port: number, reason: string): UserError {

@@ -5,7 +5,6 @@
 
 import { randomBytes, randomUUID } from 'node:crypto';
 import { join, relative } from 'node:path';
-import { withFileErrors } from '../../../base/errors/user-error.js';
 import { SURVIVOR_FILE } from '../../../contracts/configuration/configuration.js';
 import { operationOf } from '../../api/operation.js';
 import { recoverCommand } from '../../api/operation-commands.js';
@@ -14,7 +13,6 @@ import { adoptDataFolder, checkDataFolders } from './data-folders.js';
 import type { Home } from './home.js';
 import { withOperation } from './operations.js';
 import { saveClusterRecord } from './registry.js';
-import { remove } from './remove.js';
 import { writeWhole } from './write-whole.js';
 
 /**
@@ -52,11 +50,9 @@ export function completeRecovery(home: Home, record: ClusterRecord): ClusterReco
     const others = recovery.intact.map(
       (other) => `${relative(folder, nodeDataFolder(home, record, other))}\n`,
     );
-    withFileErrors(folder, () => {
-      writeWhole(join(folder, SURVIVOR_FILE), others.join(''));
-      // A partition of the former cluster would cut off every new node.
-      remove(home.nodeFaultsFolder(record.name, id));
-    });
+    writeWhole(home, join(folder, SURVIVOR_FILE), others.join(''));
+    // A partition of the former cluster would cut off every new node.
+    home.machine.remove(home.nodeFaultsFolder(record.name, id));
     adoptDataFolder(home, record, id);
   }
   const prepared = withOperation(record, { ...recovery, isPrepared: true });

@@ -1,32 +1,24 @@
 /** Writes the registry of clusters: one file per cluster. */
 
-import { renameSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { attempt, UserError, withFileErrors } from '../../../base/errors/user-error.js';
-import { makeFolder } from '../../../base/system/make-folder.js';
+import { UserError } from '../../../base/errors/user-error.js';
 import { markStep } from '../../../base/system/step.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
 import type { ClusterRecord } from './cluster-record.js';
 import type { Home } from './home.js';
-import { PortClaims } from './port-claims.js';
-import { isThere, listFolder } from './presence.js';
-import { remove } from './remove.js';
 import { writeJson } from './write-whole.js';
 
 /** Throws a `UserError` if the home folder cannot be written. The caller holds the operation lock. */
 export function saveClusterRecord(home: Home, record: ClusterRecord): void {
-  withFileErrors(home.folder, () => {
-    makeFolder(home.clusterFolder(record.name));
-    const { needsOption: _, operations = [], ...settled } = record;
-    const saved = {
-      ...settled,
-      ...(operations.length > 0 && { operations }),
-      version: versionFor('cluster', record),
-    };
-    markStep();
-    writeJson(home.recordFile(record.name), saved);
-    markStep();
-  });
+  const { needsOption: _, operations = [], ...settled } = record;
+  const saved = {
+    ...settled,
+    ...(operations.length > 0 && { operations }),
+    version: versionFor('cluster', record),
+  };
+  markStep();
+  writeJson(home, home.recordFile(record.name), saved);
+  markStep();
 }
 
 /** Keeps commands on data from starting the cluster, because the user has taken over. Stopping must also work on a full disk. */
@@ -47,24 +39,20 @@ export function keepStopped(home: Home, record: ClusterRecord): ClusterRecord {
 export function removeCluster(home: Home, name: string): void {
   const folder = home.clusterFolder(name);
   const record = home.recordFile(name);
-  const parts = listFolder(folder).map((part) => join(folder, part));
+  const parts = home.machine.listFolder(folder).map((part) => join(folder, part));
   const others = parts.filter((part) => part !== record);
-  for (const path of [home.ephemeralFolder(name), ...others, folder]) {
-    withFileErrors(path, () => remove(path));
-  }
-  for (const folder of [home.clustersFolder, home.ephemeralClustersFolder]) removeIfEmpty(folder);
-  new PortClaims({ home, name }).removeAll();
+  for (const path of [home.ephemeralFolder(name), ...others, folder]) home.machine.remove(path);
+  for (const folder of [home.clustersFolder, home.ephemeralClustersFolder])
+    home.machine.removeIfEmpty(folder);
+  home.machine.portClaims(home.clusterFolder(name)).removeAll();
 }
 
 /** Moves what a repair discards into `Home.asideFolder`. Returns its new path; null if it does not exist. */
 export function setAside(home: Home, cluster: string | null, path: string, name: string): string | null {
-  if (!isThere(path)) return null;
+  if (!home.machine.isThere(path)) return null;
   const folder = home.asideFolder(cluster);
-  const place = join(folder, `${name}-${new Date().toISOString().replaceAll(':', '')}`);
-  withFileErrors(path, () => {
-    makeFolder(folder);
-    renameSync(path, place);
-  });
+  const place = join(folder, `${name}-${new Date(home.machine.wallMs()).toISOString().replaceAll(':', '')}`);
+  home.machine.move(path, place);
   return place;
 }
 
@@ -74,10 +62,4 @@ export function setClusterAside(home: Home, name: string): string {
   const place = setAside(home, null, home.clusterFolder(name), name);
   removeCluster(home, name);
   return place ?? home.asideFolder(null);
-}
-
-/** Does nothing if the folder is not empty or does not exist. */
-export function removeIfEmpty(folder: string): void {
-  // It fails if the folder is not empty, or already removed.
-  attempt(() => rmdirSync(folder));
 }

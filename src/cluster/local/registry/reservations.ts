@@ -1,15 +1,9 @@
 /** The addresses that `env` has handed out for clusters that do not exist yet. The first start of each takes its address over. */
-import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { attempt, withFileErrors } from '../../../base/errors/user-error.js';
-import { makeFolder } from '../../../base/system/make-folder.js';
+import { attempt } from '../../../base/errors/user-error.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
-import { readJsonFile } from './cluster-record.js';
 import type { Home } from './home.js';
-import { listFolder } from './presence.js';
-import { removeIfEmpty } from './registry.js';
-import { remove } from './remove.js';
 import { writeJson } from './write-whole.js';
 
 /** No cluster can have this name. */
@@ -26,7 +20,7 @@ export interface Reservation {
 /** Null if there is none. A damaged one counts as none, because `env` can simply make another. */
 export function readReservation(home: Home, name: string): Reservation | null {
   const file = fileOf(home, name);
-  const parsed = attempt(() => readJsonFile(file));
+  const parsed = attempt(() => home.machine.readJson(file));
   checkFormat('reservation', file, parsed);
   const { folder, password, port } = Object(parsed);
   return typeof folder === 'string' && typeof password === 'string' && Number.isInteger(port)
@@ -36,12 +30,12 @@ export function readReservation(home: Home, name: string): Reservation | null {
 
 export function reservedPorts(home: Home, except: string): readonly number[] {
   return allReservations(home).flatMap(([name, { folder, port }]) =>
-    name !== except && existsSync(folder) ? port : [],
+    name !== except && home.machine.isThere(folder) ? port : [],
   );
 }
 
 function allReservations(home: Home): readonly (readonly [name: string, reservation: Reservation])[] {
-  return listFolder(home.reservationsFolder).flatMap((file) => {
+  return home.machine.listFolder(home.reservationsFolder).flatMap((file) => {
     const name = basename(file, '.json');
     const reservation = attempt(() => readReservation(home, name));
     return reservation ? [[name, reservation] as const] : [];
@@ -51,16 +45,13 @@ function allReservations(home: Home): readonly (readonly [name: string, reservat
 /** Also forgets those of checkouts that are gone. */
 export function saveReservation(home: Home, name: string, reservation: Reservation): void {
   for (const [other, { folder }] of allReservations(home))
-    if (!existsSync(folder)) removeReservation(home, other);
-  withFileErrors(home.folder, () => {
-    makeFolder(home.reservationsFolder);
-    writeJson(fileOf(home, name), { version: FORMATS.reservation.version, ...reservation });
-  });
+    if (!home.machine.isThere(folder)) removeReservation(home, other);
+  writeJson(home, fileOf(home, name), { version: FORMATS.reservation.version, ...reservation });
 }
 
 export function removeReservation(home: Home, name: string): void {
-  withFileErrors(home.folder, () => remove(fileOf(home, name)));
-  removeIfEmpty(home.reservationsFolder);
+  home.machine.remove(fileOf(home, name));
+  home.machine.removeIfEmpty(home.reservationsFolder);
 }
 
 function fileOf(home: Home, name: string): string {

@@ -1,26 +1,26 @@
 /**
  * Restores a lost or damaged cluster record from the configuration of a node, which holds nearly all of it.
  */
-import { lstatSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
+import { hasCode } from '../../../base/errors/user-error.js';
 import { isObject } from '../../../base/text/json.js';
 import type { NodeConfiguration } from '../../../contracts/configuration/configuration.js';
 import { storedSettingsOf } from '../../../contracts/settings/cluster-settings.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
-import { type ClusterRecord, isRecord, readJsonFile } from './cluster-record.js';
+import { type ClusterRecord, isRecord } from './cluster-record.js';
 import { runsOnDisk } from './data-folders.js';
 import type { Home } from './home.js';
-import { isThere, listFolder } from './presence.js';
 import { writeWhole } from './write-whole.js';
 
 /** Null if no node has a valid configuration. Writes nothing. */
 export function recordFromNodes(home: Home, name: string): ClusterRecord | null {
-  const files = listFolder(home.clusterFolder(name))
+  const timeOf = (file: string): number => home.machine.factsOf(file)?.mtimeMs ?? 0;
+  const files = home.machine
+    .listFolder(home.clusterFolder(name))
     .map((node) => home.nodeConfigurationFile(name, node))
-    .filter(isThere)
-    .sort((one, other) => lstatSync(other).mtimeMs - lstatSync(one).mtimeMs);
+    .filter(home.machine.isThere)
+    .sort((one, other) => timeOf(other) - timeOf(one));
   for (const file of files) {
     // Use the newest one: the cluster may have moved to other ports since the others were written.
     const record = parseConfiguration(home, name, file);
@@ -37,17 +37,15 @@ export function copyToNodes(
 ): void {
   for (const { id } of members) {
     const file = home.nodeConfigurationFile(name, id);
-    const configuration = readIfSound(file);
+    const configuration = readIfSound(home, file);
     if (!isObject(configuration)) continue;
     checkFormat('node', file, configuration);
-    withFileErrors(file, () =>
-      writeWhole(file, JSON.stringify({ ...configuration, ...fields }, null, 2), 0o600),
-    );
+    writeWhole(home, file, JSON.stringify({ ...configuration, ...fields }, null, 2));
   }
 }
 
 function parseConfiguration(home: Home, name: string, file: string): ClusterRecord | null {
-  const configuration = readIfSound(file);
+  const configuration = readIfSound(home, file);
   checkFormat('node', file, configuration);
   if (
     !isObject(configuration) ||
@@ -83,7 +81,7 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
     ephemeral: dirname(configuration.dataFolder) === home.ephemeralFolder(name),
     portsFixed: false,
     formed: true,
-    createdMs: Date.now(),
+    createdMs: home.machine.wallMs(),
   };
   return isRecord(record) ? record : null;
 }
@@ -94,11 +92,11 @@ function isSameList(founders: unknown, members: unknown): boolean {
   return JSON.stringify(names) === JSON.stringify(founders);
 }
 
-function readIfSound(file: string): unknown {
+function readIfSound(home: Home, file: string): unknown {
   try {
-    return readJsonFile(file);
+    return home.machine.readJson(file);
   } catch (error) {
-    if (error instanceof UserError && error.code === 'DAMAGED_FILE') return null;
+    if (hasCode(error, 'DAMAGED_FILE')) return null;
     throw error;
   }
 }

@@ -1,15 +1,13 @@
 /** Keeps the data of an earlier release readable by that release, until the user asks for an upgrade. */
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { attempt, withFileErrors } from '../../../base/errors/user-error.js';
+import { attempt } from '../../../base/errors/user-error.js';
 import { VERSION_HOLD_FILE } from '../../../contracts/configuration/configuration.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import { readClusterVersion } from '../../../server/wal/newer-data.js';
 import { type ClusterRecord, nodeDataFolder } from './cluster-record.js';
 import type { Home } from './home.js';
-import { isThere } from './presence.js';
-import { remove } from './remove.js';
+import { writeWhole } from './write-whole.js';
 
 /** Whether nodes of the installed release would raise the cluster version, and so shut out the release that wrote the data. */
 export function hasEarlierData(home: Home, record: ClusterRecord): boolean {
@@ -21,24 +19,22 @@ export function hasEarlierData(home: Home, record: ClusterRecord): boolean {
 
 /** The highest cluster version in the data of the nodes. */
 export function storedVersion(home: Home, record: ClusterRecord): number {
-  return Math.max(...record.members.map(({ id }) => versionIn(nodeDataFolder(home, record, id))));
+  return Math.max(...record.members.map(({ id }) => versionIn(home, nodeDataFolder(home, record, id))));
 }
 
-function versionIn(dataFolder: string): number {
+function versionIn(home: Home, dataFolder: string): number {
   // The start of the node reports data that is lost, unreadable or too new.
-  return attempt(() => readClusterVersion(dataFolder)) ?? 1;
+  return attempt(() => readClusterVersion(dataFolder, home.machine.listFolder(dataFolder))) ?? 1;
 }
 
 /** Applies to the nodes that start from now on. */
 export function holdVersion(home: Home, record: ClusterRecord): void {
-  if (hasEarlierData(home, record))
-    withFileErrors(home.folder, () => writeFileSync(holdFile(home, record), '', { mode: 0o600 }));
+  if (hasEarlierData(home, record)) writeWhole(home, holdFile(home, record), '', { sync: 'nothing' });
 }
 
 /** Running nodes notice it too. */
 export function releaseVersion(home: Home, record: ClusterRecord): void {
-  const file = holdFile(home, record);
-  if (isThere(file)) withFileErrors(file, () => remove(file));
+  home.machine.remove(holdFile(home, record));
 }
 
 function holdFile(home: Home, { name }: ClusterRecord): string {

@@ -1,10 +1,22 @@
-/** Writes the files of the registry. They keep their owner, and are private and synced unless the caller says otherwise. */
-import { replaceFile } from '../../../base/system/replace-file.js';
+/** Writes a file of the registry, with its folder. Throws a `UserError` if the home folder cannot be written. */
 
-export function writeWhole(file: string, content: string, mode = 0o600, { flush } = { flush: true }): void {
-  replaceFile(file, content, { mode, flush, keepsOwner: true });
+import { dirname } from 'node:path';
+import { withFileErrors } from '../../../base/errors/user-error.js';
+import type { SaveOptions } from '../machine.js';
+import type { Home } from './home.js';
+
+export function writeWhole(
+  { folder, machine }: Home,
+  file: string,
+  text: string,
+  options?: SaveOptions,
+): void {
+  withFileErrors(folder, () => {
+    machine.makeFolder(dirname(file));
+    machine.save(file, text, options);
+  });
 }
 
-export function writeJson(file: string, value: unknown): void {
-  writeWhole(file, `${JSON.stringify(value, null, 2)}\n`);
+export function writeJson(home: Home, file: string, value: unknown): void {
+  writeWhole(home, file, `${JSON.stringify(value, null, 2)}\n`);
 }

@@ -2,7 +2,7 @@
 
 import { copyFileSync, existsSync } from 'node:fs';
 import type Conf from 'conf';
-import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
+import { hasCode, withFileErrors } from '../../../base/errors/user-error.js';
 import { readBounded } from '../../../base/input/read-failure.js';
 import { decodeText } from '../../../base/input/text-encoding.js';
 import { setUserDefaults } from '../../../base/system/unknown-user.js';
@@ -11,7 +11,6 @@ import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { SettingValue, SettingValues } from '../../api/settings.js';
 import type { Home } from '../registry/home.js';
 import { withBriefLock } from '../registry/operation-lock.js';
-import { remove } from '../registry/remove.js';
 import {
   checkSettingName,
   parseSetting,
@@ -44,7 +43,7 @@ export async function resetSetting(home: Home, name: string): Promise<void> {
 
 /** Resets all settings to their defaults; works even if the file is damaged. */
 export function resetAllSettings(home: Home): void {
-  withFileErrors(home.folder, () => remove(home.settingsFile));
+  home.machine.remove(home.settingsFile);
 }
 
 /** Where `repairSettings` keeps the damaged file. It never replaces an earlier one. */
@@ -73,7 +72,7 @@ function salvage(home: Home): StoredSettings {
   try {
     return readStored(home);
   } catch (error) {
-    if (!(error instanceof UserError) || error.code !== 'DAMAGED_FILE') throw error;
+    if (!hasCode(error, 'DAMAGED_FILE')) throw error;
   }
   const found = [...damagedText(home.settingsFile).slice(0, SALVAGED_LENGTH_MAX).matchAll(FIELD_OR_COMMENT)];
   return Object.fromEntries(

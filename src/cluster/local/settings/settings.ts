@@ -21,7 +21,6 @@ import {
   SWITCHES,
   type Switch,
 } from '../../api/settings.js';
-import { readJsonFile } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 
 export type StoredSettings = Readonly<Record<string, unknown>>;
@@ -159,7 +158,7 @@ function isValid(name: SettingName, value: unknown): boolean {
 
 /** The fields without validation, so that an invalid one can be replaced. Throws like `readSettings` for a bad file. */
 export function readStored(home: Home): StoredSettings {
-  const parsed = readJsonFile(home.settingsFile) ?? {};
+  const parsed = home.machine.readJson(home.settingsFile) ?? {};
   checkFormat('settings', home.settingsFile, parsed);
   if (isObject(parsed) && Object.keys(parsed).length <= FIELDS_MAX) return parsed;
   throw new UserError(

@@ -4,15 +4,10 @@
  */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { attempt, UserError, withFileErrors } from '../../../base/errors/user-error.js';
-import { makeFolder } from '../../../base/system/make-folder.js';
+import { attempt, hasCode } from '../../../base/errors/user-error.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
-import { readJsonFile } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { withBriefLock } from '../registry/operation-lock.js';
-import { isThere } from '../registry/presence.js';
-import { removeIfEmpty } from '../registry/registry.js';
-import { remove } from '../registry/remove.js';
 import { writeJson } from '../registry/write-whole.js';
 import { type PlaceInClone, placeInClone } from './checkouts.js';
 import { ensureIdentity, identityOf, wasCloneOf } from './clone-identity.js';
@@ -42,14 +37,11 @@ export function addTrust(home: Home, folder: string, claims: readonly string[]):
   const place = placeInClone(folder);
   withBriefLock(home, LOCK_NAME, 'trust', () => {
     const digests = [...new Set([...readTrust(home, place).digests, ...claims.map(digestOf)])];
-    withFileErrors(home.folder, () => {
-      makeFolder(home.trustFolder);
-      writeJson(trustFile(home, place), {
-        version: WRITTEN_VERSION,
-        project: place.path,
-        clone: ensureIdentity(place),
-        digests,
-      });
+    writeJson(home, trustFile(home, place), {
+      version: WRITTEN_VERSION,
+      project: place.path,
+      clone: ensureIdentity(place),
+      digests,
     });
   });
 }
@@ -57,9 +49,9 @@ export function addTrust(home: Home, folder: string, claims: readonly string[]):
 /** Returns whether anything was trusted. */
 export function revokeTrust(home: Home, folder: string): boolean {
   const file = trustFile(home, placeInClone(folder));
-  const wasThere = isThere(file);
-  withFileErrors(file, () => remove(file));
-  removeIfEmpty(home.trustFolder);
+  const wasThere = home.machine.isThere(file);
+  home.machine.remove(file);
+  home.machine.removeIfEmpty(home.trustFolder);
   return wasThere;
 }
 
@@ -71,7 +63,7 @@ function trustFile(home: Home, { path }: PlaceInClone): string {
 function readTrust(home: Home, place: PlaceInClone): Trust {
   const file = trustFile(home, place);
   try {
-    const parsed = readJsonFile(file);
+    const parsed = home.machine.readJson(file);
     checkFormat('trust', file, parsed);
     const { clone, digests, identity } = Object(parsed);
     if (!Array.isArray(digests)) return NO_TRUST;
@@ -82,7 +74,7 @@ function readTrust(home: Home, place: PlaceInClone): Trust {
       : clone === null || clone === identityOf(place);
     return isSameClone ? { digests, lacksIdentity } : NO_TRUST;
   } catch (error) {
-    if (error instanceof UserError && error.code === 'DAMAGED_FILE') return NO_TRUST;
+    if (hasCode(error, 'DAMAGED_FILE')) return NO_TRUST;
     throw error;
   }
 }

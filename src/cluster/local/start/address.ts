@@ -9,7 +9,7 @@ import { PortPool } from '../processes/port-pool.js';
 import { hostOf } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { withOperationLock } from '../registry/operation-lock.js';
-import { isPortFree, nextFreePorts } from '../registry/ports.js';
+import { nextFreePorts } from '../registry/ports.js';
 import {
   RESERVATIONS_LOCK,
   type Reservation,
@@ -28,7 +28,7 @@ export async function withAddress(home: Home, request: UpRequest, { record }: Ob
   const reservation = record === null ? readReservation(home, name) : null;
   const password = passwordFor(request, record, reservation);
   const isUsable = reservation !== null && settings.endpoint !== false && settings.port === undefined;
-  if (!isUsable || !(await isPortFree(reservation.port))) return { ...request, password };
+  if (!isUsable || !(await home.machine.isPortFree(reservation.port))) return { ...request, password };
   const { standalone = settings.endpoint === undefined && settings.shards === undefined } = settings;
   return { ...request, password, settings: { ...settings, port: reservation.port, standalone } };
 }

@@ -4,7 +4,6 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { ENGINES, hasOwnLog } from '../../../contracts/report/engines.js';
 import type { UpOptions, UpResult } from '../../api/clusters.js';
 import type { ClusterStatus } from '../../api/status.js';
-import type { ClusterContext } from '../processes/launch.js';
 import { NodeEndedError } from '../processes/node-exit.js';
 import { describeFailures, type FailedNode, requireQuorum } from '../processes/node-failure.js';
 import { forgetEtcdData } from '../processes/node-files.js';
@@ -44,34 +43,29 @@ export interface NodesOptions extends UpOptions {
 
 /** A new cluster starts completely or not at all. */
 export function startNewNodes(
-  context: ClusterContext,
+  home: Home,
   record: ClusterRecord,
   options: NodesOptions,
 ): Promise<RunningNodes> {
-  return startNodes(context, record, neededMembersOf(record), options, throwFirst);
+  return startNodes(home, record, neededMembersOf(record), options, throwFirst);
 }
 
 /** Throws `NodesFailedError` if too few nodes are left for a quorum. */
 export async function startMissingNodes(
-  context: ClusterContext,
+  home: Home,
   record: ClusterRecord,
   down: readonly string[],
   options: NodesOptions,
 ): Promise<RunningNodes> {
-  if (options.wait) await requireAble(context.home, record);
+  if (options.wait) await requireAble(home, record);
   if (down.length === 0) {
-    const { status } = await awaitStart(
-      context,
-      { record, launched: [], failed: [] },
-      options,
-      () => undefined,
-    );
+    const { status } = await awaitStart(home, { record, launched: [], failed: [] }, options, () => undefined);
     return { started: [], failed: [], record, status };
   }
-  return startNodes(context, record, down, options, (failed, isSettled) => {
+  return startNodes(home, record, down, options, (failed, isSettled) => {
     const able = neededMembersOf(record).filter((id) => !failed.some((one) => one.id === id));
     // Only once all nodes have settled can the error name every node that cannot start.
-    if (isSettled) requireQuorum(context.home, record, failed, able);
+    if (isSettled) requireQuorum(home, record, failed, able);
   });
 }
 
@@ -101,23 +95,22 @@ function throwFirst(failed: readonly FailedNode[]): void {
  * Starts nodes in parallel. A cluster that was never ready moves to other ports if some turn out to be taken.
  */
 async function startNodes(
-  context: ClusterContext,
+  home: Home,
   planned: ClusterRecord,
   ids: readonly string[],
   options: NodesOptions,
   judge: Judge,
 ): Promise<RunningNodes> {
-  const { home } = context;
   const { endpointPort: port, wait } = options;
   const avoid = new Set(port === undefined ? [] : [port]);
   let record = planned;
   for (let attempt = 1; ; attempt += 1) {
     options.signal?.throwIfAborted();
-    const started = startEachNode(context, record, ids);
+    const started = await startEachNode(home, record, ids);
     record = started.record;
     const mayMove = canChangePorts(record, ids);
     try {
-      const ready = await awaitStart(context, started, options, (failed, isSettled) => {
+      const ready = await awaitStart(home, started, options, (failed, isSettled) => {
         if (mayMove) throwFirst(failed.filter(({ error }) => isPortTaken(error)));
         judge(failed, isSettled);
       });
@@ -136,7 +129,7 @@ async function startNodes(
 }
 
 async function awaitStart(
-  context: ClusterContext,
+  home: Home,
   started: StartedNodes,
   options: NodesOptions,
   judge: Judge,
@@ -145,21 +138,21 @@ async function awaitStart(
   if (options.wait) {
     const electionsMs = options.isPatient ? ELECTIONS_MAX * 2 * record.electionTimeoutMs : 0;
     const timeoutMs = Math.max(options.timeoutMs, electionsMs);
-    const usable = await awaitUsable(context, started, judge, { ...options, timeoutMs });
+    const usable = await awaitUsable(home, started, judge, { ...options, timeoutMs });
     if (!hasOwnLog(ENGINES[record.engine]) || !record.formed) return usable;
     const ids = record.members.map(({ id }) => id);
-    const status = await awaitApplied(context.home, record, ids, options);
+    const status = await awaitApplied(home, record, ids, options);
     // Applying its log may end a node, as when its data does not fit into the memory.
-    const ended = findEnded(context.home, record, launched).filter(({ id }) =>
+    const ended = findEnded(home, record, launched).filter(({ id }) =>
       usable.failed.every((one) => one.id !== id),
     );
     const failed = [...usable.failed, ...ended];
     judge(failed, true);
     return { status, failed };
   }
-  const failed = [...started.failed, ...findEnded(context.home, record, launched)];
+  const failed = [...started.failed, ...findEnded(home, record, launched)];
   judge(failed, true);
-  return { status: await clusterStatus(context.home, record), failed };
+  return { status: await clusterStatus(home, record), failed };
 }
 
 /** Ports can change only if the user did not choose them and the cluster was never ready. */

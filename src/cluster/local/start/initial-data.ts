@@ -7,13 +7,14 @@ import { UserError } from '../../../base/errors/user-error.js';
 import type { Backend } from '../../api/backend.js';
 import { clusterOption, type UpOptions, type UpRequest } from '../../api/clusters.js';
 import type { Operation } from '../../api/operation.js';
-import type { ClusterContext } from '../processes/launch.js';
 import { type ClusterRecord, readClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
 import { digestsOf } from '../registry/loaded-files.js';
 import { endOperation, ownWorker, saveOperation } from '../registry/operations.js';
 import type { StartPlan } from './plan.js';
 
-export interface StartContext extends ClusterContext {
+export interface StartContext {
+  readonly home: Home;
   /** Only a start that may load data needs it. */
   readonly backendOf?: (record: ClusterRecord) => Backend;
 }
@@ -46,7 +47,7 @@ export async function withInitialData<T>(
     start({
       operation,
       run: async (record) => {
-        const backend = backendOf(saveOperation(home, record, { ...operation, worker: ownWorker() }));
+        const backend = backendOf(saveOperation(home, record, { ...operation, worker: ownWorker(home) }));
         const loaded = await digestsOf(files);
         try {
           // Commands such as RPUSH must not run twice.

@@ -29,7 +29,7 @@ export async function newRecord(home: Home, request: UpRequest, plan: StartPlan)
   const ports =
     basePort === undefined
       ? await chooseFreePorts(nodes, firstPort ?? findBasePort(home, process.env), pool, needs)
-      : await requirePorts(nodes, basePort, reservationOf, needs);
+      : await requirePorts(home, nodes, basePort, reservationOf, needs);
   if (ports.flatMap(portsOf).some((port) => port === endpointPort)) {
     throw usageError(
       'BAD_PORT',
@@ -51,10 +51,10 @@ export async function newRecord(home: Home, request: UpRequest, plan: StartPlan)
     ...(etcdProgram && { etcdProgram, hasParts: true }),
     ...(plan.data && { data: plan.data }),
     ...(project && { project: project.summary }),
-    ...(operation && { operations: [{ ...operation, worker: ownWorker() }] }),
+    ...(operation && { operations: [{ ...operation, worker: ownWorker(home) }] }),
     portsFixed: basePort !== undefined,
     formed: false,
-    createdMs: Date.now(),
+    createdMs: home.machine.wallMs(),
   };
 }
 

@@ -2,11 +2,10 @@
 
 import { immovablePorts, keepsPorts } from '../processes/kept-ports.js';
 import { PortPool } from '../processes/port-pool.js';
-import { processesOf } from '../processes/stop-nodes.js';
+import { processesOf } from '../processes/process-table.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import { knownEndpoint, writeEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
-import { PortClaims } from '../registry/port-claims.js';
 import { nextFreePorts, PORT_DISTANCE, portsOf } from '../registry/ports.js';
 import { saveClusterRecord } from '../registry/registry.js';
 import { moveToFreePorts } from './new-cluster.js';
@@ -29,7 +28,7 @@ export async function reclaimPorts(
   const ofNodes = members.flatMap(portsOf).filter((port) => isMovable(record, port));
   const ports = [...ofNodes, ...(movable === null ? [] : [movable.port])];
   // As in `PortPool.take`, the claim comes before the look at rivals.
-  const claims = new PortClaims({ home, name });
+  const claims = home.machine.portClaims(home.clusterFolder(name));
   for (const port of ports) claims.add(port);
   const pool = new PortPool(home, name);
   const taken = ports.filter((port) => pool.rivalFor(port) !== undefined);

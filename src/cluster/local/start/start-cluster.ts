@@ -32,7 +32,6 @@ import {
   requireClusterRecord,
 } from '../registry/cluster-record.js';
 import { ENDPOINT, knownEndpoint } from '../registry/endpoint-file.js';
-import { announce } from '../registry/holders.js';
 import type { Home } from '../registry/home.js';
 import { changedFiles } from '../registry/loaded-files.js';
 import { type LockOwner, RESTING_OPERATION } from '../registry/operation-lock.js';
@@ -106,10 +105,10 @@ export async function startLocked(
     try {
       nodes = isNew
         ? await startBesideEndpoint(context, planned, plan, waiting)
-        : await startMissingNodes(context, planned, plan.nodes, waiting);
+        : await startMissingNodes(home, planned, plan.nodes, waiting);
       // The worker of a restore outlasts the lock. Its socket needs the folder of the cluster, which exists only now.
       if (isNew && request.operation)
-        announce(home.clusterFolder(name), workerOn(planned, request.operation));
+        home.machine.announce(home.clusterFolder(name), workerOn(planned, request.operation));
       const status = load === null ? nodes.status : await clusterStatus(home, await load.run(nodes.record));
       if (plan.endpoint.standalone) requireStandaloneNodes(status);
       const endpoint = await (purpose === 'wake'
@@ -227,7 +226,7 @@ async function startBesideEndpoint(
   { data, endpoint }: StartPlan,
   options: NodesOptions,
 ): Promise<RunningNodes> {
-  const starting = startNewNodes(context, record, options);
+  const starting = startNewNodes(context.home, record, options);
   if (data === null && endpoint.port === undefined && readClusterRecord(context.home, record.name) !== null)
     await Promise.allSettled([starting, arrangeEndpoint(context.home, record, endpoint)]);
   const nodes = await starting;

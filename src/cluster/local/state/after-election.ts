@@ -1,6 +1,5 @@
 /** Waits out an election, so that the selector `leader` also works right after a fault, and on a busy machine. */
 
-import { poll } from '../../../base/system/poll.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { needsLeader, shardSelectorOf } from '../../../contracts/report/node-names.js';
 import { chooseShard } from '../../../contracts/shards/shard-choice.js';
@@ -28,7 +27,7 @@ async function observeAfterElection(
   atOnce: boolean,
   shard: ShardId | null,
 ): Promise<readonly ObservedNode[]> {
-  return poll(
+  return home.machine.poll(
     { signal, timeoutMs: Math.min(timeoutMs, ELECTION_TIMEOUTS_MAX * record.electionTimeoutMs) },
     async (deadline) => {
       const nodes = await observeNodes(home, record, Math.min(timeoutMs, answerTimeoutMs(record)));

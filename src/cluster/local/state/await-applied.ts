@@ -1,6 +1,5 @@
 /** Waits until nodes that were just started can answer reads: they must have applied what their groups have committed. */
 
-import { poll } from '../../../base/system/poll.js';
 import type { StartPatience } from '../../api/control.js';
 import type { ClusterStatus } from '../../api/status.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
@@ -30,7 +29,7 @@ export async function awaitApplied(
 ): Promise<ClusterStatus> {
   const trackers: AppliedTracker[] = [];
   const progress = new NodeProgress();
-  return poll({ signal, timeoutMs }, async (deadline) => {
+  return home.machine.poll({ signal, timeoutMs }, async (deadline) => {
     const nodes = await observeNodes(home, record);
     progress.extend(deadline, nodes);
     const status = summarize(record, nodes);

@@ -1,7 +1,7 @@
 /** Waits until a cluster that was just started is ready. */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { Deadline, poll, pollUntil } from '../../../base/system/poll.js';
+import { Deadline } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import { witnessCluster } from '../../../contracts/liveness/cluster-witness.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
@@ -10,7 +10,7 @@ import { NodesFailedError, type StartPatience } from '../../api/control.js';
 import { shardsLack } from '../../api/sharding.js';
 import { type ClusterStatus, settledNodesOf } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
-import type { ClusterContext, LaunchedNode } from '../processes/launch.js';
+import type { LaunchedNode } from '../processes/launch.js';
 import { explainEnd } from '../processes/node-exit.js';
 import { describeFailures, type FailedNode } from '../processes/node-failure.js';
 import type { StartedNodes } from '../processes/start-nodes.js';
@@ -44,33 +44,29 @@ export type Judge = (failed: readonly FailedNode[], isSettled: boolean) => void;
  * when `signal` is aborted, and whatever `judge` throws.
  */
 export async function awaitUsable(
-  context: ClusterContext,
+  home: Home,
   { record, launched, failed }: StartedNodes,
   judge: Judge,
   options: StartPatience,
 ): Promise<{ readonly status: ClusterStatus; readonly failed: readonly FailedNode[] }> {
-  witnessCluster(context.home.clusterFolder(record.name));
+  witnessCluster(home.clusterFolder(record.name));
   const isUsable = usabilityOf(record);
   const waitingAmong = shardCheck();
   let silent = launched.map(({ id }) => id);
   let wasReady = false;
   const progress = new NodeProgress();
-  const deadline = new Deadline(options.timeoutMs);
+  const deadline = new Deadline(options.timeoutMs, home.machine.timeouts);
   // Asking nodes that are still loading their program would only take processor time from them.
-  await pollUntil({ ...options, timeoutMs: Math.min(options.timeoutMs, LOADING_MS_MAX) }, () =>
+  await home.machine.pollUntil({ ...options, timeoutMs: Math.min(options.timeoutMs, LOADING_MS_MAX) }, () =>
     launched.every((node) => node.ended() !== null || node.hasLogged()),
   );
-  return poll({ ...options, deadline }, async () => {
+  return home.machine.poll({ ...options, deadline }, async () => {
     options.signal?.throwIfAborted();
-    const ended = findEnded(context.home, record, launched);
+    const ended = findEnded(home, record, launched);
     const allFailed = [...failed, ...ended];
     const hasEnded = (id: string): boolean => ended.some((one) => one.id === id);
     judge(allFailed, silent.every(hasEnded));
-    const nodes = await observeNodes(
-      context.home,
-      record,
-      Math.min(options.timeoutMs, answerTimeoutMs(record)),
-    );
+    const nodes = await observeNodes(home, record, Math.min(options.timeoutMs, answerTimeoutMs(record)));
     progress.extend(deadline, nodes);
     const status = summarize(record, nodes);
     const started = nodes.filter((node) => hasStarted(node, nodes)).map(({ member }) => member.id);
@@ -79,7 +75,7 @@ export async function awaitUsable(
     const waiting = waitingAmong(shardGroups(record, nodes));
     const isReady = usable && silent.length === 0 && waiting.length === 0;
     const stopped = usable && silent.length === 0 ? waiting.filter(lacksNodes) : [];
-    if (stopped.length > 0) throw shardsError(context.home, record, stopped, allFailed);
+    if (stopped.length > 0) throw shardsError(home, record, stopped, allFailed);
     // Check twice: a node may exit right after it has started, as on a full disk.
     if (isReady && wasReady) return { status, failed: allFailed };
     wasReady = isReady;
@@ -91,7 +87,7 @@ export async function awaitUsable(
       }
       const withSilent = [...allFailed, ...silent.map((id) => silentNode(record, id, options.timeoutMs))];
       judge(withSilent, true);
-      if (waiting.length > 0) throw shardsError(context.home, record, waiting, withSilent);
+      if (waiting.length > 0) throw shardsError(home, record, waiting, withSilent);
       return { status, failed: withSilent };
     }
     return undefined;

@@ -32,7 +32,7 @@ export async function rankCopies(
     if (report?.engine === 'raft') return { index: report.lastLogIndex, term: report.lastLogTerm };
     if (report !== null && report.commitIndex > 0) return { index: report.commitIndex, term: report.term };
     const folder = nodeDataFolder(home, record, id);
-    return hasOwnData ? readLogEnd(folder) : readEtcdCommit(etcdFolder(folder));
+    return hasOwnData ? readLogEnd(folder) : readEtcdCommit(home, etcdFolder(folder));
   };
   const copies: DataCopy[] = [];
   for (const id of new Set([...votingMembersOf(record).filter((one) => ids.includes(one)), ...ids])) {

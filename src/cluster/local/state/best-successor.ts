@@ -111,7 +111,7 @@ async function observeLeader(home: Home, record: ClusterRecord, shard?: ShardId)
   const answer =
     leader === null || group === undefined
       ? leader?.report
-      : await queryNode(record, leader.member, { shard });
+      : await queryNode(home, record, leader.member, { shard });
   const report = answer === 'wrong password' ? null : ledReportOf(answer ?? null);
   if (report === null) throw noLeaderError(home, record, nodes, group);
   return { report, nodes: group?.nodes ?? nodes };

@@ -1,21 +1,17 @@
 /** Confirms that nodes can serve right now, with a read that needs a majority. */
 
 import { ErrorReply } from '../../../base/resp/reply.js';
-import { poll } from '../../../base/system/poll.js';
 import { provenQuorum } from '../../../contracts/report/attached-etcd.js';
 import { leadershipOf } from '../../../contracts/report/leadership.js';
-import type { NodeReport } from '../../../contracts/report/node-report.js';
-import type { ShardId } from '../../../contracts/shards/slots.js';
-import { keyInShard } from '../../../contracts/shards/slots.js';
+import { keyInShard, type ShardId } from '../../../contracts/shards/slots.js';
 import { unanswered } from '../../api/client-error.js';
 import { nameShards } from '../../api/sharding.js';
 import { answerTimeoutMs, electionMsMax } from '../../api/timeouts.js';
-import { connectToNode } from '../../client/connect-to-node.js';
 import { nodeReport } from '../../client/node-report.js';
 import { quorumRead } from '../../client/quorum-read.js';
-import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { clientPassword } from '../registry/password.js';
+import { withConnection } from './node-probe.js';
 import { applyingOf, asSeen } from './observed-node.js';
 import { type ShardGroup, shardGroups } from './shard-status.js';
 import { findLeader, hasQuorum, isIsolated, ledReportOf, type ObservedNode, observeNodes } from './status.js';
@@ -37,17 +33,20 @@ export type RoundScope = 'leader' | 'every node';
 
 /** Null if it is confirmed, else what is missing. `shards`: those that it is about; null for a cluster without shards. */
 export async function missingRound(
+  home: Home,
   record: ClusterRecord,
   nodes: readonly ObservedNode[],
   scope: RoundScope,
   shards: readonly ShardGroup[] | null,
 ): Promise<string | null> {
   if (shards !== null) {
-    return scope === 'leader' ? null : missingReads(record, nodes, shards, readMsOf(record, nodes));
+    return scope === 'leader' ? null : missingReads(home, record, nodes, shards, readMsOf(record, nodes));
   }
   const leader = findLeader(nodes);
   const asked = nodes.filter((node) => (scope !== 'leader' || node === leader) && !isVouchedFor(node, nodes));
-  const rounds = await Promise.all(asked.map((node) => isConfirmed(record, node, readMsOf(record, nodes))));
+  const rounds = await Promise.all(
+    asked.map((node) => isConfirmed(home, record, node, readMsOf(record, nodes))),
+  );
   const cutOff = asked.filter((_, position) => rounds[position] === false).map(({ member }) => member.id);
   if (cutOff.length === 0) return null;
   return `${cutOff.join(', ')} ${cutOff.length === 1 ? 'does' : 'do'} not reach a majority`;
@@ -64,7 +63,7 @@ export async function confirmedLeader(
   shard?: ShardId,
 ): Promise<{ readonly leader: string; readonly term: number }> {
   let hasSeenLeader = false;
-  return poll(
+  return home.machine.poll(
     { timeoutMs: Math.min(timeoutMs, answerTimeoutMs(record) + electionMsMax(record)) },
     async (deadline) => {
       const nodes = await observeNodes(home, record, Math.min(timeoutMs, answerTimeoutMs(record)));
@@ -76,7 +75,9 @@ export async function confirmedLeader(
         return { leader: node.member.id, term: leadershipOf(nodes.map(asSeen)).term ?? 0 };
       if (node !== null && term !== undefined) {
         const canRead = record.sharding === undefined && applyingOf(node) === null;
-        const holds = canRead ? await isConfirmed(record, node, readMsOf(record, nodes)) : isFollowed(voters);
+        const holds = canRead
+          ? await isConfirmed(home, record, node, readMsOf(record, nodes))
+          : isFollowed(voters);
         if (holds) return { leader: node.member.id, term };
       }
       hasSeenLeader ||= node !== null;
@@ -119,70 +120,42 @@ function readMsOf({ messageDelayMs = 0 }: ClusterRecord, nodes: readonly Observe
 
 /** A leader with the same term before and after the round has led during the whole round. */
 async function isConfirmed(
+  home: Home,
   record: ClusterRecord,
   { member, report }: ObservedNode,
   readMs: number,
 ): Promise<boolean> {
-  const later = await reportAfterRound(record, member, readMs).catch(() => null);
-  if (later === null || report === null) return false;
+  const later = await withConnection(home, record, member, {}, async (connection) => {
+    const reply = await connection.call(quorumRead(record.engine), readMs);
+    return reply instanceof ErrorReply
+      ? null
+      : nodeReport(connection, record.engine, answerTimeoutMs(record));
+  }).catch(() => null);
+  if (later?.clusterId !== record.clusterId || report === null) return false;
   const [before, after] = [ledReportOf(report), ledReportOf(later)];
   return before?.role !== 'leader' || (after?.leader === before.leader && after.term === before.term);
 }
 
-/** Null if the node answers with an error. Rejects with `ClientError` if it does not answer in time. */
-async function reportAfterRound(
-  record: ClusterRecord,
-  member: MemberAddress,
-  readMs: number,
-): Promise<NodeReport | null> {
-  const options = { password: clientPassword(record), timeoutMs: answerTimeoutMs(record) };
-  const connection = await connectToNode(member, options);
-  try {
-    const reply = await connection.call(quorumRead(record.engine), readMs);
-    if (reply instanceof ErrorReply) return null;
-    const report = await nodeReport(connection, record.engine, answerTimeoutMs(record));
-    return report.clusterId === record.clusterId ? report : null;
-  } finally {
-    connection.close();
-  }
-}
-
 /** Null if each of `nodes` can read a key of each of `shards`, which takes a majority of that shard. Else what is missing. */
 async function missingReads(
+  home: Home,
   record: ClusterRecord,
   nodes: readonly ObservedNode[],
   shards: readonly ShardGroup[],
   timeoutMs: number,
 ): Promise<string | null> {
+  const options = { cluster: record, sharding: record.sharding, timeoutMs };
+  const keys = shards.map(({ id }) => keyInShard(id, record.sharding?.shards ?? 1));
   const problems = await Promise.all(
     nodes.map(async (node) => {
-      const unread = await unreadShards(record, node, shards, timeoutMs);
+      const replies = await withConnection(home, record, node.member, options, (connection) =>
+        Promise.all(keys.map((key) => connection.call(['EXISTS', key], timeoutMs).catch(unanswered))),
+      ).catch(unanswered);
+      const unread = shards.filter((_, place) => typeof replies?.[place] !== 'number');
       return unread.length === 0
         ? null
         : `${node.member.id} does not reach a majority of ${nameShards(unread)}`;
     }),
   );
   return problems.find((problem) => problem !== null) ?? null;
-}
-
-async function unreadShards(
-  record: ClusterRecord,
-  { member }: ObservedNode,
-  shards: readonly ShardGroup[],
-  timeoutMs: number,
-): Promise<readonly ShardGroup[]> {
-  const { sharding } = record;
-  const options = { password: clientPassword(record), cluster: record, sharding, timeoutMs };
-  const connection = await connectToNode(member, options).catch(unanswered);
-  if (connection === null) return shards;
-  try {
-    const replies = await Promise.all(
-      shards.map(({ id }) =>
-        connection.call(['EXISTS', keyInShard(id, sharding?.shards ?? 1)], timeoutMs).catch(unanswered),
-      ),
-    );
-    return shards.filter((_, place) => replies[place] === null || replies[place] instanceof ErrorReply);
-  } finally {
-    connection.close();
-  }
 }

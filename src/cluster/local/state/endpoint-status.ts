@@ -1,16 +1,12 @@
 /** Finds out whether the endpoint of a cluster works. Every tool that reports on it asks here. */
 
-import { connect } from 'node:net';
-import { namespaceOf } from '../../../base/process/namespaces.js';
-import { isEnding, stateOf } from '../../../base/process/process-identity.js';
-import { AWAITING_CONDITION, replyTimeout } from '../../../base/system/process-timeouts.js';
 import type { ClusterStatus, EndpointStatus } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
-import type { RecordedProcess } from '../processes/node-files.js';
+import { type RecordedProcess, readIfAllowed } from '../processes/node-files.js';
 import { outOfSightAmong } from '../processes/out-of-sight.js';
-import { processesOf, readIfAllowed } from '../processes/stop-nodes.js';
+import { processesOf } from '../processes/process-table.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
-import { ENDPOINT, HEALTH_CHECK, healthReply, hostOf, knownEndpoint } from '../registry/endpoint-file.js';
+import { ENDPOINT, hostOf, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { nodeProcessStateNow } from './status.js';
 
@@ -27,20 +23,23 @@ export async function endpointStatus(
   const host = hostOf(settings);
   const onFile = readIfAllowed(home, name, ENDPOINT);
   const alive =
-    onFile !== null && stateOf(onFile) !== 'ended'
+    onFile !== null && home.machine.stateOf(onFile) !== 'ended'
       ? onFile
       : processesOf(home, name, [ENDPOINT]).get(ENDPOINT)?.[0];
   const distance = (await outOfSightAmong(home, name, [ENDPOINT])).get(ENDPOINT);
   // Without the process, whatever listens on the port is another server, which must get no request. A process that is exiting
   // may have released the port already.
-  const isRunning = alive !== undefined && !isEnding(alive) && stateOf(alive) === 'running';
+  const isRunning =
+    alive !== undefined && !home.machine.isEnding(alive) && home.machine.stateOf(alive) === 'running';
   const pid = isRunning
     ? alive.pid
-    : distance === 'hidden' && sharesNetwork(onFile)
+    : distance === 'hidden' && sharesNetwork(home, onFile)
       ? onFile?.pid
       : undefined;
   const reachable =
-    pid !== undefined && distance !== 'other network' && (await answers(host, port, pid, timeoutMs));
+    pid !== undefined &&
+    distance !== 'other network' &&
+    (await home.machine.isEndpointAnswering(host, port, pid, timeoutMs));
   const process =
     reachable || distance === 'hidden'
       ? 'running'
@@ -61,20 +60,6 @@ export function withEndpoint(status: ClusterStatus, endpoint: EndpointStatus | n
   return endpoint === null ? status : { ...status, endpoint };
 }
 
-function sharesNetwork(recorded: RecordedProcess | null): boolean {
-  return recorded?.network === namespaceOf('self', 'net');
-}
-
-function answers(host: string, port: number, pid: number, timeoutMs: number): Promise<boolean> {
-  const socket = connect({ host, port }).setEncoding('latin1');
-  const timeout = replyTimeout(Math.max(1, timeoutMs), () => socket.destroy(), AWAITING_CONDITION);
-  socket.write(HEALTH_CHECK);
-  return new Promise<boolean>((resolve) => {
-    // An endpoint of an earlier release passes the request to a node, and returns its error.
-    socket.on('data', (reply: string) => resolve(reply === healthReply(pid) || reply.startsWith('-')));
-    for (const event of ['error', 'close']) socket.on(event, () => resolve(false));
-  }).finally(() => {
-    timeout.cancel();
-    socket.destroy();
-  });
+function sharesNetwork(home: Home, recorded: RecordedProcess | null): boolean {
+  return recorded?.network === home.machine.namespaceOf('self', 'net');
 }

@@ -1,7 +1,7 @@
 /** Lists the addresses of a cluster at which an application may be connected now. */
 
 import type { Entrances } from '../../client/application-node.js';
-import { readIfAllowed } from '../processes/stop-nodes.js';
+import { readIfAllowed } from '../processes/node-files.js';
 import { type ClusterRecord, settledMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { LOOPBACK } from '../registry/ports.js';

@@ -1,7 +1,6 @@
 /** Finds what would keep large collections and queues from working on a healthy etcd, and what cannot be checked. */
 
 import { attempt } from '../../../base/errors/user-error.js';
-import { poll } from '../../../base/system/poll.js';
 import { OPERATIONS_ADVISED } from '../../../contracts/etcd/messages.js';
 import { longScriptsIn } from '../../../contracts/liveness/script-files.js';
 import { describeUnknownStorage } from '../../../contracts/report/etcd-storage.js';
@@ -41,7 +40,7 @@ async function adviceFor(home: Home, record: ClusterRecord): Promise<readonly Ad
   }
   if (
     attached !== undefined &&
-    Number(await askGateway(record, gateway, 'PROBE', PROBE_MS_MAX).catch(() => OPERATIONS_ADVISED)) <
+    Number(await askGateway(home, record, gateway, 'PROBE', PROBE_MS_MAX).catch(() => OPERATIONS_ADVISED)) <
       OPERATIONS_ADVISED
   ) {
     const message = `the etcd of "${cluster}" allows too few keys in one transaction for queue libraries such as BullMQ.\nIf you use one, start every member with --max-txn-ops ${OPERATIONS_ADVISED}.`;
@@ -59,7 +58,7 @@ async function adviceFor(home: Home, record: ClusterRecord): Promise<readonly Ad
 
 /** A gateway that has just started may still be reading the quotas. */
 function findUnknownStorage(home: Home, record: ClusterRecord): Promise<readonly string[]> {
-  return poll({ timeoutMs: STORAGE_MS_MAX }, async (deadline) => {
+  return home.machine.poll({ timeoutMs: STORAGE_MS_MAX }, async (deadline) => {
     const [gateway] = await connectedGateways(home, record);
     const unknown = describeUnknownStorage(gateway?.report.etcdMembers ?? []);
     return unknown.length === 0 || deadline.isOver ? unknown : undefined;

@@ -2,11 +2,10 @@
  * Reads the commit index of a member of etcd from its write-ahead log, since a member that starts without a majority answers no
  * request. A file of that log consists of frames: 8 bytes with the length and the padding, then a record as a protocol buffer.
  */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { codecOf } from '../../../contracts/etcd/codec.js';
 import type { LogPosition } from '../../../server/wal/log/log-checks.js';
-import { listFolder } from '../registry/presence.js';
+import type { Home } from '../registry/home.js';
 
 const FRAME_HEADER_BYTES = 8;
 const HARD_STATE_RECORD = 3;
@@ -14,14 +13,15 @@ const RECORD = codecOf('Record');
 const HARD_STATE = codecOf('HardState');
 
 /** With the member's current term; null if it has saved none. Every file repeats the state, so the newest one is enough. */
-export function readEtcdCommit(etcdFolder: string): LogPosition | null {
+export function readEtcdCommit(home: Home, etcdFolder: string): LogPosition | null {
   const folder = join(etcdFolder, 'member', 'wal');
-  const newest = listFolder(folder)
+  const newest = home.machine
+    .listFolder(folder)
     .filter((name) => name.endsWith('.wal'))
     .sort()
     .at(-1);
   if (newest === undefined) return null;
-  const file = readFileSync(join(folder, newest));
+  const file = home.machine.readBytes(join(folder, newest)) ?? Buffer.alloc(0);
   let commit: LogPosition | null = null;
   for (let at = 0; at + FRAME_HEADER_BYTES <= file.length; ) {
     const [length, padding] = [file.readUInt32LE(at), file.readUInt8(at + 7) & 7];

@@ -1,13 +1,11 @@
 /** Asks the gateways of a cluster on this machine about the etcd behind them. */
 
 import type { Reply } from '../../../base/resp/reply.js';
-import { poll } from '../../../base/system/poll.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
 import type { Patience } from '../../api/control.js';
-import { connectToNode } from '../../client/connect-to-node.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { clientPassword } from '../registry/password.js';
+import { withConnection } from './node-probe.js';
 import { observeLocalNodes } from './status.js';
 
 interface Gateway {
@@ -28,7 +26,7 @@ export function informedGateways(
   record: ClusterRecord,
   patience: Patience,
 ): Promise<readonly Gateway[]> {
-  return poll(patience, async (deadline) => {
+  return home.machine.poll(patience, async (deadline) => {
     const connected = await connectedGateways(home, record);
     const informed = connected.filter(({ report }) => report.collections !== 'unknown');
     return informed.length > 0 || deadline.isOver ? informed : undefined;
@@ -36,11 +34,13 @@ export function informedGateways(
 }
 
 export async function askGateway(
+  home: Home,
   record: ClusterRecord,
   { member }: Gateway,
   subcommand: 'PROBE' | 'UPGRADE',
   timeoutMs: number,
 ): Promise<Reply> {
-  const connection = await connectToNode(member, { password: clientPassword(record), timeoutMs });
-  return connection.call(['ETCD', subcommand], timeoutMs).finally(() => connection.close());
+  return withConnection(home, record, member, { timeoutMs }, (one) =>
+    one.call(['ETCD', subcommand], timeoutMs),
+  );
 }

@@ -1,10 +1,9 @@
 /** Lists all clusters of a home folder. */
 
 import { errorMessage } from '../../../base/errors/user-error.js';
-import { stateOf } from '../../../base/process/process-identity.js';
 import type { ListedCluster } from '../../api/clusters.js';
 import { outOfSightAmong } from '../processes/out-of-sight.js';
-import { processesOf } from '../processes/stop-nodes.js';
+import { processesOf } from '../processes/process-table.js';
 import { listClusterNames, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { endpointStatus } from './endpoint-status.js';
@@ -24,7 +23,9 @@ export function listClusters(home: Home): Promise<readonly ListedCluster[]> {
 async function describe(home: Home, name: string): Promise<ListedCluster> {
   const record = requireClusterRecord(home, name);
   const ids = record.members.map((member) => member.id);
-  const states = [...processesOf(home, name, ids).values()].map((processes) => processes.map(stateOf));
+  const states = [...processesOf(home, name, ids).values()].map((processes) =>
+    processes.map(home.machine.stateOf),
+  );
   const distances = await outOfSightAmong(home, name, ids);
   const hidden = [...distances.values()].filter((distance) => distance === 'hidden');
   const endpoint = await endpointStatus(home, record);

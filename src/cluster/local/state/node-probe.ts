@@ -3,24 +3,26 @@
 import { attempt } from '../../../base/errors/user-error.js';
 import { delaysOf, type Excuses } from '../../../base/progress/timeouts.js';
 import { ReplyDecoder } from '../../../base/resp/reply-decoder.js';
-import { AWAITING_CONDITION, timeouts } from '../../../base/system/process-timeouts.js';
+import { AWAITING_CONDITION } from '../../../base/system/process-timeouts.js';
 import { WAIT_MS_MAX } from '../../../base/text/duration.js';
 import { announcementIn } from '../../../contracts/liveness/script-files.js';
 import { type NodeReport, parseReport } from '../../../contracts/report/node-report.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import { ClientError } from '../../api/client-error.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
-import { connectToNode } from '../../client/connect-to-node.js';
-import { type NodeConnection, REPLY_LIMITS } from '../../client/node-connection.js';
+import type { ConnectOptions } from '../../client/connect-to-node.js';
+import { REPLY_LIMITS } from '../../client/node-connection.js';
 import { nodeReport, type ReportDetail } from '../../client/node-report.js';
+import type { Connection } from '../machine.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
 import { clientPassword } from '../registry/password.js';
 
 const WATCHDOG_STEP_MS = 50;
 const IDLE_MS_MAX = 5000;
 
 /** The connections of callers that poll, between two queries. They do not keep the process alive. */
-const idle = new Map<string, { readonly connection: NodeConnection; readonly timer: NodeJS.Timeout }>();
+const idle = new Map<string, { readonly connection: Connection; readonly timer: NodeJS.Timeout }>();
 
 export interface QueryOptions {
   /** By default, `answerTimeoutMs`. */
@@ -36,6 +38,7 @@ export interface QueryOptions {
 
 /** Null if nothing answers in time, or if another node or program answers. Reports if the node needs a different password than the one in the record. */
 export async function queryNode(
+  home: Home,
   record: ClusterRecord,
   member: MemberAddress,
   {
@@ -47,10 +50,11 @@ export async function queryNode(
   }: QueryOptions = {},
 ): Promise<NodeReport | 'wrong password' | null> {
   try {
-    return await withWatchdog(member.id, timeoutMs, isRunning, async (signal) => {
+    return await withWatchdog(home, member.id, timeoutMs, isRunning, async (signal) => {
       const options = { password: clientPassword(record), timeoutMs: WAIT_MS_MAX, shard, signal };
       const route = JSON.stringify([record.clusterId, member, shard]);
-      const connection = (isPolling ? takeIdle(route) : null) ?? (await connectToNode(member, options));
+      const connection =
+        (isPolling ? takeIdle(route) : null) ?? (await home.machine.connectToNode(member, options));
       signal.addEventListener('abort', () => connection.close());
       const report = await nodeReport(connection, record.engine, WAIT_MS_MAX, detail).finally(() =>
         isPolling ? keepIdle(route, connection) : connection.close(),
@@ -76,14 +80,32 @@ export function reportLeftIn(nodeFolder: string, { clusterId, engine }: ClusterR
   return report?.clusterId === clusterId ? report : null;
 }
 
-function takeIdle(route: string): NodeConnection | null {
+/** Calls `use` with a connection of its own, which also closes when the signal is aborted. Rejects like `connectToNode`. */
+export async function withConnection<T>(
+  home: Home,
+  record: ClusterRecord,
+  member: MemberAddress,
+  options: Partial<ConnectOptions>,
+  use: (connection: Connection) => Promise<T>,
+): Promise<T> {
+  const defaults = { password: clientPassword(record), timeoutMs: answerTimeoutMs(record) };
+  const connection = await home.machine.connectToNode(member, { ...defaults, ...options });
+  const close = (): void => connection.close();
+  options.signal?.addEventListener('abort', close);
+  return use(connection).finally(() => {
+    options.signal?.removeEventListener('abort', close);
+    close();
+  });
+}
+
+function takeIdle(route: string): Connection | null {
   const kept = idle.get(route);
   idle.delete(route);
   clearTimeout(kept?.timer);
   return kept?.connection.isOpen ? kept.connection : null;
 }
 
-function keepIdle(route: string, connection: NodeConnection): void {
+function keepIdle(route: string, connection: Connection): void {
   const close = (): void => takeIdle(route)?.close();
   close();
   idle.set(route, { connection, timer: setTimeout(close, IDLE_MS_MAX).unref() });
@@ -94,6 +116,7 @@ function keepIdle(route: string, connection: NodeConnection): void {
  * but it never answers. Long work is not waited for, since the tools report it. A stall of this process is never held against the node.
  */
 export async function withWatchdog<T>(
+  home: Home,
   node: string,
   timeoutMs: number,
   isRunning: () => boolean,
@@ -102,15 +125,15 @@ export async function withWatchdog<T>(
   const silence = new AbortController();
   const excuses: Excuses = (cause, name) =>
     cause === 'stall' || (delaysOf(node)(cause, name) && AWAITING_CONDITION(cause, name));
-  const timeout = timeouts.start(Math.max(timeoutMs, 1), () => silence.abort(), { excuses });
+  const timeout = home.machine.timeouts.start(Math.max(timeoutMs, 1), () => silence.abort(), { excuses });
   const check = (): void => (isRunning() ? undefined : silence.abort());
-  const timer = setInterval(check, WATCHDOG_STEP_MS);
+  const stopChecking = home.machine.every(WATCHDOG_STEP_MS, check);
   check();
   try {
     silence.signal.throwIfAborted();
     return await query(silence.signal);
   } finally {
-    clearInterval(timer);
+    stopChecking();
     timeout.cancel();
   }
 }

@@ -9,6 +9,7 @@ import { placementOf, type ShardState, shardStates } from '../../../contracts/re
 import { type Sharding, slotsOf } from '../../../contracts/shards/slots.js';
 import type { ClusterStatus, ShardStatus } from '../../api/status.js';
 import { type ClusterRecord, votingMembersOf } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
 import { queryNode } from './node-probe.js';
 import { asSeen, type ObservedNode } from './observed-node.js';
 
@@ -107,13 +108,18 @@ function replicaReport(report: NodeReport | null, state: ShardState): NodeReport
 
 /** The replicas of the shard with new reports, which have the digests of their keys. */
 export function withDigests(
+  home: Home,
   record: ClusterRecord,
   { id, nodes }: ShardGroup,
   timeoutMs: number,
 ): Promise<readonly ObservedNode[]> {
   return Promise.all(
     nodes.map(async (node) => {
-      const report = await queryNode(record, node.member, { timeoutMs, detail: 'with digest', shard: id });
+      const report = await queryNode(home, record, node.member, {
+        timeoutMs,
+        detail: 'with digest',
+        shard: id,
+      });
       return { ...node, report: report === 'wrong password' ? null : report };
     }),
   );

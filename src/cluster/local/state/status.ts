@@ -1,6 +1,6 @@
 /** The current status of a cluster. Always queried live; nothing is cached. */
 
-import { type ProcessIdentity, refreshStates, stateOf } from '../../../base/process/process-identity.js';
+import type { ProcessIdentity } from '../../../base/process/process-identity.js';
 import { progressedAtMs } from '../../../contracts/liveness/cluster-witness.js';
 import { longScriptsIn } from '../../../contracts/liveness/script-files.js';
 import { hiddenLeaderReason, unknownMembers } from '../../../contracts/report/attached-etcd.js';
@@ -25,11 +25,11 @@ import { figuresOf, sumOfFigures } from '../../../contracts/report/paxos-report.
 import type { RaftReport } from '../../../contracts/report/raft-report.js';
 import { newestSharding } from '../../../contracts/report/shard-state.js';
 import { gatewaysAmong } from '../../api/gateways.js';
-import type { ClusterStatus, NodeProcessState, NodeStatus } from '../../api/status.js';
-import { modeOf } from '../../api/status.js';
+import { type ClusterStatus, modeOf, type NodeProcessState, type NodeStatus } from '../../api/status.js';
 import type { ReportDetail } from '../../client/node-report.js';
+import { readIfAllowed } from '../processes/node-files.js';
 import { outOfSightAmong } from '../processes/out-of-sight.js';
-import { processesOf, readIfAllowed } from '../processes/stop-nodes.js';
+import { processesOf } from '../processes/process-table.js';
 import { type ClusterRecord, joiningOf, type MemberAddress } from '../registry/cluster-record.js';
 import { faultNames } from '../registry/fault-files.js';
 import type { Home } from '../registry/home.js';
@@ -134,11 +134,11 @@ export async function clusterStatus(
   timeoutMs?: number,
   isPolling?: boolean,
 ): Promise<ClusterStatus> {
-  const startedMs = performance.now();
+  const startedMs = home.machine.timeouts.nowMs();
   let nodes = await observeNodes(home, record, timeoutMs, 'without digest', isPolling);
   // If a leader stalls, the others answer before they replace it, and it answers afterwards: together they would show no leader.
   const isSkewed =
-    performance.now() - startedMs > record.electionTimeoutMs &&
+    home.machine.timeouts.nowMs() - startedMs > record.electionTimeoutMs &&
     nodes.every(({ process, report }) => report !== null || process !== 'running');
   if (isSkewed) nodes = await observeNodes(home, record, timeoutMs);
   const status = withUnfinished(home, record, summarize(record, nodes));
@@ -152,9 +152,9 @@ export function withUnfinished(home: Home, record: ClusterRecord, status: Cluste
 }
 
 /** Checks only the process; does not use the network. */
-export function nodeProcessState(identity: ProcessIdentity | null): NodeProcessState {
+export function nodeProcessState(home: Home, identity: ProcessIdentity | null): NodeProcessState {
   if (identity === null) return 'stopped';
-  const state = stateOf(identity);
+  const state = home.machine.stateOf(identity);
   return state === 'ended' ? 'crashed' : state;
 }
 
@@ -168,10 +168,10 @@ export function nodeProcessStateNow(
   node: string,
   identity: ProcessIdentity | null,
 ): NodeProcessState {
-  const state = nodeProcessState(identity);
+  const state = nodeProcessState(home, identity);
   if (state !== 'crashed') return state;
   const onFile = readIfAllowed(home, cluster, node);
-  const stateOnFile = nodeProcessState(onFile);
+  const stateOnFile = nodeProcessState(home, onFile);
   return stateOnFile === 'crashed' && onFile?.isStopping === true ? 'stopped' : stateOnFile;
 }
 
@@ -279,8 +279,10 @@ async function identitiesOf(
 ): Promise<ReadonlyMap<string, ProcessIdentity | null>> {
   const ids = record.members.map((member) => member.id);
   const onFile = new Map(ids.map((id) => [id, readIfAllowed(home, record.name, id)]));
-  await refreshStates(onFile.values());
-  const allRun = [...onFile.values()].every((identity) => identity !== null && stateOf(identity) !== 'ended');
+  await home.machine.refreshStates(onFile.values());
+  const allRun = [...onFile.values()].every(
+    (identity) => identity !== null && home.machine.stateOf(identity) !== 'ended',
+  );
   if (allRun) return onFile;
   const found = processesOf(home, record.name, ids);
   return new Map(ids.map((id) => [id, found.get(id)?.[0] ?? onFile.get(id) ?? null]));
@@ -308,7 +310,7 @@ async function observeNode(
     return left === null;
   };
   const answer =
-    (await queryNode(record, member, { ...options, isRunning: () => isRunning() && isFree() })) ?? left;
+    (await queryNode(home, record, member, { ...options, isRunning: () => isRunning() && isFree() })) ?? left;
   if (answer === 'wrong password') return { member, process, identity, report: null, wantsPassword: true };
   // The query may have failed because the process ended.
   if (answer === null) isRunning();

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
-import { type Deadline, poll } from '../../../base/system/poll.js';
+import type { Deadline } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import { chooseShard } from '../../../contracts/shards/shard-choice.js';
 import { clusterOption } from '../../api/clusters.js';
@@ -13,7 +13,6 @@ import { answerTimeoutMs } from '../../api/timeouts.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { readLock } from '../registry/operation-lock.js';
-import { isThere } from '../registry/presence.js';
 import { presentRecord } from '../registry/present-record.js';
 import { isFollowed, missingRound } from './confirm.js';
 import { endpointStatus, withEndpoint } from './endpoint-status.js';
@@ -52,7 +51,7 @@ export async function waitFor(
   isStrict = false,
 ): Promise<ClusterStatus> {
   const progress = new NodeProgress();
-  return poll({ signal, timeoutMs }, async (deadline) => {
+  return home.machine.poll({ signal, timeoutMs }, async (deadline) => {
     // Until `up` has finished, the cluster may still get an endpoint.
     const isStarting = requirement.needsEndpoint && isBeingStarted(home, opened.name);
     // A node that was removed meanwhile will never answer.
@@ -76,7 +75,7 @@ export async function waitFor(
     if (missing === null) return withEndpoint(summarize(record, nodes), endpoint);
     if (deadline.isOver) {
       const timedOut = `Timed out after ${durationText(timeoutMs)} waiting for "${requirement.name}"`;
-      if (isStopped({ nodes }) && !isThere(home.clusterFolder(record.name)))
+      if (isStopped({ nodes }) && !home.machine.isThere(home.clusterFolder(record.name)))
         throw new UserError(
           'TIMEOUT',
           `${timedOut}: "${record.name}" was removed meanwhile.`,
@@ -104,7 +103,11 @@ export async function waitFor(
 
 function isBeingStarted(home: Home, name: string): boolean {
   const lock = readLock(home, name);
-  return lock?.stale === false && lock.owner?.operation === 'up' && lock.owner.process.pid !== process.pid;
+  return (
+    lock?.stale === false &&
+    lock.owner?.operation === 'up' &&
+    lock.owner.process.pid !== home.machine.ownIdentity().pid
+  );
 }
 
 function contextOf(
@@ -178,19 +181,25 @@ async function missingSameData(
     : null;
   if (ofAllNodes !== null) return ofAllNodes;
   for (const shard of shards) {
-    const missing = await compare((ms) => withDigests(record, shard, ms));
+    const missing = await compare((ms) => withDigests(home, record, shard, ms));
     if (missing !== null) return inShard(shard, missing);
   }
   return null;
 }
 
 async function missingByRound(
-  { isOfAllNodes, nodes, record, shards }: WaitContext,
+  { home, isOfAllNodes, nodes, record, shards }: WaitContext,
   { round }: Requirement,
 ): Promise<string | null> {
   if (round === undefined) return null;
   const asked = isOfAllNodes ? settledAmong(nodes) : shards.flatMap((shard) => shard.nodes);
-  const missing = await missingRound(record, asked, round, record.sharding === undefined ? null : shards);
+  const missing = await missingRound(
+    home,
+    record,
+    asked,
+    round,
+    record.sharding === undefined ? null : shards,
+  );
   const applying = missing === null ? [] : describeApplyingNodes(summarize(record, nodes));
   return applying.length > 0 ? applying.join(', ') : missing;
 }

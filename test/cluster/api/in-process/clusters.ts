@@ -3,7 +3,7 @@
 import { UserError } from '../../../../src/base/errors/user-error.js';
 import type { StartCluster } from '../../../../src/cluster/api/clusters.js';
 import { LocalClusters } from '../../../../src/cluster/local/local-clusters.js';
-import { Home } from '../../../../src/cluster/local/registry/home.js';
+import { realHome } from '../../../../src/cluster/local/real-machine/real-machine.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 import { ClusterInProcess } from './cluster.js';
 
@@ -15,7 +15,7 @@ export class ClustersInProcess extends LocalClusters {
     folder: string,
     readonly all: readonly ClusterInProcess[],
   ) {
-    super(new Home(folder));
+    super(realHome(folder));
   }
 
   /** Call it within a test; the folder is deleted when the test ends. */

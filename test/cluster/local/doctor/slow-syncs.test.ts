@@ -2,15 +2,16 @@
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { findSlowSyncs } from '../../../../src/cluster/local/doctor/slow-syncs.js';
+import { realHome } from '../../../../src/cluster/local/real-machine/real-machine.js';
 import type { ClusterRecord } from '../../../../src/cluster/local/registry/cluster-record.js';
-import { Home } from '../../../../src/cluster/local/registry/home.js';
+import type { Home } from '../../../../src/cluster/local/registry/home.js';
 import { saveClusterRecord } from '../../../../src/cluster/local/registry/registry.js';
 import { formatSlowSyncs } from '../../../../src/ui/cli/clusters/findings-text.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 import { clusterRecord } from '../cluster-record.js';
 
 function homeWith(...changes: Partial<ClusterRecord>[]): Home {
-  const home = new Home(temporaryFolder());
+  const home = realHome(temporaryFolder());
   for (const change of changes) {
     const record = clusterRecord([{ id: 'n1', host: '127.0.0.1', clientPort: 7401 }], change);
     mkdirSync(home.nodeFolder(record.name, 'n1'), { recursive: true });

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { expect, onTestFinished, test } from 'vitest';
 import { renewEtcdMember } from '../../../../src/cluster/local/members/etcd-members.js';
+import { realHome } from '../../../../src/cluster/local/real-machine/real-machine.js';
 
 const TEXT = 'etcdserver: unhealthy cluster';
 
@@ -16,6 +17,6 @@ test.each([
   const { port } = server.address() as { port: number };
   const members = ['n1', 'n2'].map((id) => ({ id, host: '127.0.0.1', etcdPort: port, peerPort: port }));
   await expect(
-    renewEtcdMember({ name: 'default', members } as never, 'n1', { timeoutMs: 0 }),
+    renewEtcdMember(realHome('/nowhere'), { name: 'default', members } as never, 'n1', { timeoutMs: 0 }),
   ).rejects.toThrow(TEXT);
 });

@@ -25,12 +25,12 @@ test('a disk that fails or is full is not lost: the cluster waits until it works
   await world.up();
   await takeDown(world.home, 'default', false, WAIT);
   for (const id of ['n2', 'n3']) logFailure(id, 'DISK_FAILURE');
-  await expect(examineSurvivor(world.context, 'default', 'n1', WAIT)).rejects.toMatchObject({
+  await expect(examineSurvivor(world.home, 'default', 'n1', WAIT)).rejects.toMatchObject({
     code: 'HAS_MAJORITY',
     message: expect.stringContaining('n1, n2, n3'),
   });
   for (const id of ['n2', 'n3']) logFailure(id, 'DAMAGED_LOG');
-  await expect(examineSurvivor(world.context, 'default', 'n1', WAIT)).resolves.toMatchObject({
+  await expect(examineSurvivor(world.home, 'default', 'n1', WAIT)).resolves.toMatchObject({
     id: 'n1',
     others: ['n2', 'n3'],
   });
@@ -46,9 +46,9 @@ test('a node that never became a member neither counts nor survives', async () =
   );
   await takeDown(world.home, 'default', false, WAIT);
   for (const id of ['n2', 'n3']) logFailure(id, 'DAMAGED_LOG');
-  await expect(examineSurvivor(world.context, 'default', 'n4', WAIT)).rejects.toMatchObject({
+  await expect(examineSurvivor(world.home, 'default', 'n4', WAIT)).rejects.toMatchObject({
     code: 'UNKNOWN_NODE',
   });
-  const { others } = await examineSurvivor(world.context, 'default', 'n1', WAIT);
+  const { others } = await examineSurvivor(world.home, 'default', 'n1', WAIT);
   expect(others).toEqual(['n2', 'n3']);
 });

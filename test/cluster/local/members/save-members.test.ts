@@ -5,14 +5,14 @@ import {
   registerMembers,
   registerVoters,
 } from '../../../../src/cluster/local/members/save-members.js';
+import { realHome } from '../../../../src/cluster/local/real-machine/real-machine.js';
 import { readClusterRecord } from '../../../../src/cluster/local/registry/cluster-record.js';
-import { Home } from '../../../../src/cluster/local/registry/home.js';
 import { saveClusterRecord } from '../../../../src/cluster/local/registry/registry.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 import { adding, clusterRecord } from '../cluster-record.js';
 
 test('a new node that has run keeps its count of runs, so that it never starts without its data', () => {
-  const home = new Home(temporaryFolder());
+  const home = realHome(temporaryFolder());
   const [n1, n2, n3] = [7401, 7402, 7403].map((clientPort, place) => ({
     id: `n${place + 1}`,
     host: '127.0.0.1',

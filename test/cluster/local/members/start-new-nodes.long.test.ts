@@ -17,7 +17,7 @@ test('they get other ports if a program takes one before they open it', async ()
   const { record } = await world.up({ nodes: 1 });
   world.behave({ n2: 'port taken once' });
   const scene = requestContext(world.home, record, { timeoutMs: 5000 });
-  const { addresses, started } = await startNewNodes(world.context, scene, adding('n2', 'n3'));
+  const { addresses, started } = await startNewNodes(scene, adding('n2', 'n3'));
   expect(started.map(({ outcome }) => outcome)).toEqual(['started', 'started']);
   const { members } = requireClusterRecord(world.home, 'default');
   expect(members.map(({ id }) => id)).toEqual(['n1', 'n2', 'n3']);
@@ -29,7 +29,7 @@ test('none is left if one of them cannot start', async () => {
   const { record } = await world.up();
   world.behave({ n5: 'dies' });
   const scene = requestContext(world.home, record, { timeoutMs: 5000 });
-  await expect(startNewNodes(world.context, scene, adding('n4', 'n5'))).rejects.toMatchObject({
+  await expect(startNewNodes(scene, adding('n4', 'n5'))).rejects.toMatchObject({
     code: 'NODE_DID_NOT_START',
     message: expect.stringContaining('n5'),
   });

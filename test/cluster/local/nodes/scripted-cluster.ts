@@ -6,8 +6,8 @@ import { onTestFinished } from 'vitest';
 import type { NodeActionResult, Patience } from '../../../../src/cluster/api/control.js';
 import type { NodeProcessState } from '../../../../src/cluster/api/status.js';
 import type { Restartable } from '../../../../src/cluster/local/nodes/restartable.js';
+import { realHome } from '../../../../src/cluster/local/real-machine/real-machine.js';
 import type { ClusterRecord } from '../../../../src/cluster/local/registry/cluster-record.js';
-import { Home } from '../../../../src/cluster/local/registry/home.js';
 import type { ObservedNode } from '../../../../src/cluster/local/state/observed-node.js';
 import type { EngineName } from '../../../../src/contracts/report/engines.js';
 import { clusterRecord } from '../cluster-record.js';
@@ -38,7 +38,7 @@ export interface Scene extends Partial<ScriptedGroup> {
 }
 
 export class ScriptedCluster implements Restartable {
-  readonly home = new Home(mkdtempSync(join(tmpdir(), 'conclave-test-')));
+  readonly home = realHome(mkdtempSync(join(tmpdir(), 'conclave-test-')));
   readonly record: ClusterRecord;
   readonly ids: string[];
   readonly group: ScriptedGroup;

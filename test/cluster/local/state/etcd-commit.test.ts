@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { realHome } from '../../../../src/cluster/local/real-machine/real-machine.js';
 import { readEtcdCommit } from '../../../../src/cluster/local/state/etcd-commit.js';
 
 /** A frame of 13 bytes and 3 of padding, with the state of term 2. */
@@ -14,7 +15,7 @@ test('the commit index of a member is the last one that was written whole', () =
   mkdirSync(join(folder, 'member', 'wal'), { recursive: true });
   const readWith = (...tail: Buffer[]): unknown => {
     writeFileSync(join(folder, 'member', 'wal', '0-0.wal'), Buffer.concat([frame('ac02'), ...tail]));
-    return readEtcdCommit(folder);
+    return readEtcdCommit(realHome(folder), folder);
   };
   const last = frame('ad02');
   expect(readWith(last)).toEqual({ index: 301, term: 2 });

@@ -3,8 +3,8 @@ import { appendFileSync, mkdirSync, readdirSync, statSync, writeFileSync } from 
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
+import { realHome } from '../../../../src/cluster/local/real-machine/real-machine.js';
 import { readJournal, removeOldJournals } from '../../../../src/cluster/local/registry/fault-files.js';
-import { Home } from '../../../../src/cluster/local/registry/home.js';
 import { journalFileName } from '../../../../src/contracts/faults/journal.js';
 import { JournalSummary, type StrikeChoice } from '../../../../src/contracts/journal/journal-summary.js';
 import { FaultJournal } from '../../../../src/server/node/faults/fault-journal.js';
@@ -18,7 +18,7 @@ const FIRST_VERSION = `{"type":"match","by":"0b0e3f0c-6f5e-4c58-9d0a-3a1f6c7d2e4
 `;
 
 function cluster(choice = ALWAYS) {
-  const home = new Home(temporaryFolder());
+  const home = realHome(temporaryFolder());
   const journalsFolder = home.faultJournalsFolder('c');
   mkdirSync(journalsFolder, { recursive: true });
   const name = journalFileName(FAULT);

@@ -4,7 +4,7 @@ import { painter } from '../../../../src/base/text/paint.js';
 import type { Finding, ListedCluster, UpRequest, UpResult } from '../../../../src/cluster/api/clusters.js';
 import type { NodeStatus } from '../../../../src/cluster/api/status.js';
 import { LocalClusters } from '../../../../src/cluster/local/local-clusters.js';
-import { Home } from '../../../../src/cluster/local/registry/home.js';
+import { realHome } from '../../../../src/cluster/local/real-machine/real-machine.js';
 import { formatClusters } from '../../../../src/ui/cli/clusters/cluster-list-text.js';
 import { formatDownResult } from '../../../../src/ui/cli/clusters/down-text.js';
 import { formatFindings } from '../../../../src/ui/cli/clusters/findings-text.js';
@@ -112,7 +112,7 @@ describe('up', () => {
     [false, 'Interrupted; nodes that were started keep running. See: conclave status'],
   ])('with rollback %s, Ctrl-C reports "%s"', async (rollback, message) => {
     const interrupt = new AbortController();
-    const clusters = Object.assign(new LocalClusters(new Home(temporaryFolder())), {
+    const clusters = Object.assign(new LocalClusters(realHome(temporaryFolder())), {
       up: async (_: UpRequest, { signal }: { signal: AbortSignal }) => {
         interrupt.abort();
         signal.throwIfAborted();

@@ -2,7 +2,8 @@
 import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LocalClusters } from '../../../../src/cluster/local/local-clusters.js';
-import { Home } from '../../../../src/cluster/local/registry/home.js';
+import { realHome } from '../../../../src/cluster/local/real-machine/real-machine.js';
+import type { Home } from '../../../../src/cluster/local/registry/home.js';
 import { clusterNameOf } from '../../../../src/cluster/local/settings/find-project.js';
 import type { Outcome } from '../../../commands/conclave.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
@@ -14,7 +15,7 @@ export class Checkout {
   readonly cluster = clusterNameOf(this.folder);
   readonly home: Home;
 
-  constructor(content: object | string, home: Home = new Home(temporaryFolder())) {
+  constructor(content: object | string, home: Home = realHome(temporaryFolder())) {
     this.home = home;
     mkdirSync(this.folder);
     this.edit(content);

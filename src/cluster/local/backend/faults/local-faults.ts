@@ -1,11 +1,9 @@
 /** The faults of a cluster on this machine. */
 
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UserError } from '../../../../base/errors/user-error.js';
-import { type ProcessIdentity, signalProcess, stateOf } from '../../../../base/process/process-identity.js';
+import type { ProcessIdentity } from '../../../../base/process/process-identity.js';
 import { COMMON_COMMANDS_VERSION } from '../../../../base/resp/catalog/description.js';
-import { pollUntil } from '../../../../base/system/poll.js';
 import { FAULTS_ACTIVE_FILE, FAULTS_SIGNAL } from '../../../../contracts/configuration/configuration.js';
 import { strikesReply } from '../../../../contracts/faults/command-rule.js';
 import type { FaultPlan } from '../../../../contracts/faults/fault-kind.js';
@@ -22,7 +20,7 @@ import { ENGINES } from '../../../../contracts/report/engines.js';
 import { clusterOption } from '../../../api/clusters.js';
 import type { ClusterFault, FaultControl, HealChoice } from '../../../api/faults/fault-control.js';
 import { requireInSight } from '../../processes/out-of-sight.js';
-import { processesOf } from '../../processes/stop-nodes.js';
+import { processesOf } from '../../processes/process-table.js';
 import { type ClusterRecord, upgradeCommand } from '../../registry/cluster-record.js';
 import {
   readFaults,
@@ -33,7 +31,6 @@ import {
 } from '../../registry/fault-files.js';
 import type { Home } from '../../registry/home.js';
 import { withOperationLock } from '../../registry/operation-lock.js';
-import { ifPresent } from '../../registry/presence.js';
 import { observeLocalNodes, reportsOf } from '../../state/status.js';
 
 /** Changing the faults takes a moment, so the wait for another command is short as well. */
@@ -227,9 +224,10 @@ async function applyFaults(home: Home, cluster: string, nodes: readonly string[]
 }
 
 async function applyAt(home: Home, cluster: string, node: string, identity: ProcessIdentity): Promise<void> {
-  signalProcess(identity, FAULTS_SIGNAL);
-  const isDone = (): boolean => stateOf(identity) !== 'running' || isUpToDate(home, cluster, node);
-  if (await pollUntil({ timeoutMs: APPLIED_MS_MAX }, isDone)) return;
+  home.machine.signalProcess(identity, FAULTS_SIGNAL);
+  const isDone = (): boolean =>
+    home.machine.stateOf(identity) !== 'running' || isUpToDate(home, cluster, node);
+  if (await home.machine.pollUntil({ timeoutMs: APPLIED_MS_MAX }, isDone)) return;
   throw new UserError(
     'NODE_SILENT',
     `${node} did not apply its faults within ${APPLIED_MS_MAX / 1000} s.`,
@@ -245,5 +243,5 @@ function isUpToDate(home: Home, cluster: string, node: string): boolean {
 /** The ids of the faults that the running node has in force. */
 function activeIds(home: Home, cluster: string, node: string): readonly string[] {
   const file = join(home.nodeFaultsFolder(cluster, node), FAULTS_ACTIVE_FILE);
-  return ifPresent(file, () => readFileSync(file, 'utf8').split('\n').filter(Boolean)) ?? [];
+  return home.machine.readText(file)?.split('\n').filter(Boolean) ?? [];
 }

@@ -1,15 +1,7 @@
 /** Has the nodes of a cluster on this machine record what applications send; see `contracts/recording/recording.ts`. */
-import { closeSync, existsSync, openSync, readFileSync, readSync } from 'node:fs';
 import { join } from 'node:path';
-import { UserError, withFileErrors } from '../../../../base/errors/user-error.js';
-import {
-  isInUse,
-  type ProcessIdentity,
-  signalProcess,
-  stateOf,
-} from '../../../../base/process/process-identity.js';
-import { makeFolder } from '../../../../base/system/make-folder.js';
-import { pollUntil } from '../../../../base/system/poll.js';
+import { UserError } from '../../../../base/errors/user-error.js';
+import { isInUse, type ProcessIdentity } from '../../../../base/process/process-identity.js';
 import { FAULTS_SIGNAL } from '../../../../contracts/configuration/configuration.js';
 import {
   COUNTS_BYTES,
@@ -25,11 +17,10 @@ import {
   type TrafficCounts,
 } from '../../../../contracts/recording/recording.js';
 import type { Recorder } from '../../../api/recorder.js';
-import { processesOf } from '../../processes/stop-nodes.js';
+import type { Machine } from '../../machine.js';
+import { processesOf } from '../../processes/process-table.js';
 import type { ClusterRecord } from '../../registry/cluster-record.js';
 import type { Home } from '../../registry/home.js';
-import { ifPresent, listFolder } from '../../registry/presence.js';
-import { remove } from '../../registry/remove.js';
 import { writeWhole } from '../../registry/write-whole.js';
 
 /** Deletes the recording of the previous run. Resolves once every running node records. */
@@ -41,22 +32,19 @@ export async function beginRecording(
 ): Promise<Recorder> {
   const folder = join(home.clusterFolder(name), RECORDING_FOLDER);
   const file = join(folder, ORDER_FILE);
-  const previous = ifPresent(file, (): RecordingOrder => JSON.parse(readFileSync(file, 'utf8')));
+  const previous: RecordingOrder | null = JSON.parse(home.machine.readText(file) ?? 'null');
   const run = (previous?.run ?? 0) + 1;
-  withFileErrors(folder, () => {
-    makeFolder(folder);
-    for (const old of listFolder(folder)) if (old !== ORDER_FILE) remove(join(folder, old));
-    writeWhole(file, JSON.stringify({ run, ...choice } satisfies RecordingOrder), undefined, {
-      flush: false,
-    });
-  });
+  for (const old of home.machine.listFolder(folder))
+    if (old !== ORDER_FILE) home.machine.remove(join(folder, old));
+  writeWhole(home, file, JSON.stringify({ run, ...choice } satisfies RecordingOrder), { sync: 'nothing' });
   const nodes = members.map(({ id }) => id);
   const processes = [...processesOf(home, name, nodes).values()].flat();
-  for (const identity of processes) signalProcess(identity, FAULTS_SIGNAL);
+  for (const identity of processes) home.machine.signalProcess(identity, FAULTS_SIGNAL);
   const isReady = (identity: ProcessIdentity): boolean =>
-    existsSync(join(folder, recordingFileName(run, identity.pid))) || stateOf(identity) !== 'running';
-  if (await pollUntil({ timeoutMs }, () => processes.every(isReady)))
-    return new LocalRecorder(folder, run, processes);
+    home.machine.isThere(join(folder, recordingFileName(run, identity.pid))) ||
+    home.machine.stateOf(identity) !== 'running';
+  if (await home.machine.pollUntil({ timeoutMs }, () => processes.every(isReady)))
+    return new LocalRecorder(home.machine, folder, run, processes);
   throw new UserError(
     'NODE_SILENT',
     `The nodes did not begin to record within ${timeoutMs / 1000} s.`,
@@ -66,6 +54,7 @@ export async function beginRecording(
 
 class LocalRecorder implements Recorder {
   constructor(
+    private readonly machine: Machine,
     private readonly folder: string,
     private readonly run: number,
     private readonly processes: readonly ProcessIdentity[],
@@ -74,7 +63,8 @@ class LocalRecorder implements Recorder {
   counts(): TrafficCounts {
     const total = { commands: 0, connections: 0 };
     for (const { file, pid } of this.files()) {
-      const { commands, connections } = decodeCounts(ifPresent(file, () => firstLineOf(file)) ?? '');
+      const firstLine = this.machine.readBytes(file, 0, COUNTS_BYTES)?.toString('latin1');
+      const { commands, connections } = decodeCounts(firstLine ?? '');
       total.commands += commands;
       // A node that was killed has not noted the end of its connections.
       if (isInUse(pid)) total.connections += connections;
@@ -83,30 +73,21 @@ class LocalRecorder implements Recorder {
   }
 
   read(): Recording {
-    return decodeRecording(
-      this.files().map(({ file }) => ifPresent(file, () => readFileSync(file, 'utf8')) ?? ''),
-    );
+    return decodeRecording(this.files().map(({ file }) => this.machine.readText(file) ?? ''));
   }
 
   hasSameProcesses(): boolean {
     const { processes } = this;
-    return this.files().length === processes.length && processes.every((one) => stateOf(one) === 'running');
+    return (
+      this.files().length === processes.length &&
+      processes.every((one) => this.machine.stateOf(one) === 'running')
+    );
   }
 
   private files(): readonly { readonly file: string; readonly pid: number }[] {
-    return listFolder(this.folder).flatMap((name) => {
+    return this.machine.listFolder(this.folder).flatMap((name) => {
       const pid = recorderOf(name, this.run);
       return pid === null ? [] : { file: join(this.folder, name), pid };
     });
-  }
-}
-
-function firstLineOf(file: string): string {
-  const descriptor = openSync(file, 'r');
-  try {
-    const bytes = Buffer.alloc(COUNTS_BYTES);
-    return bytes.toString('latin1', 0, readSync(descriptor, bytes));
-  } finally {
-    closeSync(descriptor);
   }
 }

@@ -1,5 +1,5 @@
 /** What `follow-incidents.ts` needs to know of a cluster on this machine. It reads only files and the states of processes. */
-import { stateOf } from '../../../../base/process/process-identity.js';
+import type { stateOf } from '../../../../base/process/process-identity.js';
 import { isForEveryNode } from '../../../../contracts/faults/node-fault.js';
 import { readNodeProcess } from '../../processes/node-files.js';
 import type { ClusterRecord } from '../../registry/cluster-record.js';
@@ -18,7 +18,7 @@ export function followedCluster(home: Home, opened: ClusterRecord): FollowedClus
   const stateOfNode = (id: string): ReturnType<typeof stateOf> | 'stopped' => {
     const recorded = readNodeProcess(home, name, id);
     if (recorded === null) return 'stopped';
-    return recorded.isStopping ? 'ended' : stateOf(recorded);
+    return recorded.isStopping ? 'ended' : home.machine.stateOf(recorded);
   };
   return {
     folder: home.clusterFolder(name),

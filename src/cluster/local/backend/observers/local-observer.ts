@@ -28,6 +28,7 @@ import type {
   RecentEvents,
   Steps,
 } from '../../../api/observer.js';
+import { readIfAllowed } from '../../processes/node-files.js';
 import { type ClusterRecord, requireClusterRecord } from '../../registry/cluster-record.js';
 import type { Home } from '../../registry/home.js';
 import { clientPassword } from '../../registry/password.js';
@@ -140,11 +141,10 @@ export class LocalObserver implements Observer {
 
   async steps(timeoutMs: number): Promise<Steps> {
     const { StepStream } = await import('../../../client/follow-steps.js');
-    const { readIfAllowed } = await import('../../processes/stop-nodes.js');
     const { nodeProcessState } = await import('../../state/status.js');
     const { clusterId, engine, name } = this.record;
     const isPaused = (id: string): boolean =>
-      nodeProcessState(readIfAllowed(this.home, name, id)) === 'paused';
+      nodeProcessState(this.home, readIfAllowed(this.home, name, id)) === 'paused';
     return StepStream.open({ ...this.access(null), clusterId, engine, isPaused, timeoutMs });
   }
 

@@ -1,10 +1,8 @@
 /** Merges the log files of several nodes into one stream, ordered by time. */
-import { statSync } from 'node:fs';
 import { pause } from '../../../../base/system/poll.js';
 import type { LogFilter, LogLine, NodeLogLine } from '../../../api/observer.js';
 import type { Home } from '../../registry/home.js';
 import { LogFileReader } from '../../registry/node-log.js';
-import { ifPresent } from '../../registry/presence.js';
 
 /** At first only the end of each file is read, at most this much. */
 const FIRST_BYTES_MAX = 32 * 1024 * 1024;
@@ -17,7 +15,7 @@ export function readLogs(
   nodes: readonly string[],
   filter: LogFilter,
 ): readonly NodeLogLine[] {
-  const files = nodes.map((node) => new NodeLog(home.nodeLogFile(cluster, node), node, filter));
+  const files = nodes.map((node) => new NodeLog(home, home.nodeLogFile(cluster, node), node, filter));
   return inOrderOfTime(
     files.map((file) => [...file.next(), ...file.rest()]),
     filter.limit,
@@ -38,7 +36,7 @@ export async function followLogs(
 ): Promise<void> {
   const known = new Map<string, NodeLog>();
   const logOf = (node: string): NodeLog => {
-    const log = known.get(node) ?? new NodeLog(home.nodeLogFile(cluster, node), node, filter);
+    const log = known.get(node) ?? new NodeLog(home, home.nodeLogFile(cluster, node), node, filter);
     known.set(node, log);
     return log;
   };
@@ -59,13 +57,14 @@ class NodeLog {
   private lastTime = 0;
 
   constructor(
+    home: Home,
     path: string,
     private readonly node: string,
     private readonly filter: LogFilter,
   ) {
-    this.reader = new LogFileReader(path, null, FIRST_BYTES_MAX);
+    this.reader = new LogFileReader(home.machine, path, null, FIRST_BYTES_MAX);
     const rotated = `${path}.1`;
-    const [older, current] = [rotated, path].map((file) => ifPresent(file, () => statSync(file)));
+    const [older, current] = [rotated, path].map((file) => home.machine.factsOf(file));
     if (older && older.mtimeMs >= (filter.sinceMs ?? 0)) filter.onOmitted?.(node, rotated);
     if (current && current.size > FIRST_BYTES_MAX) filter.onOmitted?.(node, path);
   }

@@ -55,7 +55,7 @@ export class NodeObserver {
     const identity = readNodeProcess(this.home, this.record.name, this.member.id);
     let hasRun = true;
     const isRunning = (): boolean => {
-      hasRun &&= this.distance === 'hidden' || nodeProcessState(identity) === 'running';
+      hasRun &&= this.distance === 'hidden' || nodeProcessState(this.home, identity) === 'running';
       return hasRun;
     };
     const query = (signal: AbortSignal): Promise<NodeReport> => this.status(signal);
@@ -66,9 +66,13 @@ export class NodeObserver {
       return left === null;
     };
     const mayAnswer = (): boolean => isRunning() && isFree();
-    const report = await withWatchdog(this.member.id, answerTimeoutMs(this.record), mayAnswer, query).catch(
-      () => left,
-    );
+    const report = await withWatchdog(
+      this.home,
+      this.member.id,
+      answerTimeoutMs(this.record),
+      mayAnswer,
+      query,
+    ).catch(() => left);
     this.isPolling = false;
     if (this.isClosed) return;
     const { process, pid } = this.processNow();

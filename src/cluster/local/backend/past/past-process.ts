@@ -1,7 +1,6 @@
 /** Starts the process that computes the past, and passes calls to it one after the other. */
-import { type ChildProcess, fork } from 'node:child_process';
 import { UserError } from '../../../../base/errors/user-error.js';
-import { ownEnvironment } from '../../../../base/process/own-environment.js';
+import { type OwnProcess, startOwnProcess } from '../../../../base/process/own-process.js';
 import { builtFile } from '../../../../base/system/built-file.js';
 import { visible } from '../../../../base/text/printable.js';
 import type { PastMessage, PastRefusal, PastService } from '../../../../contracts/past/service.js';
@@ -9,7 +8,7 @@ import type { PastMessage, PastRefusal, PastService } from '../../../../contract
 const OUTPUT_LENGTH_MAX = 4000;
 
 export class PastProcess {
-  private readonly child: ChildProcess;
+  private readonly child: OwnProcess['child'];
   private queue: Promise<unknown> = Promise.resolve();
   private pending: { resolve(result: unknown): void; reject(error: unknown): void } | null = null;
   private ending: { readonly reason: unknown } | null = null;
@@ -21,12 +20,12 @@ export class PastProcess {
     onProgress?: (text: string) => void,
     private readonly onCall?: (method: keyof PastService, values: readonly unknown[]) => void,
   ) {
-    this.child = fork(builtFile('node', 'past.js'), {
-      env: ownEnvironment(),
-      execArgv: [],
-      serialization: 'advanced',
-      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    const { child, ending } = startOwnProcess(process.execPath, [builtFile('node', 'past.js')], {
+      detached: false,
+      ipc: true,
+      stdio: ['ignore', 'ignore', 'pipe'],
     });
+    this.child = child;
     this.child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       this.output = (this.output + text).slice(-OUTPUT_LENGTH_MAX);
     });
@@ -35,8 +34,7 @@ export class PastProcess {
       else if ('refusal' in message) this.pending?.reject(explain(message.refusal));
       else this.pending?.resolve(message.result);
     });
-    this.child.on('error', (error) => this.end(this.failure(error.message)));
-    this.child.on('close', (code, signal) => this.end(this.failure(signal ?? `exit code ${code}`)));
+    void ending.then((text) => this.end(this.failure(text)));
   }
 
   /** The function that calls a method in the process. */

@@ -2,8 +2,9 @@
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { LocalFaults } from '../../../../../src/cluster/local/backend/faults/local-faults.js';
+import { realHome } from '../../../../../src/cluster/local/real-machine/real-machine.js';
 import { faultNames } from '../../../../../src/cluster/local/registry/fault-files.js';
-import { Home } from '../../../../../src/cluster/local/registry/home.js';
+import type { Home } from '../../../../../src/cluster/local/registry/home.js';
 import type { FaultPlan } from '../../../../../src/contracts/faults/fault-kind.js';
 import { planFault } from '../../../../../src/contracts/faults/plan-fault.js';
 import { temporaryFolder } from '../../../../temporary-folder.js';
@@ -24,7 +25,7 @@ function plan(text: string): Promise<FaultPlan> {
 }
 
 it('keeps faults for nodes that are down, one file for each', async () => {
-  const home = new Home(temporaryFolder());
+  const home = realHome(temporaryFolder());
   const fault = await faultsIn(home).begin(await plan('partition n1 --for 1h'));
   expect(fault).toMatchObject({ id: 'f1', text: 'partition n1', nodes: members });
   expect(fault.sides).toEqual([['n1'], members.slice(1)]);
@@ -35,7 +36,7 @@ it('keeps faults for nodes that are down, one file for each', async () => {
 });
 
 it('a new fault replaces the one with the same slot, and no other', async () => {
-  const home = new Home(temporaryFolder());
+  const home = realHome(temporaryFolder());
   const faults = faultsIn(home);
   await faults.begin(await plan('partition n1'));
   await faults.begin(await plan('delay 10ms'));
@@ -47,7 +48,7 @@ it('a new fault replaces the one with the same slot, and no other', async () => 
 });
 
 it('faults that begin at the same time all get an id of their own', async () => {
-  const home = new Home(temporaryFolder());
+  const home = realHome(temporaryFolder());
   const texts = ['isolate n1', 'isolate n2', 'full-disk n3', 'delay 5ms'];
   const begun = await Promise.all(texts.map(async (text) => faultsIn(home).begin(await plan(text))));
   expect(new Set(begun.map(({ id }) => id)).size).toBe(texts.length);
@@ -55,7 +56,7 @@ it('faults that begin at the same time all get an id of their own', async () => 
 });
 
 it('heals by id, by node, or everything', async () => {
-  const home = new Home(temporaryFolder());
+  const home = realHome(temporaryFolder());
   const faults = faultsIn(home);
   for (const text of ['partition n1', 'full-disk n2', 'full-disk n3', 'clock n3 +1s']) {
     await faults.begin(await plan(text));
@@ -70,7 +71,7 @@ it('heals by id, by node, or everything', async () => {
 });
 
 it('a fault whose time is over no longer counts', async () => {
-  const home = new Home(temporaryFolder());
+  const home = realHome(temporaryFolder());
   const faults = faultsIn(home);
   await faults.begin(await plan('isolate n1 --for 1ms'));
   await expect.poll(() => faults.list()).toEqual([]);

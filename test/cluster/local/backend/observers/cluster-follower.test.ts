@@ -2,8 +2,8 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { Membership, Observation } from '../../../../../src/cluster/api/observation.js';
 import { ClusterFollower } from '../../../../../src/cluster/local/backend/observers/cluster-follower.js';
+import { realHome } from '../../../../../src/cluster/local/real-machine/real-machine.js';
 import type { ClusterRecord } from '../../../../../src/cluster/local/registry/cluster-record.js';
-import { Home } from '../../../../../src/cluster/local/registry/home.js';
 import { saveClusterRecord } from '../../../../../src/cluster/local/registry/registry.js';
 import { eventually } from '../../../../eventually.js';
 import { temporaryFolder } from '../../../../temporary-folder.js';
@@ -37,7 +37,7 @@ function recordOf(members: readonly ListeningNode[], changes: Partial<ClusterRec
 
 /** Follows a cluster of n1 and n2. `save` replaces its record. */
 function follow(): { memberships: Membership[]; save: (record: ClusterRecord) => void } {
-  const home = new Home(temporaryFolder());
+  const home = realHome(temporaryFolder());
   const save = (record: ClusterRecord): void => saveClusterRecord(home, record);
   const record = recordOf(nodes.slice(0, 2));
   save(record);

@@ -11,13 +11,13 @@ import {
   inspectNode,
   inspectRegisters,
 } from '../../../../../src/cluster/local/backend/observers/inspect-node.js';
+import { realHome } from '../../../../../src/cluster/local/real-machine/real-machine.js';
 import type { ClusterRecord } from '../../../../../src/cluster/local/registry/cluster-record.js';
-import { Home } from '../../../../../src/cluster/local/registry/home.js';
 import { type Behaviour, deadAddress, greeting, ListeningNode } from '../../../client/listening-node.js';
 import { clusterRecord } from '../../cluster-record.js';
 import { acceptorReply } from './paxos-node.js';
 
-const home = new Home(mkdtempSync(join(tmpdir(), 'conclave-inspect-')));
+const home = realHome(mkdtempSync(join(tmpdir(), 'conclave-inspect-')));
 let listening: ListeningNode | null = null;
 
 afterEach(async () => {

@@ -10,8 +10,9 @@ import {
   forgetNodeProcess,
   writeNodeProcess,
 } from '../../../../../src/cluster/local/processes/node-files.js';
+import { realHome } from '../../../../../src/cluster/local/real-machine/real-machine.js';
 import type { ClusterRecord } from '../../../../../src/cluster/local/registry/cluster-record.js';
-import { Home } from '../../../../../src/cluster/local/registry/home.js';
+import type { Home } from '../../../../../src/cluster/local/registry/home.js';
 import { deadAddress, greeting, ListeningNode } from '../../../client/listening-node.js';
 import { paxosStatusReply } from './paxos-node.js';
 
@@ -22,7 +23,7 @@ let watch: NodeObserver | null = null;
 let listening: ListeningNode | null = null;
 
 beforeEach(() => {
-  home = new Home(mkdtempSync(join(tmpdir(), 'conclave-watch-')));
+  home = realHome(mkdtempSync(join(tmpdir(), 'conclave-watch-')));
 });
 
 afterEach(async () => {

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { connectToNode } from '../../../../../src/cluster/client/connect-to-node.js';
+import { realHome } from '../../../../../src/cluster/local/real-machine/real-machine.js';
 import type { ClusterRecord } from '../../../../../src/cluster/local/registry/cluster-record.js';
 import { queryNode } from '../../../../../src/cluster/local/state/node-probe.js';
 import { PROBE_NAME } from '../../../../../src/contracts/report/probe-name.js';
@@ -71,7 +72,10 @@ it('polls a node on one connection', async () => {
   const host = await startHost();
   const record = { clusterId: 'cluster-1', engine: 'raft' } as ClusterRecord;
   for (let round = 0; round < 3; round += 1) {
-    const report = await queryNode(record, memberOf(1, host.port), { isPolling: true, timeoutMs: 30_000 });
+    const report = await queryNode(realHome('/nowhere'), record, memberOf(1, host.port), {
+      isPolling: true,
+      timeoutMs: 30_000,
+    });
     expect(report).toMatchObject({ id: 'n1' });
   }
   expect(host.server.connectionsReceived).toBe(1);

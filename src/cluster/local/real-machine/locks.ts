@@ -3,6 +3,9 @@
  * listens on a socket file beside the file that names it. Only a process in another namespace of pids asks that socket.
  */
 import { randomBytes } from 'node:crypto';
+import { linkSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { systemErrorCode } from '../../../base/errors/user-error.js';
 import { isOtherPidNamespace, ownPidNamespace } from '../../../base/process/namespaces.js';
 import { identityOf, type ProcessIdentity, stateOf } from '../../../base/process/process-identity.js';
 import {
@@ -11,17 +14,38 @@ import {
   removeSocketFile,
   type SocketFile,
 } from '../../../base/process/socket-file.js';
-import { listFolder } from './presence.js';
-
-export interface Holder extends ProcessIdentity {
-  /** The name of its socket file. Earlier releases have none, and ignore it. */
-  readonly socket?: string | undefined;
-}
+import { makeFolder } from '../../../base/system/make-folder.js';
+import type { Holder } from '../machine.js';
+import { files } from './files.js';
 
 /** It has the namespace and the pid of the process that listens. */
 const SOCKET_NAME = /^(\d+)-(\d+)-[0-9a-f]+\.socket$/;
 
 const announced = new Map<string, SocketFile>();
+
+/** Not a secret: other users who may enter the folder need to see what they are waiting for. */
+const LOCK_MODE = 0o644;
+
+/** A link puts the whole file in place, so that no process reads half a lock. */
+export function createLock(file: string, text: string, holder?: Holder): boolean {
+  const folder = dirname(file);
+  const draft = `${file}.${process.pid}-${randomBytes(4).toString('hex')}`;
+  try {
+    makeFolder(folder);
+    writeFileSync(draft, text, { mode: LOCK_MODE });
+    announce(folder, holder);
+    linkSync(draft, file);
+    return true;
+  } catch (error) {
+    withdraw(folder, holder);
+    // ENOENT: another command removed the empty folder between the two steps.
+    if (['EEXIST', 'ENOENT'].includes(systemErrorCode(error) ?? '')) return false;
+    throw error;
+  } finally {
+    files.remove(draft);
+    files.removeIfEmpty(folder);
+  }
+}
 
 /** Only chooses the name of the socket. This process will listen there, even if `identity` is that of a helper. */
 export function newHolder(identity: ProcessIdentity): Holder {
@@ -30,14 +54,12 @@ export function newHolder(identity: ProcessIdentity): Holder {
   return { ...identity, socket: `${namespace}-${process.pid}-${randomBytes(4).toString('hex')}.socket` };
 }
 
-/** From now on, other containers see that the holder is alive. */
 export function announce(folder: string, holder: Holder | undefined): void {
   const name = socketOf(holder);
   const socket = name === null ? null : listenIn(folder, name);
   if (name !== null && socket !== null) announced.set(name, socket);
 }
 
-/** For a holder that has finished or ended, which may be another process. */
 export function withdraw(folder: string, holder: Holder | undefined): void {
   const name = socketOf(holder);
   if (name === null) return;
@@ -51,14 +73,9 @@ export function isAlive(folder: string, holder: Holder): boolean {
   return name !== null && isListeningSync(folder, name);
 }
 
-/** Whether the holder is alive, and is not this process. */
-export function isRival(folder: string, holder: Holder): boolean {
-  return (holder.pid !== process.pid || isOtherPidNamespace(holder.pidNamespace)) && isAlive(folder, holder);
-}
-
 /** Removes the sockets that killed processes have left, also those that no file names any more. */
 export function removeDeadSockets(folder: string): void {
-  for (const name of listFolder(folder)) {
+  for (const name of files.listFolder(folder)) {
     const [, namespace, pid] = SOCKET_NAME.exec(name) ?? [];
     if (namespace === undefined) continue;
     const isSeenAlive = !isOtherPidNamespace(Number(namespace)) && identityOf(Number(pid)) !== null;

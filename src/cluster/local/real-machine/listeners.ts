@@ -3,14 +3,11 @@ import { once } from 'node:events';
 import { connect, createServer, type Server } from 'node:net';
 import { systemErrorCode } from '../../../base/errors/user-error.js';
 import { ALL_ADDRESSES, ALL_IPV4_ADDRESSES } from '../../../base/system/bind-address.js';
-import type { EndpointSettings } from '../registry/endpoint-file.js';
+import { type EndpointSettings, IN_USE, NO_SUCH_ADDRESS } from '../registry/endpoint-file.js';
 import { LOOPBACK } from '../registry/ports.js';
 
 const IPV6_LOOPBACK = '::1';
 const CONNECT_MS_MAX = 1000;
-export const IN_USE = 'EADDRINUSE';
-/** The system errors for an address, or a family of addresses, that this machine does not have. */
-export const NO_SUCH_ADDRESS: readonly (string | null)[] = ['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EINVAL'];
 
 type Place = Pick<EndpointSettings, 'bind' | 'port'>;
 
@@ -32,7 +29,6 @@ export async function listenAt({ bind, port }: Place, newServer: () => Server): 
   return servers;
 }
 
-/** The code of the system error that keeps an endpoint from listening there, or null. Port 0 checks only the address. */
 export async function obstacleAt(place: Place): Promise<string | null> {
   try {
     const servers = await listenAt(place, () => createServer((socket) => socket.destroy()));

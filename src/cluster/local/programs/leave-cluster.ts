@@ -3,13 +3,15 @@
  * itself a user, for the daemons that have this mark or one of these pids.
  */
 import { attempt } from '../../../base/errors/user-error.js';
-import { Home } from '../registry/home.js';
+import { closeLeakedDescriptors } from '../../../base/process/inherited-descriptors.js';
+import { awaitDaemons, familyOf } from '../lifetime/daemons.js';
+import { leaveCluster, userLock } from '../lifetime/dev-users.js';
+import { realHome } from '../real-machine/real-machine.js';
 import { adoptLock } from '../registry/operation-lock.js';
-import { awaitDaemons, familyOf } from './daemons.js';
-import { leaveCluster, userLock } from './dev-users.js';
 
+closeLeakedDescriptors();
 const [folder = '', pid = '', cluster = '', mark, ...daemons] = process.argv.slice(2);
-const home = new Home(folder);
+const home = realHome(folder);
 try {
   if (mark !== undefined) {
     attempt(() => adoptLock(home, userLock(cluster, process.pid), 'use'));

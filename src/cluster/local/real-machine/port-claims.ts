@@ -6,32 +6,28 @@
 
 import { createHash } from 'node:crypto';
 import { lstatSync, mkdirSync, readdirSync, readlinkSync, symlinkSync, unlinkSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { attempt } from '../../../base/errors/user-error.js';
 import { namespaceOf } from '../../../base/process/namespaces.js';
-import { Home } from './home.js';
-import { isThere } from './presence.js';
+import type { PortClaims } from '../machine.js';
+import { files } from './files.js';
 
 /** The network namespace, the port, and a digest of the cluster's folder. */
 const LINK_NAME = /^(\d+)-(\d+)-[0-9a-f]+$/;
 
-export interface Claimant {
-  readonly home: Home;
-  readonly name: string;
-}
-
 /** The claims of one cluster, and its view of all others. */
-export class PortClaims {
+export class LinkedClaims implements PortClaims {
   private readonly network = namespaceOf('self', 'net') ?? 0;
-  private readonly target: string;
   private readonly digest: string;
   /** Null if the folder cannot be created, or belongs to another user. */
   private readonly folder: string | null;
   private links: ReadonlyMap<number, readonly string[]> | null = null;
 
   /** The folder does not depend on the environment, because jobs often have their own `HOME` and `TMPDIR`. */
-  constructor({ home, name }: Claimant, folder = `/tmp/conclave-ports-${process.geteuid?.()}`) {
-    this.target = home.clusterFolder(name);
+  constructor(
+    private readonly target: string,
+    folder = `/tmp/conclave-ports-${process.geteuid?.()}`,
+  ) {
     this.digest = createHash('sha256').update(this.target).digest('hex').slice(0, 16);
     attempt(() => mkdirSync(folder, { mode: 0o700 }));
     const found = attempt(() => lstatSync(folder));
@@ -54,8 +50,7 @@ export class PortClaims {
       if (!except.includes(port) && links.some((link) => link.endsWith(this.digest))) this.remove(port);
   }
 
-  /** The other clusters that claim the port. That includes all that did so before the last `add`. */
-  rivals(port: number): readonly Claimant[] {
+  rivals(port: number): readonly string[] {
     this.links ??= this.list();
     const others = (this.links.get(port) ?? []).filter((link) => !link.endsWith(this.digest));
     return others.flatMap((link) => claimantOf(link) ?? []);
@@ -78,11 +73,10 @@ export class PortClaims {
 }
 
 /** Null if its home was deleted. The link is then removed, since each job on a machine would otherwise leave more of them. */
-function claimantOf(link: string): Claimant | null {
+function claimantOf(link: string): string | null {
   const target = attempt(() => readlinkSync(link));
   if (target === undefined) return null;
-  const home = new Home(dirname(dirname(target)));
-  if (attempt(() => isThere(home.folder)) ?? true) return { home, name: basename(target) };
+  if (files.isThere(dirname(dirname(target)))) return target;
   attempt(() => unlinkSync(link));
   return null;
 }

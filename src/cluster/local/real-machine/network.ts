@@ -1,0 +1,57 @@
+/** Takes and tries ports of this computer. */
+
+import { once } from 'node:events';
+import { connect, createServer, type Server } from 'node:net';
+import { systemErrorCode, UserError } from '../../../base/errors/user-error.js';
+import { AWAITING_CONDITION, replyTimeout } from '../../../base/system/process-timeouts.js';
+import { HEALTH_CHECK, healthReply } from '../registry/endpoint-file.js';
+import { LOOPBACK } from '../registry/ports.js';
+
+export async function isPortFree(port: number): Promise<boolean> {
+  try {
+    await once((await listenOn(port)).close(), 'close');
+    return true;
+  } catch (error) {
+    if (systemErrorCode(error) !== 'EACCES') return false;
+    const hint = 'Choose a higher port with --base-port.';
+    throw new UserError('PORT_FORBIDDEN', `You may not listen on port ${port}.`, hint);
+  }
+}
+
+export async function holdPort(port: number): Promise<(() => void) | null> {
+  const server = (await listenOn(port).catch(() => null))?.unref();
+  return server ? () => void server.close() : null;
+}
+
+function listenOn(port: number): Promise<Server> {
+  return new Promise((resolve, reject) => {
+    const server = createServer((socket) => socket.destroy()).on('error', reject);
+    server.listen({ port, host: LOOPBACK, exclusive: true }, () => resolve(server));
+  });
+}
+
+export function acceptsConnections(host: string, port: number, timeoutMs: number): Promise<boolean> {
+  const socket = connect({ host, port, timeout: timeoutMs });
+  return new Promise<boolean>((resolve) => {
+    for (const event of ['connect', 'timeout', 'error']) socket.on(event, () => resolve(event !== 'error'));
+  }).finally(() => socket.destroy());
+}
+
+export function isEndpointAnswering(
+  host: string,
+  port: number,
+  pid: number,
+  timeoutMs: number,
+): Promise<boolean> {
+  const socket = connect({ host, port }).setEncoding('latin1');
+  const timeout = replyTimeout(Math.max(1, timeoutMs), () => socket.destroy(), AWAITING_CONDITION);
+  socket.write(HEALTH_CHECK);
+  return new Promise<boolean>((resolve) => {
+    // An endpoint of an earlier release passes the request to a node, and returns its error.
+    socket.on('data', (reply: string) => resolve(reply === healthReply(pid) || reply.startsWith('-')));
+    for (const event of ['error', 'close']) socket.on(event, () => resolve(false));
+  }).finally(() => {
+    timeout.cancel();
+    socket.destroy();
+  });
+}
