@@ -4,10 +4,11 @@ import type { NodeAddress } from '../../../src/cluster/api/backend.js';
 import type { MemberChange } from '../../../src/cluster/api/operation.js';
 import type { ClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import { versionFor } from '../../../src/contracts/versions/formats.js';
+import type { Field } from '../../../src/verify/lab/reader/reading.js';
 
 export function clusterRecord(
   members: readonly NodeAddress[],
-  changes: Partial<ClusterRecord> = {},
+  changes: { readonly [Field in keyof ClusterRecord]?: ClusterRecord[Field] } = {},
 ): ClusterRecord {
   return {
     version: versionFor('cluster', changes),
@@ -24,7 +25,7 @@ export function clusterRecord(
     formed: true,
     createdMs: 1,
     ...changes,
-  };
+  } as ClusterRecord;
 }
 
 /** What `conclave node add` saves for these new nodes. */

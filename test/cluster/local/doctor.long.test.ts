@@ -6,7 +6,11 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { examine } from '../../../src/cluster/local/doctor/doctor.js';
 import { takeDown } from '../../../src/cluster/local/lifetime/down.js';
 import { forgetNodeProcess, readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
-import { nodeDataFolder, requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
+import {
+  type ClusterRecord,
+  nodeDataFolder,
+  requireClusterRecord,
+} from '../../../src/cluster/local/registry/cluster-record.js';
 import { checkDataFolders } from '../../../src/cluster/local/registry/data-folders.js';
 import { saveClusterRecord } from '../../../src/cluster/local/registry/registry.js';
 import { FAKE_NODE, World } from './world.js';
@@ -106,7 +110,7 @@ test('reports a taken port of a running cluster without a repair', async () => {
 test('does not promise to repair the ports of etcd, which cannot change', async () => {
   const { record } = await world.up({ nodes: 1 });
   await takeDown(world.home, 'default', false, { timeoutMs: 1000 });
-  saveClusterRecord(world.home, { ...record, etcdProgram: '/usr/bin/etcd' });
+  saveClusterRecord(world.home, { ...record, engine: 'etcd', etcdProgram: '/usr/bin/etcd' } as ClusterRecord);
   const blocker = createServer().listen(record.members[0]?.peerPort ?? 0, '127.0.0.1');
   const findings = await examine(world.home, true);
   expect(findings).toMatchObject([{ kind: 'taken port', fixed: false, remedy: null }]);

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { LocalBackend } from '../../../src/cluster/local/backend/local-backend.js';
 import { resolveSelectors } from '../../../src/cluster/local/nodes/resolve-selectors.js';
 import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
+import type { ClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import { bestSuccessor } from '../../../src/cluster/local/state/best-successor.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 import { adding, clusterRecord } from './cluster-record.js';
@@ -26,6 +27,8 @@ test('no one is sent to a node that is being added, unless it is named', async (
 
 test('without leaders, there is nothing to hand over, whichever node is named', async () => {
   const home = realHome(temporaryFolder());
-  const { hint } = await bestSuccessor(home, { ...record, engine: 'paxos' }).catch((error) => error);
+  const { hint } = await bestSuccessor(home, { ...record, engine: 'paxos' } as ClusterRecord).catch(
+    (error) => error,
+  );
   expect(hint).toMatch(/nothing to hand over/);
 });

@@ -15,17 +15,18 @@ import {
 import type { Patience } from '../../api/control.js';
 import type { ClusterStatus } from '../../api/status.js';
 import { quorumRead } from '../../client/quorum-read.js';
-import { PREFIX } from '../processes/etcd-settings.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
 import { PortPool } from '../processes/port-pool.js';
 import { describeReservation, portsOfOthers } from '../processes/port-users.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
+import { removalCommand } from '../registry/cluster-kind.js';
 import {
+  type AttachedRecord,
   type ClusterRecord,
   readClusterRecord,
-  removalCommand,
   requireClusterRecord,
 } from '../registry/cluster-record.js';
+import { PREFIX } from '../registry/etcd-settings.js';
 import type { Home } from '../registry/home.js';
 import { markParts } from '../registry/parts-mark.js';
 import { chooseFreePorts, LOOPBACK } from '../registry/ports.js';
@@ -298,7 +299,7 @@ function passwordFile(home: Home, name: string): string {
   return join(home.nodeFolder(name, GATEWAY), PASSWORD_FILE);
 }
 
-export async function recordOf(home: Home, request: AttachRequest): Promise<ClusterRecord> {
+export async function recordOf(home: Home, request: AttachRequest): Promise<AttachedRecord> {
   const { clientPassword, isGatewayKept, isStandalone, name, password } = request;
   const pool = new PortPool(home, name, request.port === undefined ? [] : [request.port]);
   const [ports] = await chooseFreePorts(1, findBasePort(home, process.env), pool, { forEtcd: false });

@@ -4,8 +4,7 @@
  */
 import type { UserError } from '../../../base/errors/user-error.js';
 import { isForEveryNode } from '../../../contracts/faults/node-fault.js';
-import type { Backend } from '../../api/backend.js';
-import { resolveOne } from '../../api/backend.js';
+import { type Backend, resolveOne } from '../../api/backend.js';
 import { notStartedHere } from '../../api/clusters.js';
 import type { Condition } from '../../api/condition.js';
 import type { Control, Patience, WaitPatience } from '../../api/control.js';
@@ -14,8 +13,8 @@ import type { Keys, KeysOptions } from '../../api/keys.js';
 import type { Observer } from '../../api/observer.js';
 import type { ClusterStatus, Leadership } from '../../api/status.js';
 import { LocalBackend } from '../backend/local-backend.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
-import { gatewayDownError, requireClusterRecord } from '../registry/cluster-record.js';
+import { gatewayDownError } from '../registry/cluster-kind.js';
+import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { AttachedObserver } from './attached-observer.js';
 import { ensureGateway, isGatewayDown } from './gateway.js';

@@ -1,5 +1,4 @@
 /** Runs the gateway for as long as `attach --foreground` runs, so that a supervisor can start, watch and stop it. */
-import assert from 'node:assert/strict';
 import { UserError } from '../../../base/errors/user-error.js';
 import { isAbort } from '../../../base/system/interruption.js';
 import { isOperatingError } from '../../api/client-error.js';
@@ -10,12 +9,13 @@ import {
   clusterExists,
   type ForegroundOptions,
 } from '../../api/clusters.js';
-import { PREFIX } from '../processes/etcd-settings.js';
 import type { LaunchedNode } from '../processes/launch.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
 import { startEachNode } from '../processes/start-nodes.js';
 import { endProcess, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
-import { type ClusterRecord, readClusterRecord, removalCommand } from '../registry/cluster-record.js';
+import { removalCommand } from '../registry/cluster-kind.js';
+import { type AttachedRecord, type ClusterRecord, readClusterRecord } from '../registry/cluster-record.js';
+import { PREFIX } from '../registry/etcd-settings.js';
 import type { Home } from '../registry/home.js';
 import { LOOPBACK } from '../registry/ports.js';
 import { findEtcdAdvice } from '../state/etcd-advice.js';
@@ -87,13 +87,13 @@ class ForegroundGateway {
   }
 
   /** Throws if the name stands for other keys, or if another command runs its gateway. */
-  private readAttachment(): ClusterRecord | null {
+  private readAttachment(): AttachedRecord | null {
     const { etcd, name } = this.request;
     const record = readClusterRecord(this.home, name);
     if (record === null) return null;
-    if (record.attached?.access.prefix !== (etcd.prefix ?? PREFIX))
+    if (record.attached === undefined || record.attached.access.prefix !== (etcd.prefix ?? PREFIX))
       throw clusterExists(name, removalCommand(record));
-    const other = record.attached?.foreground;
+    const other = record.attached.foreground;
     if (other === undefined || this.home.machine.stateOf(other) === 'ended') return record;
     throw new UserError(
       'CLUSTER_EXISTS',
@@ -116,7 +116,6 @@ class ForegroundGateway {
     if (port !== undefined && port === formerPort) await requirePort(home, name, port);
     const fresh = await recordOf(home, { ...usableFirst(request, problems), port });
     const foreground = home.machine.ownIdentity();
-    assert(fresh.attached !== undefined);
     const { password: formerPassword, ...kept } = known ?? fresh;
     if (formerPassword !== undefined && fresh.password === undefined)
       this.log(

@@ -4,13 +4,8 @@ import { hasCode, type UserError } from '../../../base/errors/user-error.js';
 import { announcementIn } from '../../../contracts/liveness/script-files.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
 import { readNodeProcess } from '../processes/node-files.js';
-import {
-  type ClusterRecord,
-  gatewayDownError,
-  isSupervised,
-  type MemberAddress,
-  requireClusterRecord,
-} from '../registry/cluster-record.js';
+import { gatewayDownError, isSupervised } from '../registry/cluster-kind.js';
+import { type ClusterRecord, type MemberAddress, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { clientPassword } from '../registry/password.js';
 import { portsOf } from '../registry/ports.js';

@@ -1,12 +1,8 @@
 /** What `up` does for an attached cluster whose gateway serves applications. */
 import { CLUSTER_SETTINGS } from '../../../contracts/settings/cluster-settings.js';
 import type { UpPlan, UpRequest, UpResult } from '../../api/clusters.js';
-import {
-  type ClusterRecord,
-  gatewayDownError,
-  isSupervised,
-  readClusterRecord,
-} from '../registry/cluster-record.js';
+import { gatewayDownError, isSupervised } from '../registry/cluster-kind.js';
+import { type ClusterRecord, readClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { AttachedBackend } from './attached-backend.js';
 import { GATEWAY, isGatewayDown } from './gateway.js';

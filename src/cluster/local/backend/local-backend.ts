@@ -17,15 +17,14 @@ import type { Keys, KeysOptions } from '../../api/keys.js';
 import type { Observer } from '../../api/observer.js';
 import type { Operation, OperationEnd, OperationState } from '../../api/operation.js';
 import type { Past, PastOptions } from '../../api/past.js';
-import type { ClusterStatus } from '../../api/status.js';
-import { type Mode, modeOf } from '../../api/status.js';
+import { type ClusterStatus, type Mode, modeOf } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import type { Entrances } from '../../client/application-node.js';
+import { removalCommand } from '../registry/cluster-kind.js';
 import {
   type ClusterRecord,
   connectionKeyOf,
   readClusterRecord,
-  removalCommand,
   settledMembersOf,
 } from '../registry/cluster-record.js';
 import { hostOf, readEndpoint } from '../registry/endpoint-file.js';

@@ -9,12 +9,12 @@ import { copiesKeys, describeUnfinished, finishingStep, type Operation } from '.
 import { folderAside } from '../members/rebuild-node.js';
 import { readNodeProcess } from '../processes/node-files.js';
 import { findNodeProcesses } from '../processes/process-table.js';
+import { removalCommand } from '../registry/cluster-kind.js';
 import {
   listClusterNames,
   nodeDataFolder,
   readableRecords,
   readClusterRecord,
-  removalCommand,
 } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { breakStaleLock, listLocks, readLock } from '../registry/operation-lock.js';

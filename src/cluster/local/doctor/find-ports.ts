@@ -4,6 +4,7 @@ import { listed } from '../../../base/text/count.js';
 import { clusterOption } from '../../api/clusters.js';
 import { clusterListeningOn, nameListener, stopAdvice } from '../processes/port-users.js';
 import { processesOf } from '../processes/process-table.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, readableRecords } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { portsOf } from '../registry/ports.js';
@@ -47,7 +48,7 @@ function describe(home: Home, record: ClusterRecord, taken: readonly number[], a
   const message = `"${record.name}" needs ${which}, but ${listed(names)} ${names.length === 1 ? 'is' : 'are'} listening there.${stops.join('')}`;
   const stop = `Stop that ${users.includes(null) ? 'program' : 'cluster'}`;
   const finding = { kind: 'taken port', cluster: record.name, message } as const;
-  if (record.etcdProgram !== undefined) {
+  if (kindOf(record).runsEtcd) {
     return { finding: { ...finding, message: `${message} ${stop}.`, remedy: null }, repair: null };
   }
   if (!allDown) {

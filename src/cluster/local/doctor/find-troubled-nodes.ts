@@ -12,6 +12,7 @@ import { answerTimeoutMs } from '../../api/timeouts.js';
 import { describeOtherVersion } from '../../api/upgrade.js';
 import { ensureGateway, GATEWAY } from '../attached/gateway.js';
 import { describeOverlaps } from '../attached/shared-keys.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, isBeingChanged, readableRecords } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { readLock } from '../registry/operation-lock.js';
@@ -59,7 +60,7 @@ export async function findTroubledNodes(home: Home, { earlier }: Examination): P
         finding.cluster === record.name ? failedNodes : [],
       );
       try {
-        if (record.attached !== undefined) await ensureGateway(home, record.name);
+        if (!kindOf(record).ownsNodes) await ensureGateway(home, record.name);
       } catch (error) {
         // Without the gateway, nothing is known about the members of etcd.
         return failed.includes(GATEWAY) ? [] : [describeGatewayFailure(record, error)];
@@ -145,7 +146,7 @@ function describeScript(record: ClusterRecord, script: LongScript): Problem {
 
 /** The reports of an attached cluster all come from one process, its gateway. */
 function describePauses(record: ClusterRecord, nodes: readonly ObservedNode[]): readonly Problem[] {
-  if (record.attached === undefined)
+  if (kindOf(record).ownsNodes)
     return nodes.flatMap(({ member: { id }, report }) => describePause(record, report, id, ` --at ${id}`));
   return describePause(record, reportsOf(nodes)[0] ?? null, 'The gateway', '');
 }

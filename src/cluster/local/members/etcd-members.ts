@@ -6,8 +6,8 @@
 import { errorMessage, UserError } from '../../../base/errors/user-error.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { Patience } from '../../api/control.js';
-import { clientUrl, peerUrl } from '../processes/etcd-settings.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
+import { clientUrl, peerUrl } from '../registry/etcd-settings.js';
 import type { Home } from '../registry/home.js';
 
 /** etcd answers a change of its members only once that is committed. */

@@ -7,7 +7,6 @@
 import { join } from 'node:path';
 import { UserError, usageError, withFileErrors } from '../../../base/errors/user-error.js';
 import { durationText } from '../../../base/text/duration.js';
-import { ENGINES } from '../../../contracts/report/engines.js';
 import { decodeLoss, encodeLoss, LOSS_FILE } from '../../../server/wal/loss.js';
 import { NEW_REPLICA } from '../../../server/wal/shared/group-folders.js';
 import { wipeLastBatch } from '../../../server/wal/wipe-last-batch.js';
@@ -18,6 +17,7 @@ import { start } from '../nodes/start-actions.js';
 import { awaitWholeShards } from '../nodes/whole-shards.js';
 import { requireInSight, withNodesInSight } from '../processes/out-of-sight.js';
 import { processesBeforeStart } from '../processes/stop-nodes.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import {
   type ClusterRecord,
   isMajority,
@@ -64,7 +64,7 @@ export function rebuildNode(
     if (pid === null) {
       await requireQuorumOfOthers(home, record, id, options);
       makeWay(home, cluster, id, folder);
-      if (record.etcdProgram === undefined) startFromScratch(home, record, id, folder);
+      if (!kindOf(record).runsEtcd) startFromScratch(home, record, id, folder);
       else {
         await renewEtcdMember(home, record, id, options);
         adoptDataFolder(home, record, id);
@@ -107,7 +107,7 @@ function checkRequest(record: ClusterRecord, members: readonly string[], id: str
   if (!members.includes(id)) {
     throw usageError('UNKNOWN_NODE', `There is no node "${id}". Nodes: ${members.join(', ')}.`);
   }
-  if (ENGINES[record.engine].hasSharedLog) return;
+  if (kindOf(record).hasSharedLog) return;
   throw new UserError(
     'NOT_SUPPORTED',
     `${id} cannot be rebuilt: under Paxos, no node knows what another one promised.`,

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { MapReply, type Reply } from '../../../base/resp/reply.js';
 import type { PastBeginning } from '../../../contracts/past/past.js';
-import { ENGINES, hasOwnLog } from '../../../contracts/report/engines.js';
+import { hasOwnLog } from '../../../contracts/report/engines.js';
 import { hasToStayDown, repairOf } from '../../../server/wal/damage-remedy.js';
 import { DamagedLogError, DamagedSnapshotError } from '../../../server/wal/errors.js';
 import { examineData } from '../../../server/wal/examine-data.js';
@@ -17,6 +17,7 @@ import { answerTimeoutMs } from '../../api/timeouts.js';
 import { start } from '../nodes/start-actions.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
 import { processesBeforeStart, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import {
   type ClusterRecord,
   neededMembersOf,
@@ -31,7 +32,7 @@ import type { LockWait } from '../registry/operation-lock.js';
 import { recoveredFrom } from '../registry/recovered-cluster.js';
 import { saveClusterRecord } from '../registry/registry.js';
 import { startLocked } from '../start/start-cluster.js';
-import { compareCopies, hasOneLog, rankCopies } from '../state/best-copy.js';
+import { compareCopies, rankCopies } from '../state/best-copy.js';
 import { withConnection } from '../state/node-probe.js';
 import { observeNodes } from '../state/status.js';
 import { canServe } from '../state/trouble.js';
@@ -59,9 +60,7 @@ export function examineSurvivor(
     await start({ home, record, processes, wait: patience }, [survivor.id]);
     return {
       ...survivor,
-      lastWriteMs: hasOwnLog(ENGINES[record.engine])
-        ? await timeOfLastWrite(home, record, survivor.id)
-        : null,
+      lastWriteMs: hasOwnLog(kindOf(record)) ? await timeOfLastWrite(home, record, survivor.id) : null,
     };
   });
 }
@@ -107,7 +106,7 @@ async function beginningAfterRecovery(
   record: ClusterRecord,
   id: string,
 ): Promise<PastBeginning | undefined> {
-  if (!ENGINES[record.engine].canReplay) return undefined;
+  if (!kindOf(record).canReplay) return undefined;
   const [copy] = await rankCopies(home, record, [id]);
   return copy?.last ? { revision: copy.last.index + 1, after: 'recover' } : undefined;
 }
@@ -156,7 +155,7 @@ async function chooseSurvivor(home: Home, record: ClusterRecord, wanted: string 
     others: settledMembersOf(record)
       .map(({ id }) => id)
       .filter(isOther),
-    merged: hasOneLog(record) ? [] : (shards === undefined ? voters : intact).filter(isOther),
+    merged: kindOf(record).hasOneLog ? [] : (shards === undefined ? voters : intact).filter(isOther),
     ...(shards && { shards }),
     lastWriteMs: null,
     better: compareCopies(record, best, own) > 0 ? best.id : null,

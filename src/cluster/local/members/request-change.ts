@@ -8,7 +8,6 @@ import { ErrorReply } from '../../../base/resp/reply.js';
 import { Deadline } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import { toReadable } from '../../../base/text/printable.js';
-import { ENGINES } from '../../../contracts/report/engines.js';
 import { type MemberReport, parseMembers } from '../../../contracts/report/member-report.js';
 import { electoratesOf } from '../../../contracts/report/membership.js';
 import { ClientError } from '../../api/client-error.js';
@@ -17,6 +16,7 @@ import type { OnCatchingUp, Patience } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import type { Connection } from '../machine.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, isMajority, type MemberAddress } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { withoutRemovedVoters } from '../registry/intact-data.js';
@@ -143,7 +143,7 @@ async function withRecipient(
 /** The leader; without leaders, any voter that has lost nothing. */
 async function findRecipient(home: Home, record: ClusterRecord): Promise<MemberAddress | null> {
   const nodes = await observeNodes(home, record);
-  if (ENGINES[record.engine].hasLeader) return findLeader(nodes)?.member ?? null;
+  if (kindOf(record).hasLeader) return findLeader(nodes)?.member ?? null;
   const able = nodes.find(
     ({ member, report }) =>
       report !== null && report.recovering === null && electoratesOf(report).flat().includes(member.id),

@@ -7,6 +7,7 @@ import type { MemberChange } from '../../api/operation.js';
 import { start } from '../nodes/start-actions.js';
 import { PortPool } from '../processes/port-pool.js';
 import { processesBeforeStart, stopNodes } from '../processes/stop-nodes.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { chooseFreePorts, LOOPBACK, portsOf } from '../registry/ports.js';
@@ -93,7 +94,7 @@ async function addressesFor(
 ): Promise<readonly MemberAddress[]> {
   const pool = new PortPool(home, record.name, [...avoid, ...record.members.flatMap(portsOf)]);
   const first = Math.min(...record.members.map(({ clientPort }) => clientPort));
-  const needs = { forEtcd: record.etcdProgram !== undefined };
+  const needs = { forEtcd: kindOf(record).runsEtcd };
   const ports = await chooseFreePorts(names.length, first, pool, needs);
   return ports.map((pair, place) => ({ id: names[place] ?? '', host: LOOPBACK, ...pair }));
 }

@@ -11,6 +11,7 @@ import {
   type UpgradeOptions,
   type UpgradeResult,
 } from '../../api/upgrade.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import { requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { markParts } from '../registry/parts-mark.js';
@@ -47,7 +48,7 @@ async function upgradePrefix(
   if (gateways.length === 0) throw new Error('no gateway can read from etcd');
   const hasParts = gateways.every(({ report }) => report.collections === 'parts');
   const isCurrent = gateways.every(({ report }) => report.expiringFields);
-  const isShared = record.attached !== undefined;
+  const isShared = !kindOf(record).ownsNodes;
   const result = { ...restarted, ...gatewaysAmong(gateways.map(({ report }) => report)) };
   const heldBackBy = result.gateways?.filter(holdsUpgradeBack) ?? [];
   const kept = { ...result, collections: hasParts ? 'parts' : 'whole', expiringFields: isCurrent } as const;

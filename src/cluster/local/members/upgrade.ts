@@ -5,7 +5,6 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { packageVersion } from '../../../base/system/package-version.js';
-import { ENGINES } from '../../../contracts/report/engines.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { NodeActionResult, Patience } from '../../api/control.js';
@@ -22,19 +21,12 @@ import {
 import { startEndpoint, stopEndpoint } from '../endpoint/endpoint-process.js';
 import { leadersLast, restartInTurn, type Turn } from '../nodes/restart-in-turn.js';
 import { LocalRestartable } from '../nodes/restartable.js';
-import { SERVING_VOTERS_MIN } from '../nodes/spare-node.js';
 import { awaitWholeShards } from '../nodes/whole-shards.js';
 import { firstReleaseNodes } from '../processes/first-release.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
 import { processesBeforeStart } from '../processes/stop-nodes.js';
-import {
-  type ClusterRecord,
-  isSupervised,
-  neededMembersOf,
-  requireClusterRecord,
-  upgradeCommand,
-  votingMembersOf,
-} from '../registry/cluster-record.js';
+import { isSupervised, kindOf, upgradeCommand } from '../registry/cluster-kind.js';
+import { type ClusterRecord, neededMembersOf, requireClusterRecord } from '../registry/cluster-record.js';
 import { knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { endOperation, operationOf, saveOperation } from '../registry/operations.js';
@@ -147,7 +139,7 @@ class Upgrade {
       await this.awaitHealth();
       return leadersLast(record, await observeLocalNodes(home, record), left, 'Upgrading', outdated.length);
     };
-    const Nodes = record.attached === undefined ? LocalRestartable : RestartableGateway;
+    const Nodes = kindOf(record).ownsNodes ? LocalRestartable : RestartableGateway;
     const nodes = new Nodes(home, cluster, options);
     const ids = [...new Set([...first.ids, ...outdated])];
     const done = await restartInTurn(nodes, ids, awaitTurn, { onStep: this.onStep });
@@ -162,7 +154,7 @@ class Upgrade {
   /** Resolves once every node has caught up and serves. A gateway can restart whatever the state of etcd. */
   private async awaitHealth(): Promise<void> {
     const { home, options, record } = this;
-    if (record.attached !== undefined) return;
+    if (!kindOf(record).ownsNodes) return;
     const hint = `An upgrade needs every node. Faults end with: conclave fault heal${clusterOption(record)}.`;
     // The upgrade restarts the endpoint itself, so one that is down is no obstacle.
     const healthy = {
@@ -178,7 +170,7 @@ class Upgrade {
 
   private async awaitClusterVersion(): Promise<void> {
     const { home, options, record } = this;
-    if (record.attached !== undefined) return;
+    if (!kindOf(record).ownsNodes) return;
     const { version } = FORMATS.clusterVersion;
     const missing = (nodes: readonly ObservedNode[]): string | null =>
       nodes.every(({ report }) => report?.clusterVersion === version)
@@ -220,7 +212,7 @@ function planUpgrade(home: Home, record: ClusterRecord, nodes: readonly Observed
     );
   }
   const alive = nodes.filter(isAlive);
-  const members = record.attached === undefined ? membersAmong(nodes) : null;
+  const members = kindOf(record).ownsNodes ? membersAmong(nodes) : null;
   const down = neededMembersOf(record).filter(
     (id) => members?.includes(id) !== false && !alive.some(({ member }) => member.id === id),
   );
@@ -228,7 +220,7 @@ function planUpgrade(home: Home, record: ClusterRecord, nodes: readonly Observed
     return { absent: down, outdated: alive.map(({ member }) => member.id), isAtOnce: true };
   }
   const outdated = others.flatMap((other) => other.nodes);
-  const reports = ENGINES[record.engine].hasOwnData ? reportsOf(nodes) : [];
+  const reports = kindOf(record).hasOwnData ? reportsOf(nodes) : [];
   const inForce = Math.max(...reports.map(({ clusterVersion }) => clusterVersion));
   const shutOut = reports.flatMap(({ clusterVersion, id }) =>
     clusterVersion < inForce && outdated.includes(id) ? id : [],
@@ -239,11 +231,7 @@ function planUpgrade(home: Home, record: ClusterRecord, nodes: readonly Observed
 function downtimeOf(record: ClusterRecord, { isAtOnce, outdated }: UpgradePlan): string | null {
   if (outdated.length === 0) return null;
   if (isAtOnce) return 'the old nodes cannot connect to new ones, so the cluster stops and starts';
-  if (record.attached !== undefined) return 'the gateway restarts, while etcd keeps running';
-  if ((record.sharding?.replicas ?? SERVING_VOTERS_MIN) < SERVING_VOTERS_MIN)
-    return `with fewer than ${SERVING_VOTERS_MIN} replicas, a shard has no majority while one of its nodes restarts`;
-  if (votingMembersOf(record).length >= SERVING_VOTERS_MIN) return null;
-  return `with fewer than ${SERVING_VOTERS_MIN} voters, no majority is left while one restarts`;
+  return kindOf(record).downtime;
 }
 
 function isAlive({ process }: ObservedNode): boolean {

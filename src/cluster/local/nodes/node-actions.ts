@@ -4,7 +4,7 @@ import type { ProcessIdentity, stateOf } from '../../../base/process/process-ide
 import { PsRefusedError } from '../../../base/process/table/system-programs.js';
 import { isChild } from '../../../base/process/unlisted-processes.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
-import { ENGINES, hasOwnLog } from '../../../contracts/report/engines.js';
+import { hasOwnLog } from '../../../contracts/report/engines.js';
 import type { ActionPatience, NodeAction, NodeActionResult } from '../../api/control.js';
 import { resolveSelector } from '../../api/selectors.js';
 import { requireInSight, withNodesInSight } from '../processes/out-of-sight.js';
@@ -15,6 +15,7 @@ import {
   stopGraceMs,
   stopNodes,
 } from '../processes/stop-nodes.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import {
   neededMembersOf,
   requireClusterRecord,
@@ -52,7 +53,7 @@ export async function actOnNodes(
   // The lock is free again, so that a node with a long log can be stopped meanwhile.
   const record = requireClusterRecord(home, cluster);
   const ids = results.map(({ id }) => id);
-  if (hasOwnLog(ENGINES[record.engine])) await awaitApplied(home, record, ids, options);
+  if (hasOwnLog(kindOf(record))) await awaitApplied(home, record, ids, options);
   return results;
 }
 

@@ -3,11 +3,11 @@
  * them.
  */
 
-import { ENGINES } from '../../../contracts/report/engines.js';
 import { needsLeader, shardSelectorOf } from '../../../contracts/report/node-names.js';
 import { checkSelector, normalSelector, resolveSelector } from '../../api/selectors.js';
 import type { ClusterStatus } from '../../api/status.js';
 import { readNodeProcess } from '../processes/node-files.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, settledMembersOf, votingMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { observeFor } from '../state/after-election.js';
@@ -34,12 +34,7 @@ export async function resolveSelectors(
   for (const selector of selectors) {
     const { nodes, ...leaders } = await observeFor(home, record, selector, { timeoutMs }, atOnce);
     const isOfAllNodes = record.sharding === undefined || shardSelectorOf(selector) === null;
-    if (
-      needsLeader(selector) &&
-      isOfAllNodes &&
-      leaders.leader === null &&
-      ENGINES[record.engine].hasLeader
-    ) {
+    if (needsLeader(selector) && isOfAllNodes && leaders.leader === null && kindOf(record).hasLeader) {
       throw noLeaderError(home, record, nodes);
     }
     const eligible = selector === 'random' ? runningOr(settled, home, record) : settled;

@@ -5,6 +5,7 @@ import { durationText } from '../../../base/text/duration.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { NodeActionResult, RollingListener } from '../../api/control.js';
 import { electionMsMax } from '../../api/timeouts.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import { observeShards } from '../state/shard-status.js';
 import { findLeader, type ObservedNode } from '../state/status.js';
@@ -69,7 +70,7 @@ async function awaitCaughtUp(
 ): Promise<void> {
   const { home, patience, record } = cluster;
   // The gateway to an attached etcd is in no group, and can restart whatever the state of etcd.
-  if (record.attached !== undefined) return;
+  if (!kindOf(record).ownsNodes) return;
   const readiness = new Readiness();
   await home.machine.poll(
     { ...patience, timeoutMs: patience.timeoutMs + electionMsMax(record) },

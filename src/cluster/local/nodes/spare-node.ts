@@ -1,11 +1,11 @@
 /** Decides which node a rolling restart takes next, and refuses a step that would leave a group without a majority. */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { ENGINES } from '../../../contracts/report/engines.js';
 import { canExchange } from '../../../contracts/report/links.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { RollingListener } from '../../api/control.js';
 import { electionMsMax } from '../../api/timeouts.js';
+import { kindOf, SERVING_VOTERS_MIN } from '../registry/cluster-kind.js';
 import { electoratesAmong, findLeader, hasQuorum, type ObservedNode } from '../state/status.js';
 import {
   type Diagnosis,
@@ -18,9 +18,6 @@ import {
 import { type Group, nodeIn, Readiness } from './readiness.js';
 import { leadersLast, type Turn } from './restart-in-turn.js';
 import type { Restartable } from './restartable.js';
-
-/** With fewer, no majority is left while one restarts. */
-export const SERVING_VOTERS_MIN = 3;
 
 /** These may end by themselves, so they are worth waiting for. */
 const PASSING: readonly (Trouble | null)[] = ['silent', 'recovering'];
@@ -160,7 +157,7 @@ function describeFewVoters(
   const anyway = `To restart with a pause for clients: conclave node restart ${left.join()}${option}`;
   const problem = `it has only ${count} ${shard === null ? 'voter' : 'replica'}${count === 1 ? '' : 's'}`;
   const replicas = record.sharding?.replicas ?? SERVING_VOTERS_MIN;
-  if (!ENGINES[record.engine].hasOwnData || replicas < SERVING_VOTERS_MIN) return { problem, hint: anyway };
+  if (!kindOf(record).hasOwnData || replicas < SERVING_VOTERS_MIN) return { problem, hint: anyway };
   const missing = SERVING_VOTERS_MIN - count;
   const learners = record.learners ?? [];
   const growth =

@@ -1,6 +1,7 @@
 /** Recognizes running nodes of the first release, which cannot connect to any later one. */
 import { attempt, UserError } from '../../../base/errors/user-error.js';
-import { type ClusterRecord, upgradeCommand } from '../registry/cluster-record.js';
+import { upgradeCommand } from '../registry/cluster-kind.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { processesOf } from './process-table.js';
 

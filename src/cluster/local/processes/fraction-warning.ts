@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { attempt } from '../../../base/errors/user-error.js';
 import { NEWER_REDIS_VERSION } from '../../../base/resp/catalog/description.js';
 import { pagePath } from '../../../base/system/page-path.js';
-import { ENGINES } from '../../../contracts/report/engines.js';
 import type { Files } from '../machine.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, nodeDataFolder } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { leaveNotice } from '../registry/notices.js';
@@ -40,14 +40,14 @@ export function warnOfFractions(home: Home, record: ClusterRecord, isDryRun = fa
 
 /** Nodes that have not met yet have version 1, which has no scripts. On etcd, 0.10.0 has marked what it has created or upgraded. */
 function hasFormerSpelling(home: Home, record: ClusterRecord): boolean {
-  if (!ENGINES[record.engine].hasOwnData) return !record.hasParts;
+  if (!kindOf(record).hasOwnData) return !record.hasParts;
   const version = storedVersion(home, record);
   return version > 1 && version < NEWER_REDIS_VERSION;
 }
 
 /** Undefined if the data is elsewhere or cannot be read. */
 function findScripts(home: Home, record: ClusterRecord): boolean | undefined {
-  if (record.attached !== undefined) return undefined;
+  if (!kindOf(record).ownsNodes) return undefined;
   const folders = record.members.map(({ id }) => nodeDataFolder(home, record, id));
   return attempt(() => folders.some((folder) => hasMarkBelow(home.machine, folder)));
 }

@@ -1,6 +1,7 @@
 /** Towards other homes, a cluster keeps its ports from the start of a node until `down`, or until it rests. */
 import { join } from 'node:path';
 import { attempt } from '../../../base/errors/user-error.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import { ENDPOINT } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
@@ -18,7 +19,7 @@ export function keepPorts(home: Home, { members, name }: ClusterRecord): void {
 
 export function releasePorts(home: Home, record: ClusterRecord): void {
   attempt(() => home.machine.remove(keptFile(home, record.name)));
-  home.machine.portClaims(home.clusterFolder(record.name)).removeAll(immovablePorts(record));
+  home.machine.portClaims(home.clusterFolder(record.name)).removeAll(kindOf(record).immovablePorts);
 }
 
 /** 0.10.0 wrote no such file, and left its claims behind. But after its `down`, no process is on record, not even a killed one. */
@@ -28,11 +29,6 @@ export function keepsPorts(home: Home, { members, name }: ClusterRecord): boolea
     home.machine.isThere(keptFile(home, name)) ||
     parts.some((id) => home.machine.isThere(home.nodeProcessFile(name, id)))
   );
-}
-
-/** The members of etcd have each other's ports in their data, so a cluster keeps those even while it is down. No client uses them. */
-export function immovablePorts({ etcdProgram, members }: ClusterRecord): readonly number[] {
-  return etcdProgram === undefined ? [] : members.map(({ peerPort }) => peerPort);
 }
 
 function keptFile(home: Home, name: string): string {

@@ -4,12 +4,10 @@ import { hasCode } from '../../../base/errors/user-error.js';
 import type { ProcessIdentity } from '../../../base/process/process-identity.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import type { NodeOrder, StartedProcess } from '../machine.js';
-import { type ClusterRecord, gatewayDownError, isSupervised } from '../registry/cluster-record.js';
+import { gatewayDownError, isSupervised, kindOf } from '../registry/cluster-kind.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { writeNodeConfiguration, writeNodeProcess } from './node-files.js';
-
-/** Lets a node free the memory of a replica that has moved away. */
-const SHARD_FLAGS = ['--expose-gc'];
 
 export interface LaunchedNode extends StartedProcess {
   readonly id: string;
@@ -31,13 +29,7 @@ export async function launchNode(
   const [file, logFile] = [home.nodeConfigurationFile(record.name, id), home.nodeLogFile(record.name, id)];
   const logBytes = (): number => home.machine.factsOf(logFile)?.size ?? 0;
   const logOffset = logBytes();
-  const started = await home.machine.startNode({
-    file,
-    logFile,
-    onLog,
-    flags: record.sharding === undefined ? [] : SHARD_FLAGS,
-    usesTls: record.attached !== undefined,
-  });
+  const started = await home.machine.startNode({ file, logFile, onLog, ...kindOf(record).process });
   if (started.identity !== null) recordProcess(home, record.name, id, started.identity);
   return { ...started, id, logOffset, hasLogged: () => logBytes() !== logOffset };
 }

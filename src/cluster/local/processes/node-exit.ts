@@ -4,6 +4,7 @@ import { REMOVED_CODE } from '../../../contracts/configuration/configuration.js'
 import { INJECTED_FAULT } from '../../../contracts/faults/disk-rule.js';
 import { repairOf } from '../../../server/wal/damage-remedy.js';
 import { clusterOption } from '../../api/clusters.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, votingMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { findFatal, LogFileReader } from '../registry/node-log.js';
@@ -88,8 +89,7 @@ function remedyFor(record: ClusterRecord, id: string, code: string | null): stri
     return `Restore it from the others: conclave node ${repair} ${id}${option}`;
   }
   if (code === REMOVED_CODE) return `To delete its files: conclave node remove ${id}${option}`;
-  if (code === 'PORT_TAKEN' && record.etcdProgram !== undefined)
-    return 'Stop the program that listens there.';
+  if (code === 'PORT_TAKEN' && kindOf(record).runsEtcd) return 'Stop the program that listens there.';
   if (code === 'PORT_TAKEN') {
     return `Stop the program that listens there, or move the cluster to free ports: conclave down${option} ; conclave doctor --fix`;
   }

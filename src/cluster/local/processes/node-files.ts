@@ -7,11 +7,12 @@ import { tryParseJson } from '../../../base/text/json.js';
 import { ETCD_FILE, type NodeConfiguration } from '../../../contracts/configuration/configuration.js';
 import { storedSettingsOf } from '../../../contracts/settings/cluster-settings.js';
 import { FORMATS, versionFor } from '../../../contracts/versions/formats.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, foundersOf, nodeDataFolder } from '../registry/cluster-record.js';
+import { etcdFolder, etcdSettings } from '../registry/etcd-settings.js';
 import type { Home } from '../registry/home.js';
 import { nodeLimits } from '../registry/node-limits.js';
 import { writeJson, writeWhole } from '../registry/write-whole.js';
-import { etcdFolder, etcdPart, etcdSettings } from './etcd-settings.js';
 
 /** Writes `node.json`, readable by its owner only, since it holds the cluster's secret and password. */
 export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: string): void {
@@ -37,13 +38,13 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
     pastBeginning: record.pastBeginning,
     hasParts: record.hasParts,
     limits: nodeLimits(record.electionTimeoutMs),
-    ...etcdPart(record, node),
+    ...kindOf(record).nodeSettings(node),
   };
   withFileErrors(home.folder, () => home.machine.makeFolder(configuration.dataFolder));
   writeWhole(home, home.nodeConfigurationFile(record.name, node), JSON.stringify(configuration, null, 2), {
     sync: record.skipsSync ? 'nothing' : 'content',
   });
-  if (record.etcdProgram !== undefined) {
+  if (kindOf(record).runsEtcd) {
     const settings = etcdSettings(home, record, node, configuration.dataFolder);
     writeJson(home, join(home.nodeFolder(record.name, node), ETCD_FILE), settings);
   }
@@ -51,7 +52,7 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
 
 /** Before a new cluster moves to other ports: the members have saved each other's addresses when they started. */
 export function forgetEtcdData(home: Home, record: ClusterRecord, node: string): void {
-  if (record.etcdProgram !== undefined) home.machine.remove(etcdFolder(nodeDataFolder(home, record, node)));
+  if (kindOf(record).runsEtcd) home.machine.remove(etcdFolder(nodeDataFolder(home, record, node)));
 }
 
 /** The process of a node as recorded in its file. */

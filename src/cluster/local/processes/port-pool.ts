@@ -3,13 +3,14 @@
 import { basename, dirname } from 'node:path';
 import { attempt } from '../../../base/errors/user-error.js';
 import type { PortClaims } from '../machine.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import { readClusterRecord } from '../registry/cluster-record.js';
 import { knownEndpoint } from '../registry/endpoint-file.js';
 import { Home } from '../registry/home.js';
 import { readLock } from '../registry/operation-lock.js';
 import { type PortSource, portsOf } from '../registry/ports.js';
 import { RESERVATIONS_LOCK, readReservation } from '../registry/reservations.js';
-import { immovablePorts, keepsPorts } from './kept-ports.js';
+import { keepsPorts } from './kept-ports.js';
 import { type Claimant, portsOfOthers } from './port-users.js';
 
 export class PortPool implements PortSource {
@@ -76,6 +77,6 @@ function needs({ home, name }: Claimant, port: number): boolean {
 
 function portsKeptBy({ home, name }: Claimant): readonly (number | undefined)[] {
   const record = readClusterRecord(home, name);
-  if (record !== null && !keepsPorts(home, record)) return immovablePorts(record);
+  if (record !== null && !keepsPorts(home, record)) return kindOf(record).immovablePorts;
   return [...(record?.members.flatMap(portsOf) ?? []), knownEndpoint(home, name)?.port];
 }

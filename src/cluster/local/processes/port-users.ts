@@ -1,12 +1,8 @@
 /** Tells which of the user's clusters has a port, so that an error does not blame another program for it. */
 
 import { visible } from '../../../base/text/printable.js';
-import {
-  type ClusterRecord,
-  listClusterNames,
-  readableRecords,
-  removalCommand,
-} from '../registry/cluster-record.js';
+import { removalCommand } from '../registry/cluster-kind.js';
+import { type ClusterRecord, listClusterNames, readableRecords } from '../registry/cluster-record.js';
 import { ENDPOINT, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { portsOf } from '../registry/ports.js';

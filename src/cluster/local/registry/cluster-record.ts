@@ -12,7 +12,7 @@ import { isProcessIdentity, type ProcessIdentity } from '../../../base/process/p
 import { isObject } from '../../../base/text/json.js';
 import type { MemberAddress as Address, EtcdAccess } from '../../../contracts/configuration/configuration.js';
 import type { PastBeginning } from '../../../contracts/past/past.js';
-import { canShard, ENGINE_NAMES, type EngineName } from '../../../contracts/report/engines.js';
+import { canShard, ENGINE_NAMES } from '../../../contracts/report/engines.js';
 import { STORED_SETTINGS, type StoredSettings } from '../../../contracts/settings/cluster-settings.js';
 import { SHARDS_MAX, type Sharding } from '../../../contracts/shards/slots.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
@@ -52,15 +52,34 @@ export interface FileDigest {
   readonly sha256: string;
 }
 
+/** The fields that tell the kinds of cluster apart. `cluster-kind.ts` has what follows from them. */
+interface KindFields {
+  readonly sharding: Sharding;
+  /** The absolute path of the program that each node runs beside itself. */
+  readonly etcdProgram: string;
+  /** The single member of such a cluster is a gateway to it. */
+  readonly attached: AttachedEtcd;
+}
+
+/** A kind has its own field, and none of the others. */
+type Kind<Engine, Own extends keyof KindFields> = { readonly engine: Engine } & Pick<KindFields, Own> & {
+    readonly [Other in Exclude<keyof KindFields, Own>]?: undefined;
+  };
+
+export type RecordKind =
+  | Kind<'raft' | 'paxos', never>
+  | Kind<'raft', 'sharding'>
+  | Kind<'etcd', 'etcdProgram'>
+  | Kind<'etcd', 'attached'>;
+export type ClusterRecord = CommonRecord & RecordKind;
+export type AttachedRecord = CommonRecord & Kind<'etcd', 'attached'>;
+
 /** Everything but `needsOption` is stored. */
-export interface ClusterRecord extends NamedCluster, StoredSettings {
+export interface CommonRecord extends NamedCluster, StoredSettings {
   readonly version: number;
   readonly clusterId: string;
   /** 64 hexadecimal digits. Only the owner may read the file. */
   readonly clusterSecret: string;
-  readonly engine: EngineName;
-  /** Left out if every node has every key. */
-  readonly sharding?: Sharding | undefined;
   readonly members: readonly MemberAddress[];
   /** The names of the members when the cluster was created; left out until they change. */
   readonly founders?: readonly string[];
@@ -72,10 +91,6 @@ export interface ClusterRecord extends NamedCluster, StoredSettings {
   readonly messageDelayMs?: number;
   /** The password of clients; left out if they need none. */
   readonly password?: string;
-  /** The program that each node runs beside itself; only under `etcd`. An absolute path. */
-  readonly etcdProgram?: string;
-  /** Only for a cluster that conclave did not start: its single member here is a gateway to that. */
-  readonly attached?: AttachedEtcd;
   /** Its prefix in etcd is known to have parts, or the cluster is so new that it gives them to an empty prefix. See `parts-mark.ts`. */
   readonly hasParts?: true | undefined;
   /** `down` removes the cluster with its data. */
@@ -111,26 +126,6 @@ export interface ClusterRecord extends NamedCluster, StoredSettings {
   /** Left out unless the cluster was restored or recovered. */
   readonly pastBeginning?: PastBeginning | undefined;
   readonly createdMs: number;
-}
-
-/** The etcd cluster behind an attached one stays as it is. */
-export function removalCommand(record: ClusterRecord): string {
-  return `conclave ${record.attached === undefined ? 'down --wipe' : 'detach'}${clusterOption(record)}`;
-}
-
-/** Whether a supervisor starts the gateway. It would find the port taken if another command did. */
-export function isSupervised({ attached }: ClusterRecord): boolean {
-  return attached?.foreground !== undefined;
-}
-
-export function gatewayDownError(record: ClusterRecord): UserError {
-  return new UserError(
-    'UNREACHABLE',
-    `The gateway to "${record.name}" is not running.`,
-    isSupervised(record)
-      ? `Start the service that runs "conclave attach --foreground".\nIf you no longer use it: ${removalCommand(record)}`
-      : `To start it: conclave up${clusterOption(record)}`,
-  );
 }
 
 /** Nodes that are being added. */
@@ -343,7 +338,8 @@ const RECORD = v.object({
 
 /** Whether all required fields exist and have the right type. */
 export function isRecord(value: unknown): value is ClusterRecord {
-  if (!v.is(RECORD, value)) return false;
+  if (!v.is(RECORD, value) || (value.engine === 'etcd') !== Boolean(value.etcdProgram ?? value.attached))
+    return false;
   // Without its shards, the nodes of a cluster would take their data for damaged.
   return value.sharding === undefined
     ? value.version <= versionFor('cluster', value)
@@ -358,9 +354,4 @@ export function readableRecords(home: Home): readonly ClusterRecord[] {
 /** An absolute path. */
 export function nodeDataFolder(home: Home, record: ClusterRecord, node: string): string {
   return home.dataFolder(record.name, node, record.ephemeral);
-}
-
-export function upgradeCommand(record: ClusterRecord): string {
-  // Advice to restart one gateway must not shut out those of other machines.
-  return `conclave upgrade${record.attached === undefined ? '' : ' --keep-layout'}${clusterOption(record)}`;
 }

@@ -11,13 +11,13 @@
 import { join } from 'node:path';
 import { attempt, UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { tryParseJson } from '../../../base/text/json.js';
-import { ENGINES } from '../../../contracts/report/engines.js';
 import { checkFormat, withFormatErrors } from '../../../contracts/versions/file-format.js';
 import { BEGUN_FILE } from '../../../server/wal/begun.js';
 import { damageRemedy, repairOf } from '../../../server/wal/damage-remedy.js';
 import { refuseNewerData } from '../../../server/wal/newer-data.js';
 import { clusterOption } from '../../api/clusters.js';
 import { operationOf } from '../../api/operation.js';
+import { kindOf } from './cluster-kind.js';
 import { type ClusterRecord, nodeDataFolder, votingMembersOf } from './cluster-record.js';
 import { readFaults } from './fault-files.js';
 import { forgetFalseLoss, hasFirstReleaseLog, hasUncountedRuns } from './first-release.js';
@@ -31,8 +31,8 @@ const OWNER_FILE = 'owner';
 type Owner = number | 'missing' | 'another' | 'damaged';
 
 /** The gateway to an attached cluster has none. */
-function mustKeepData({ attached, ephemeral }: ClusterRecord): boolean {
-  return !ephemeral && attached === undefined;
+function mustKeepData(record: ClusterRecord): boolean {
+  return !record.ephemeral && kindOf(record).ownsNodes;
 }
 
 /**
@@ -94,7 +94,7 @@ function dataLost(folder: string, record: ClusterRecord, id: string, found: Owne
   const what = describeOwner(folder, id, found, record.runs?.[id] ?? 0);
   return new UserError(
     'DATA_LOST',
-    `${what} A node that forgets what it ${ENGINES[record.engine].hasLeader ? 'voted and acknowledged' : 'promised'} can undo decisions of the cluster, so it was not started.`,
+    `${what} A node that forgets what it ${kindOf(record).hasLeader ? 'voted and acknowledged' : 'promised'} can undo decisions of the cluster, so it was not started.`,
     remedy(record, id),
   );
 }

@@ -16,7 +16,7 @@ interface Marked {
 export function withoutMarks<T extends Marked>(
   marked: T,
   nameOf: (clusterId: string) => string | undefined,
-): Omit<T, 'isBeingRecovered' | 'joining' | 'unfinishedMove'> {
+): T {
   const { isBeingRecovered, joining = [], unfinishedMove: move, ...record } = marked;
   const { founders = [], members, name } = marked;
   const operations = [...(marked.operations ?? [])];
@@ -43,5 +43,5 @@ export function withoutMarks<T extends Marked>(
       ...move,
     });
   }
-  return operations.length === 0 ? record : { ...record, operations };
+  return (operations.length === 0 ? record : { ...record, operations }) as T;
 }

@@ -6,14 +6,13 @@
 import { join } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
 import { REMOVED_CODE } from '../../../contracts/configuration/configuration.js';
-import { ENGINES } from '../../../contracts/report/engines.js';
-import { groupOf, shardIds } from '../../../contracts/shards/slots.js';
 import { GROUP_ID, type GroupId } from '../../../protocols/consensus/types.js';
 import { decodeLoss, greaterLoss, LOSS_FILE, type Loss } from '../../../server/wal/loss.js';
 import { groupFolder } from '../../../server/wal/shared/group-folders.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { LogLine } from '../../api/observer.js';
 import { recoverCommand } from '../../api/operation-commands.js';
+import { kindOf } from './cluster-kind.js';
 import {
   type ClusterRecord,
   isMajority,
@@ -137,10 +136,8 @@ export function readNodeLoss(home: Home, record: ClusterRecord, id: string): Los
 
 /** With shards, each group of a node recovers on its own, and has its own note. Throws like `readNodeLoss`. */
 export function readGroupLosses(home: Home, record: ClusterRecord, id: string): ReadonlyMap<GroupId, Loss> {
-  const groups =
-    record.sharding === undefined ? [] : [GROUP_ID, ...shardIds(record.sharding.shards).map(groupOf)];
   return new Map(
-    groups.flatMap((group) => {
+    kindOf(record).groups.flatMap((group) => {
       const loss = readLossIn(home, groupFolder(nodeDataFolder(home, record, id), group), record, id);
       return loss === null ? [] : [[group, loss] as const];
     }),
@@ -157,7 +154,7 @@ export function readLossIn(home: Home, folder: string, record: ClusterRecord, id
 }
 
 export function rebuildHint(record: ClusterRecord, id: string): string | null {
-  return ENGINES[record.engine].hasSharedLog
+  return kindOf(record).hasSharedLog
     ? `Rebuild it: conclave node rebuild ${id}${clusterOption(record)}`
     : null;
 }

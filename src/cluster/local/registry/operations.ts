@@ -11,7 +11,12 @@ import {
   type UnfinishedOperation,
 } from '../../api/operation.js';
 import type { Holder } from '../machine.js';
-import { type ClusterRecord, readClusterRecord, type SavedOperation } from './cluster-record.js';
+import {
+  type ClusterRecord,
+  type CommonRecord,
+  readClusterRecord,
+  type SavedOperation,
+} from './cluster-record.js';
 import type { Home } from './home.js';
 import { digestsAfter } from './loaded-files.js';
 import { busyError, type LockWait, readLock, withOperationLock } from './operation-lock.js';
@@ -43,7 +48,7 @@ export function endOperation(
   home: Home,
   known: ClusterRecord,
   operation: Operation,
-  result: Partial<ClusterRecord> = {},
+  result: Partial<CommonRecord> = {},
 ): ClusterRecord {
   const present = presentRecord(home, known);
   const record = { ...present, ...result, operations: othersThan(present, operation) };

@@ -56,7 +56,7 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
   const { clusterId, clusterSecret, engine, members, heartbeatMs, electionTimeoutMs, password } =
     configuration;
   const { etcd, etcdProgram, founders, idleMsMax, isStandalone, messageDelayMs } = configuration;
-  const record = {
+  const record: unknown = {
     version: versionFor('cluster', configuration),
     ...home.named(name),
     clusterId,

@@ -2,16 +2,16 @@
 import { join } from 'node:path';
 import { attempt } from '../../../base/errors/user-error.js';
 import { VERSION_HOLD_FILE } from '../../../contracts/configuration/configuration.js';
-import { ENGINES } from '../../../contracts/report/engines.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import { readClusterVersion } from '../../../server/wal/newer-data.js';
+import { kindOf } from './cluster-kind.js';
 import { type ClusterRecord, nodeDataFolder } from './cluster-record.js';
 import type { Home } from './home.js';
 import { writeWhole } from './write-whole.js';
 
 /** Whether nodes of the installed release would raise the cluster version, and so shut out the release that wrote the data. */
 export function hasEarlierData(home: Home, record: ClusterRecord): boolean {
-  if (!ENGINES[record.engine].hasOwnData) return false;
+  if (!kindOf(record).hasOwnData) return false;
   const version = storedVersion(home, record);
   // Version 1 has no file, so only the record tells such data from that of nodes that have not met yet.
   return version === 1 ? record.version === 1 : version < FORMATS.clusterVersion.version;

@@ -1,7 +1,7 @@
 /** Starts the nodes of a plan, and waits until the cluster serves. */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { ENGINES, hasOwnLog } from '../../../contracts/report/engines.js';
+import { hasOwnLog } from '../../../contracts/report/engines.js';
 import type { UpOptions, UpResult } from '../../api/clusters.js';
 import type { ClusterStatus } from '../../api/status.js';
 import { NodeEndedError } from '../processes/node-exit.js';
@@ -9,6 +9,7 @@ import { describeFailures, type FailedNode, requireQuorum } from '../processes/n
 import { forgetEtcdData } from '../processes/node-files.js';
 import { type StartedNodes, startEachNode } from '../processes/start-nodes.js';
 import { stopNodes } from '../processes/stop-nodes.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import {
   type ClusterRecord,
   isMajority,
@@ -139,7 +140,7 @@ async function awaitStart(
     const electionsMs = options.isPatient ? ELECTIONS_MAX * 2 * record.electionTimeoutMs : 0;
     const timeoutMs = Math.max(options.timeoutMs, electionsMs);
     const usable = await awaitUsable(home, started, judge, { ...options, timeoutMs });
-    if (!hasOwnLog(ENGINES[record.engine]) || !record.formed) return usable;
+    if (!hasOwnLog(kindOf(record)) || !record.formed) return usable;
     const ids = record.members.map(({ id }) => id);
     const status = await awaitApplied(home, record, ids, options);
     // Applying its log may end a node, as when its data does not fit into the memory.

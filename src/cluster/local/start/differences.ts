@@ -1,7 +1,6 @@
 /** Says how a wanted cluster differs from the one that exists, and what it takes to change that. Everything here is pure. */
 
 import { formatCount } from '../../../base/text/count.js';
-import { ENGINES } from '../../../contracts/report/engines.js';
 import {
   CLUSTER_SETTINGS,
   type ClusterSettingName,
@@ -10,7 +9,8 @@ import {
 import type { Sharding } from '../../../contracts/shards/slots.js';
 import { clusterOption, resizeCommands } from '../../api/clusters.js';
 import { shardingFlags } from '../../api/sharding.js';
-import { type ClusterRecord, removalCommand, settledMembersOf } from '../registry/cluster-record.js';
+import { kindOf, removalCommand } from '../registry/cluster-kind.js';
+import { type ClusterRecord, settledMembersOf } from '../registry/cluster-record.js';
 import type { Shape } from './shape.js';
 
 /** Settings that are compared together. */
@@ -97,7 +97,7 @@ export function remedyFor(
       ? `It applies from the next start: ${stop} && conclave up${option}`
       : `Take it down first (${stop}), then bring it up with the new setting.`;
   }
-  if (key === 'nodes' && ENGINES[record.engine].hasOwnData) {
+  if (key === 'nodes' && kindOf(record).hasOwnData) {
     const ids = settledMembersOf(record).map(({ id }) => id);
     const change =
       wanted.nodes > ids.length

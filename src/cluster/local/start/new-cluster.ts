@@ -5,22 +5,24 @@ import { usageError } from '../../../base/errors/user-error.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
 import type { UpRequest } from '../../api/clusters.js';
-import { findEtcd } from '../processes/etcd-settings.js';
 import { PortPool } from '../processes/port-pool.js';
 import { describeReservation, portsOfOthers } from '../processes/port-users.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
+import { kindOf } from '../registry/cluster-kind.js';
+import type { ClusterRecord, RecordKind } from '../registry/cluster-record.js';
+import { findEtcd } from '../registry/etcd-settings.js';
 import type { Home } from '../registry/home.js';
 import { ownWorker } from '../registry/operations.js';
 import { chooseFreePorts, LOOPBACK, portsOf, requirePorts } from '../registry/ports.js';
 import { findBasePort } from '../settings/settings-sources.js';
 import type { StartPlan } from './plan.js';
+import type { Shape } from './shape.js';
 
 /** Writes nothing. Throws `PORT_TAKEN` if the user chose the ports and one is not free. */
 export async function newRecord(home: Home, request: UpRequest, plan: StartPlan): Promise<ClusterRecord> {
   const { firstPort, name, operation, project, settings } = request;
-  const { basePort, nodes, password, sharding, ...shape } = plan.shape;
-  const { hasOwnData } = ENGINES[shape.engine];
-  const etcdProgram = hasOwnData ? undefined : findEtcd(settings['etcd-binary'], process.env);
+  const { basePort, engine, nodes, password, sharding, ...shape } = plan.shape;
+  const { hasOwnData } = ENGINES[engine];
+  const kind = newKind(plan.shape, settings['etcd-binary']);
   const endpointPort = plan.endpoint.port;
   const pool = new PortPool(home, name, endpointPort === undefined ? [] : [endpointPort]);
   const needs = { forEtcd: !hasOwnData };
@@ -43,12 +45,12 @@ export async function newRecord(home: Home, request: UpRequest, plan: StartPlan)
     clusterId: randomUUID(),
     clusterSecret: randomBytes(32).toString('hex'),
     ...shape,
-    ...(sharding && { sharding }),
+    ...kind,
     members: ports.map((pair, position) => ({ id: `n${position + 1}`, host: LOOPBACK, ...pair })),
     // etcd makes no promise about its data without syncs, so it keeps them.
     ...(request.skipsSync && hasOwnData && { skipsSync: true }),
     ...(password !== undefined && { password }),
-    ...(etcdProgram && { etcdProgram, hasParts: true }),
+    ...(!hasOwnData && { hasParts: true }),
     ...(plan.data && { data: plan.data }),
     ...(project && { project: project.summary }),
     ...(operation && { operations: [{ ...operation, worker: ownWorker(home) }] }),
@@ -67,7 +69,7 @@ export async function moveToFreePorts(
 ): Promise<ClusterRecord> {
   const pool = new PortPool(home, record.name, [...avoid, ...kept]);
   const first = Math.min(...record.members.map(({ clientPort }) => clientPort));
-  const needs = { forEtcd: record.etcdProgram !== undefined };
+  const needs = { forEtcd: kindOf(record).runsEtcd };
   const ports = await chooseFreePorts(record.members.length, first, pool, needs);
   return {
     ...record,
@@ -77,4 +79,9 @@ export async function moveToFreePorts(
       ...(kept.includes(member.peerPort) && { peerPort: member.peerPort }),
     })),
   };
+}
+
+function newKind({ engine, sharding }: Shape, etcdBinary: string | undefined): RecordKind {
+  if (engine === 'etcd') return { engine, etcdProgram: findEtcd(etcdBinary, process.env) };
+  return sharding === undefined ? { engine } : { engine: 'raft', sharding };
 }

@@ -20,7 +20,8 @@ import { checkEndpointChoice, type EndpointChoice } from '../../api/endpoint.js'
 import { operationOf } from '../../api/operation.js';
 import { PROJECT_FILE } from '../../api/settings.js';
 import { describeSharding, shardingOf } from '../../api/sharding.js';
-import { type ClusterRecord, removalCommand } from '../registry/cluster-record.js';
+import { kindOf, removalCommand } from '../registry/cluster-kind.js';
+import type { CommonRecord } from '../registry/cluster-record.js';
 import { endpointAfter } from '../registry/endpoint-file.js';
 import { LOOPBACK } from '../registry/ports.js';
 import { appliesAtRestart, differingAspects, reasonFor, remedyFor } from './differences.js';
@@ -38,7 +39,7 @@ export interface StartPlan extends Pick<UpPlan, 'refused' | 'unapplied'> {
   /** The settings of the cluster once it runs. */
   readonly shape: Shape;
   /** What changes in the record of an existing cluster before its nodes start. */
-  readonly changes: Partial<ClusterRecord>;
+  readonly changes: Partial<CommonRecord>;
   /** The names of the settings in `changes`. */
   readonly changedKeys: readonly string[];
   /** The nodes to start. */
@@ -127,7 +128,7 @@ function planChanges(wanted: UpRequest, existing: Existing): Omit<StartPlan, 'ig
       reason: reasonFor(record, aspect, own, shape),
       hint: remedyFor(record, aspect, shape, 'flag'),
     }));
-  if (settings['etcd-binary'] !== undefined && record.etcdProgram === undefined)
+  if (settings['etcd-binary'] !== undefined && !kindOf(record).runsEtcd)
     refused.push({
       key: 'etcd-binary',
       reason: `The cluster "${record.name}" does not run etcd, so it needs no etcd program.`,

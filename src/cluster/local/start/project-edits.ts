@@ -4,7 +4,7 @@ import { isBeyondLoopback } from '../../../base/system/bind-address.js';
 import { CLUSTER_SETTINGS, type ClusterSettingName } from '../../../contracts/settings/cluster-settings.js';
 import { clusterOption, type Difference, type UpRequest } from '../../api/clusters.js';
 import { asksForEndpoint, type EndpointChoice } from '../../api/endpoint.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
+import type { ClusterRecord, CommonRecord } from '../registry/cluster-record.js';
 import { appliesAtRestart, differingAspects, reasonFor, rebuildRemedy, remedyFor } from './differences.js';
 import { changedShape, newShape, type Observed, shapeOf } from './shape.js';
 
@@ -21,7 +21,7 @@ export function hasProjectPassword(record: ClusterRecord): boolean {
 }
 
 /** What the record has to remember of the file's part in this start. */
-export function projectMarks(request: UpRequest, record: ClusterRecord | null): Partial<ClusterRecord> {
+export function projectMarks(request: UpRequest, record: ClusterRecord | null): Partial<CommonRecord> {
   const { password, project, settings } = request;
   const isPasswordKept = password === undefined && record !== null;
   const hasPassword = isPasswordKept

@@ -1,8 +1,9 @@
 /** A cluster that is down has let other homes take its ports. Before it starts again, it claims them anew, or moves out of the way. */
 
-import { immovablePorts, keepsPorts } from '../processes/kept-ports.js';
+import { keepsPorts } from '../processes/kept-ports.js';
 import { PortPool } from '../processes/port-pool.js';
 import { processesOf } from '../processes/process-table.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import { knownEndpoint, writeEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
@@ -37,7 +38,12 @@ export async function reclaimPorts(
   let moved = record;
   if (ofNodes.some((port) => taken.includes(port))) {
     for (const port of ofNodes) claims.remove(port);
-    moved = await moveToFreePorts(home, record, new Set([...taken, askedPort ?? 0]), immovablePorts(record));
+    moved = await moveToFreePorts(
+      home,
+      record,
+      new Set([...taken, askedPort ?? 0]),
+      kindOf(record).immovablePorts,
+    );
     saveClusterRecord(home, moved);
   }
   if (movable !== null && taken.includes(movable.port)) {
@@ -62,12 +68,12 @@ export function leavesPortAtStart(home: Home, record: ClusterRecord, port: numbe
 }
 
 function mayMove(home: Home, record: ClusterRecord): boolean {
-  return !record.portsFixed && record.attached === undefined && !keepsPorts(home, record);
+  return !record.portsFixed && kindOf(record).ownsNodes && !keepsPorts(home, record);
 }
 
 function isMovable(record: ClusterRecord, port: number): boolean {
   const { members } = record;
-  if (members.flatMap(portsOf).includes(port)) return !immovablePorts(record).includes(port);
+  if (members.flatMap(portsOf).includes(port)) return !kindOf(record).immovablePorts.includes(port);
   // No file says who chose the endpoint's port, but conclave chooses one near those of the nodes.
   return Math.abs(port - Math.min(...members.map(({ clientPort }) => clientPort))) < PORT_DISTANCE;
 }

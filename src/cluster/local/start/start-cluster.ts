@@ -19,7 +19,6 @@ import {
   resumeEndpoint,
   stopEndpoint,
 } from '../endpoint/endpoint-process.js';
-import { findEtcd } from '../processes/etcd-settings.js';
 import { warnOfFractions } from '../processes/fraction-warning.js';
 import { NodeEndedError } from '../processes/node-exit.js';
 import { requireInSight, withNodesInSight } from '../processes/out-of-sight.js';
@@ -32,6 +31,7 @@ import {
   requireClusterRecord,
 } from '../registry/cluster-record.js';
 import { ENDPOINT, knownEndpoint } from '../registry/endpoint-file.js';
+import { findEtcd } from '../registry/etcd-settings.js';
 import type { Home } from '../registry/home.js';
 import { changedFiles } from '../registry/loaded-files.js';
 import { type LockOwner, RESTING_OPERATION } from '../registry/operation-lock.js';
@@ -117,7 +117,7 @@ export async function startLocked(
       const mayUpgrade = purpose !== 'wake' && !status.otherVersions?.length;
       const hasMarkedParts =
         mayUpgrade && waiting.wait && (await markFoundParts(home, nodes.record, options));
-      const record = saveOutcome(home, request, { ...plan.changes, etcdProgram: planned.etcdProgram });
+      const record = saveOutcome(home, request, plan, planned);
       // Nobody expects certain ports of a temporary cluster.
       if (isNew && !record.portsFixed && request.firstPort === undefined)
         await noteSkippedPorts(home, record, findBasePort(home, process.env), plan.endpoint.port);
@@ -210,11 +210,10 @@ async function recordOf(
   const startsForUser =
     (purpose === 'dev' || purpose === 'wake') && observed.isStopped && !observed.isEndpointRunning;
   return {
-    ...record,
+    ...withEtcdProgram(record, etcdProgram),
     ...plan.changes,
     // The endpoint is still open, so a start that fails must leave the mark for the next one.
     ...(record.isOpenedByProject && { isOpenedByProject: true }),
-    ...(etcdProgram && { etcdProgram }),
     ...(startsForUser && { dev: { users: record.dev?.users ?? [], stopsAfterLast: true } }),
   };
 }
@@ -254,16 +253,13 @@ export function requireStandaloneNodes({
 function saveOutcome(
   home: Home,
   { name, project, purpose, wait }: UpRequest,
-  {
-    etcdProgram,
-    ...changes
-  }: { readonly etcdProgram: string | undefined } & Omit<StartPlan['changes'], 'etcdProgram'>,
+  { changes }: StartPlan,
+  planned: ClusterRecord,
 ): ClusterRecord {
   const present = requireClusterRecord(home, name);
   const record = {
-    ...present,
+    ...withEtcdProgram(present, planned.etcdProgram),
     ...changes,
-    ...(etcdProgram && { etcdProgram }),
     ...(project && { project: project.summary }),
     ...(present.dev && purpose === undefined && { dev: undefined }),
     ...(present.isResting && { isResting: undefined }),
@@ -272,4 +268,8 @@ function saveOutcome(
   if (!isDeepStrictEqual(record, present)) saveClusterRecord(home, record);
   const recovery = wait ? operationOf(record, 'recover') : undefined;
   return recovery === undefined ? record : endOperation(home, record, recovery);
+}
+
+function withEtcdProgram(record: ClusterRecord, etcdProgram: string | null | undefined): ClusterRecord {
+  return etcdProgram && record.etcdProgram ? { ...record, etcdProgram } : record;
 }

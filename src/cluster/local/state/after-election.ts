@@ -1,12 +1,12 @@
 /** Waits out an election, so that the selector `leader` also works right after a fault, and on a busy machine. */
 
-import { ENGINES } from '../../../contracts/report/engines.js';
 import { needsLeader, shardSelectorOf } from '../../../contracts/report/node-names.js';
 import { chooseShard } from '../../../contracts/shards/shard-choice.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { Patience } from '../../api/control.js';
 import type { SelectorContext } from '../../api/selectors.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, votingMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { observeShards, shardGroups } from './shard-status.js';
@@ -37,7 +37,7 @@ async function observeAfterElection(
       const running = nodes.filter(
         ({ member, process }) => process === 'running' && voters.includes(member.id),
       );
-      const canElect = ENGINES[record.engine].hasLeader && 2 * running.length > voters.length;
+      const canElect = kindOf(record).hasLeader && 2 * running.length > voters.length;
       if (atOnce || hasLeader || !canElect || deadline.isOver) return nodes;
       return undefined;
     },

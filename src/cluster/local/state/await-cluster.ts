@@ -4,7 +4,6 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { Deadline } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import { witnessCluster } from '../../../contracts/liveness/cluster-witness.js';
-import { ENGINES } from '../../../contracts/report/engines.js';
 import { clusterOption } from '../../api/clusters.js';
 import { NodesFailedError, type StartPatience } from '../../api/control.js';
 import { shardsLack } from '../../api/sharding.js';
@@ -14,6 +13,7 @@ import type { LaunchedNode } from '../processes/launch.js';
 import { explainEnd } from '../processes/node-exit.js';
 import { describeFailures, type FailedNode } from '../processes/node-failure.js';
 import type { StartedNodes } from '../processes/start-nodes.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { CommitTracker } from './commit-tracker.js';
@@ -101,7 +101,7 @@ export function silentNode(record: ClusterRecord, id: string, waitedMs: number):
 }
 
 function usabilityOf(record: ClusterRecord): (nodes: readonly ObservedNode[]) => boolean {
-  if (!ENGINES[record.engine].hasLeader) return (nodes) => nodesCutOff(settledAmong(nodes)).length === 0;
+  if (!kindOf(record).hasLeader) return (nodes) => nodesCutOff(settledAmong(nodes)).length === 0;
   return leaderCheck();
 }
 
@@ -168,7 +168,7 @@ export function findEnded(
 function timeoutError(record: ClusterRecord, status: ClusterStatus, timeoutMs: number): UserError {
   const members = settledNodesOf(status);
   const answering = members.filter((node) => node.reachable).length;
-  const isLeaderless = ENGINES[record.engine].hasLeader && status.leader === null;
+  const isLeaderless = kindOf(record).hasLeader && status.leader === null;
   return new UserError(
     isLeaderless ? 'NO_LEADER' : 'TIMEOUT',
     `The cluster "${record.name}" was not ready within ${durationText(timeoutMs)}: ` +
@@ -178,6 +178,6 @@ function timeoutError(record: ClusterRecord, status: ClusterStatus, timeoutMs: n
 }
 
 function whatIsMissing(record: ClusterRecord, { leader }: ClusterStatus): string {
-  if (!ENGINES[record.engine].hasLeader) return 'some cannot reach a majority';
+  if (!kindOf(record).hasLeader) return 'some cannot reach a majority';
   return leader === null ? 'there is no leader' : `the leader ${leader} has not committed anything yet`;
 }

@@ -2,8 +2,9 @@
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { readLogEnd } from '../../../server/wal/examine-data.js';
 import type { LogPosition } from '../../../server/wal/log/log-checks.js';
-import { etcdFolder } from '../processes/etcd-settings.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, nodeDataFolder, votingMembersOf } from '../registry/cluster-record.js';
+import { etcdFolder } from '../registry/etcd-settings.js';
 import type { Home } from '../registry/home.js';
 import { readEtcdCommit } from './etcd-commit.js';
 import { ledReportOf, observeNodes } from './status.js';
@@ -14,18 +15,13 @@ export interface DataCopy {
   readonly last: LogPosition | null;
 }
 
-/** If not, no node has the newest data of everything, so a survivor takes what the others have. */
-export function hasOneLog({ engine, sharding }: ClusterRecord): boolean {
-  return ENGINES[engine].hasSharedLog && sharding === undefined;
-}
-
 /** The best copy first. Among equal ones, voters come first. */
 export async function rankCopies(
   home: Home,
   record: ClusterRecord,
   ids: readonly string[],
 ): Promise<readonly DataCopy[]> {
-  const { hasOwnData } = ENGINES[record.engine];
+  const { hasOwnData } = kindOf(record);
   const nodes = await observeNodes(home, record);
   const lastOf = async (id: string): Promise<LogPosition | null> => {
     const report = ledReportOf(nodes.find(({ member }) => member.id === id)?.report ?? null);
@@ -37,7 +33,7 @@ export async function rankCopies(
   const copies: DataCopy[] = [];
   for (const id of new Set([...votingMembersOf(record).filter((one) => ids.includes(one)), ...ids])) {
     // `examineData` says why a log cannot be read.
-    copies.push({ id, last: hasOneLog(record) ? await lastOf(id).catch(() => null) : null });
+    copies.push({ id, last: kindOf(record).hasOneLog ? await lastOf(id).catch(() => null) : null });
   }
   return copies.sort((one, other) => compareCopies(record, other, one));
 }

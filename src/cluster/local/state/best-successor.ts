@@ -1,12 +1,12 @@
 /** Chooses the node that should lead next. `shard` is left out for the metadata group. */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { ENGINES } from '../../../contracts/report/engines.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
 import type { RaftReport } from '../../../contracts/report/raft-report.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import { clusterOption } from '../../api/clusters.js';
 import { leaderlessError } from '../../api/selectors.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { queryNode } from './node-probe.js';
@@ -103,7 +103,7 @@ interface ObservedLeader {
 }
 
 async function observeLeader(home: Home, record: ClusterRecord, shard?: ShardId): Promise<ObservedLeader> {
-  if (!ENGINES[record.engine].hasLeader) throw leaderlessError();
+  if (!kindOf(record).hasLeader) throw leaderlessError();
   const nodes = await observeNodes(home, record);
   const group = shard === undefined ? undefined : shardGroups(record, nodes)[shard];
   const leader = findLeader(group?.nodes ?? nodes);

@@ -3,8 +3,8 @@
 import { packageVersion } from '../../../base/system/package-version.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import type { OtherVersion } from '../../api/upgrade.js';
+import { kindOf, upgradeCommand } from '../registry/cluster-kind.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
-import { upgradeCommand } from '../registry/cluster-record.js';
 
 export function otherVersionsOf(
   record: ClusterRecord,
@@ -15,10 +15,9 @@ export function otherVersionsOf(
   versions.delete(installed);
   return [...versions].map((version) => {
     // The reports of attached members all come from the gateway.
-    const nodes =
-      record.attached === undefined
-        ? reports.filter((one) => one.conclaveVersion === version)
-        : record.members;
+    const nodes = kindOf(record).ownsNodes
+      ? reports.filter((one) => one.conclaveVersion === version)
+      : record.members;
     const isNewer = version.localeCompare(installed, 'en', { numeric: true }) > 0;
     return {
       version,

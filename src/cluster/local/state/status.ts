@@ -30,6 +30,7 @@ import type { ReportDetail } from '../../client/node-report.js';
 import { readIfAllowed } from '../processes/node-files.js';
 import { outOfSightAmong } from '../processes/out-of-sight.js';
 import { processesOf } from '../processes/process-table.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, joiningOf, type MemberAddress } from '../registry/cluster-record.js';
 import { faultNames } from '../registry/fault-files.js';
 import type { Home } from '../registry/home.js';
@@ -66,7 +67,7 @@ export async function observeNodes(
   isPolling?: boolean,
 ): Promise<readonly ObservedNode[]> {
   const nodes = await observeLocalNodes(home, record, timeoutMs, detail, isPolling);
-  return withMembership(record, record.attached === undefined ? nodes : nodes.flatMap(nodesBehind(record)));
+  return withMembership(record, kindOf(record).ownsNodes ? nodes : nodes.flatMap(nodesBehind(record)));
 }
 
 /** Like `observeNodes`, but only what runs on this machine: of an attached cluster, the gateway to it. */
@@ -240,7 +241,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
   const described = nodes.map((node) => describeNode(record.engine, node, commitIndex));
   const otherVersions = otherVersionsOf(record, reportsOf(nodes));
   const warnings = warningsAmong(nodes);
-  const unknown = record.attached === undefined ? [] : describeUnknown(nodes);
+  const unknown = kindOf(record).ownsNodes ? [] : describeUnknown(nodes);
   const figures = described.flatMap(({ paxos }) => paxos ?? []);
   const gateways = reportsOf(nodes).filter((report) => report.engine === 'etcd');
   const ring = record.sharding && newestSharding(reportsOf(nodes));

@@ -9,13 +9,9 @@ import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { clusterOption } from '../../api/clusters.js';
 import { nameShards } from '../../api/sharding.js';
 import { isStopped, OUT_OF_SIGHT_HINT } from '../../api/status.js';
-import { PREFIX } from '../processes/etcd-settings.js';
-import {
-  type ClusterRecord,
-  isMajority,
-  removalCommand,
-  settledMembersOf,
-} from '../registry/cluster-record.js';
+import { kindOf, removalCommand } from '../registry/cluster-kind.js';
+import { type ClusterRecord, isMajority, settledMembersOf } from '../registry/cluster-record.js';
+import { PREFIX } from '../registry/etcd-settings.js';
 import type { Home } from '../registry/home.js';
 import { canStart, lossHint, withoutRemovedVoters } from '../registry/intact-data.js';
 import { asSeen } from './observed-node.js';
@@ -142,7 +138,7 @@ export function remediesFor(
     ...command('node resume', of('paused')),
     ...unlockingCommands(record, of('locked')),
     ...command('fault heal', of('refusing', 'isolated')),
-    ...(record.attached === undefined ? of('silent').map((id) => `conclave logs ${id}${cluster}`) : []),
+    ...(kindOf(record).ownsNodes ? of('silent').map((id) => `conclave logs ${id}${cluster}`) : []),
   ];
 }
 

@@ -21,7 +21,8 @@ import { clusterOption } from '../../../api/clusters.js';
 import type { ClusterFault, FaultControl, HealChoice } from '../../../api/faults/fault-control.js';
 import { requireInSight } from '../../processes/out-of-sight.js';
 import { processesOf } from '../../processes/process-table.js';
-import { type ClusterRecord, upgradeCommand } from '../../registry/cluster-record.js';
+import { upgradeCommand } from '../../registry/cluster-kind.js';
+import type { ClusterRecord } from '../../registry/cluster-record.js';
 import {
   readFaults,
   readJournal,

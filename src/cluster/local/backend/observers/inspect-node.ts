@@ -3,7 +3,7 @@
 import { MapReply, type Reply } from '../../../../base/resp/reply.js';
 import { toBinary } from '../../../../base/text/binary-text.js';
 import { toPrintable } from '../../../../base/text/printable.js';
-import { ENGINES, hasOwnLog } from '../../../../contracts/report/engines.js';
+import { hasOwnLog } from '../../../../contracts/report/engines.js';
 import { entryMatcher } from '../../../../contracts/report/entry-text.js';
 import { listOf, readFields, text } from '../../../../contracts/report/fields.js';
 import { type HeldRegister, REGISTER_FIELDS } from '../../../../contracts/report/paxos-report.js';
@@ -13,6 +13,7 @@ import { answerTimeoutMs } from '../../../api/timeouts.js';
 import { connectToAny } from '../../../client/connect-to-any.js';
 import { connectToNode } from '../../../client/connect-to-node.js';
 import type { NodeConnection } from '../../../client/node-connection.js';
+import { kindOf } from '../../registry/cluster-kind.js';
 import type { ClusterRecord } from '../../registry/cluster-record.js';
 import type { Home } from '../../registry/home.js';
 import { lastLines } from '../../registry/intact-data.js';
@@ -31,7 +32,7 @@ export async function inspectNode(
   node: string,
   shard?: ShardId,
 ): Promise<Inspection> {
-  const entries = hasOwnLog(ENGINES[record.engine])
+  const entries = hasOwnLog(kindOf(record))
     ? await inspectLog(record, node, null, shard).catch(() => [])
     : [];
   return { entries, lines: newestLines(home, record, node) };

@@ -4,9 +4,9 @@ import { join, resolve } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
 import { ETCD_QUOTA_BYTES, ETCD_REQUEST_BYTES_MAX } from '../../../base/resp/limits.js';
 import { findProgram, isExecutable } from '../../../base/system/programs.js';
-import { type NodeConfiguration, SURVIVOR_FILE } from '../../../contracts/configuration/configuration.js';
-import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
-import type { Home } from '../registry/home.js';
+import { type EtcdAccess, SURVIVOR_FILE } from '../../../contracts/configuration/configuration.js';
+import type { ClusterRecord, MemberAddress } from './cluster-record.js';
+import type { Home } from './home.js';
 
 /** As with `etcdctl`, so that other data in the same etcd stays apart. */
 export const PREFIX = 'conclave/';
@@ -17,31 +17,12 @@ const TRANSACTION_OPERATIONS_MAX = 131_072;
 /** How long etcd keeps former values. Under heavy load, the gateways compact sooner (see server/etcd/growth-compactor.ts). */
 const HISTORY_KEPT = '5m';
 
-/** Long enough for someone who types commands one after the other. */
-const IDLE_MS_MAX = 60_000;
-
-/** The part of a node's configuration that concerns etcd; empty if the cluster does not use it. */
-export function etcdPart(
-  { attached, etcdProgram, members }: ClusterRecord,
-  node: string,
-): Pick<NodeConfiguration, 'etcd' | 'etcdProgram' | 'idleMsMax' | 'isStandalone'> {
-  if (attached !== undefined) {
-    const idleMsMax = attached.isGatewayKept ? null : IDLE_MS_MAX;
-    return { etcd: attached.access, etcdProgram: null, idleMsMax, isStandalone: attached.isStandalone };
-  }
-  if (etcdProgram === undefined) return {};
+/** A node prefers its own member. */
+export function localAccess({ members }: ClusterRecord, node: string): EtcdAccess {
   const own = members.filter(({ id }) => id === node);
   const others = members.filter(({ id }) => id !== node);
-  const etcd = {
-    endpoints: [...own, ...others].map(clientUrl),
-    prefix: PREFIX,
-    caFile: null,
-    certificateFile: null,
-    keyFile: null,
-    user: null,
-    passwordFile: null,
-  };
-  return { etcd, etcdProgram, idleMsMax: null };
+  const unprotected = { caFile: null, certificateFile: null, keyFile: null, user: null, passwordFile: null };
+  return { endpoints: [...own, ...others].map(clientUrl), prefix: PREFIX, ...unprotected };
 }
 
 /** The settings of the node's member, as etcd reads them from a file. It ignores its environment then. */
