@@ -229,6 +229,8 @@ export const FOUNDATIONS = {
     'registry',
     'settings',
     'processes',
+    'ports',
+    'launch',
     'state',
     'endpoint',
     'start',

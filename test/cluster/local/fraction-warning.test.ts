@@ -2,7 +2,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { warnOfFractions } from '../../../src/cluster/local/processes/fraction-warning.js';
+import { warnOfFractions } from '../../../src/cluster/local/launch/fraction-warning.js';
 import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
 import { readableRecords } from '../../../src/cluster/local/registry/cluster-record.js';
 import type { Home } from '../../../src/cluster/local/registry/home.js';

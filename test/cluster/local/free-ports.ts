@@ -4,9 +4,9 @@
  */
 import { once } from 'node:events';
 import { connect, createServer, type Server } from 'node:net';
+import { Ports } from '../../../src/cluster/local/ports/ports.js';
 import { isPortFree } from '../../../src/cluster/local/real-machine/network.js';
 import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
-import { requirePorts } from '../../../src/cluster/local/registry/ports.js';
 
 const FIRST_BLOCK = 10_000;
 const BLOCK_PORTS = 500;
@@ -46,7 +46,8 @@ export async function freeBasePort(count: number): Promise<number> {
     const base = ownBlock() + FIXED_PORTS + (fixedCount % FIXED_COUNT) * FIXED_STEP;
     fixedCount += 1;
     // The ports of etcd are among those for other programs, which a test may have started first.
-    const isFree = await requirePorts(realHome('/'), count, base, () => null, { forEtcd: true }).then(
+    const ids = Array.from({ length: count }, (_, place) => `n${place}`);
+    const isFree = await new Ports(realHome('/nowhere'), '').requireForNodes(ids, base, true).then(
       () => true,
       () => false,
     );

@@ -15,9 +15,8 @@ import {
 import type { Patience } from '../../api/control.js';
 import type { ClusterStatus } from '../../api/status.js';
 import { quorumRead } from '../../client/quorum-read.js';
+import { Ports } from '../ports/ports.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
-import { PortPool } from '../processes/port-pool.js';
-import { describeReservation, portsOfOthers } from '../processes/port-users.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { removalCommand } from '../registry/cluster-kind.js';
 import {
@@ -29,7 +28,6 @@ import {
 import { PREFIX } from '../registry/etcd-settings.js';
 import type { Home } from '../registry/home.js';
 import { markParts } from '../registry/parts-mark.js';
-import { chooseFreePorts, LOOPBACK } from '../registry/ports.js';
 import { removeCluster, saveClusterRecord } from '../registry/registry.js';
 import { writeWhole } from '../registry/write-whole.js';
 import { findBasePort } from '../settings/settings-sources.js';
@@ -54,7 +52,7 @@ export async function attach(home: Home, request: AttachRequest, patience: Patie
   await withNodesInSight(home, name, 'attach', patience, async () => {
     const existing = readClusterRecord(home, name);
     if (existing !== null) throw clusterExists(name, removalCommand(existing));
-    if (request.port !== undefined) await requirePort(home, name, request.port);
+    if (request.port !== undefined) await new Ports(home, name).require(request.port);
     saveAttachment(home, await recordOf(home, usableFirst(request, problems)), request);
   });
   try {
@@ -98,14 +96,6 @@ export function usableFirst(request: AttachRequest, problems: AttachResult['prob
 export function saveAttachment(home: Home, record: ClusterRecord, { name, password }: AttachRequest): void {
   saveClusterRecord(home, record);
   if (password !== undefined) writeWhole(home, passwordFile(home, name), password);
-}
-
-/** Throws `PORT_TAKEN`. */
-export async function requirePort(home: Home, name: string, port: number): Promise<void> {
-  const isReserved = portsOfOthers(home, name).has(port);
-  if (!isReserved && (await home.machine.isPortFree(port))) return;
-  const reason = isReserved ? describeReservation(home, port) : 'another program is listening there';
-  throw new UserError('PORT_TAKEN', `Port ${port} is taken: ${reason}.`, 'Choose another --port.');
 }
 
 function openAttached(home: Home, name: string): AttachedBackend {
@@ -301,8 +291,8 @@ function passwordFile(home: Home, name: string): string {
 
 export async function recordOf(home: Home, request: AttachRequest): Promise<AttachedRecord> {
   const { clientPassword, isGatewayKept, isStandalone, name, password } = request;
-  const pool = new PortPool(home, name, request.port === undefined ? [] : [request.port]);
-  const [ports] = await chooseFreePorts(1, findBasePort(home, process.env), pool, { forEtcd: false });
+  const ports = new Ports(home, name, [request.port]);
+  const members = await ports.forNodes([GATEWAY], findBasePort(home, process.env), false);
   const { electionTimeoutMs, heartbeatMs } = chooseTiming('normal');
   return {
     version: versionFor('cluster', {}),
@@ -310,10 +300,7 @@ export async function recordOf(home: Home, request: AttachRequest): Promise<Atta
     clusterId: randomUUID(),
     clusterSecret: randomBytes(32).toString('hex'),
     engine: 'etcd',
-    members:
-      ports === undefined
-        ? []
-        : [{ id: GATEWAY, host: LOOPBACK, ...ports, clientPort: request.port ?? ports.clientPort }],
+    members: members.map((member) => ({ ...member, clientPort: request.port ?? member.clientPort })),
     attached: {
       access: accessOf(request, password === undefined ? null : passwordFile(home, name)),
       isGatewayKept,

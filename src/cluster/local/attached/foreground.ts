@@ -9,15 +9,16 @@ import {
   clusterExists,
   type ForegroundOptions,
 } from '../../api/clusters.js';
-import type { LaunchedNode } from '../processes/launch.js';
+import type { LaunchedNode } from '../launch/launch.js';
+import { startEachNode } from '../launch/start-nodes.js';
+import { Ports } from '../ports/ports.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
-import { startEachNode } from '../processes/start-nodes.js';
 import { endProcess, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { removalCommand } from '../registry/cluster-kind.js';
 import { type AttachedRecord, type ClusterRecord, readClusterRecord } from '../registry/cluster-record.js';
 import { PREFIX } from '../registry/etcd-settings.js';
 import type { Home } from '../registry/home.js';
-import { LOOPBACK } from '../registry/ports.js';
+import { LOOPBACK } from '../registry/node-ports.js';
 import { findEtcdAdvice } from '../state/etcd-advice.js';
 import {
   checkEndpoints,
@@ -27,7 +28,6 @@ import {
   prefixWarning,
   recordOf,
   refuseOverlap,
-  requirePort,
   saveAttachment,
   usableFirst,
 } from './attach.js';
@@ -111,9 +111,9 @@ class ForegroundGateway {
     const formerPort = known?.members[0]?.clientPort;
     const { name, port = formerPort } = request;
     // A working gateway must not be stopped for a port that cannot be had.
-    if (port !== undefined && port !== formerPort) await requirePort(home, name, port);
+    if (port !== undefined && port !== formerPort) await new Ports(home, name).require(port);
     if (known !== null) await stopNodes(home, name, [GATEWAY], stopGraceMs(known));
-    if (port !== undefined && port === formerPort) await requirePort(home, name, port);
+    if (port !== undefined && port === formerPort) await new Ports(home, name).require(port);
     const fresh = await recordOf(home, { ...usableFirst(request, problems), port });
     const foreground = home.machine.ownIdentity();
     const { password: formerPassword, ...kept } = known ?? fresh;

@@ -7,8 +7,8 @@ import { readNodeProcess } from '../processes/node-files.js';
 import { gatewayDownError, isSupervised } from '../registry/cluster-kind.js';
 import { type ClusterRecord, type MemberAddress, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { portsOf } from '../registry/node-ports.js';
 import { clientPassword } from '../registry/password.js';
-import { portsOf } from '../registry/ports.js';
 import { saveClusterRecord } from '../registry/registry.js';
 
 /** The name of its node. */
@@ -110,6 +110,6 @@ function knowsMembers({ connecting, etcdMembers, rejected }: EtcdReport): boolea
 async function moveGateway(home: Home, cluster: string, error: UserError): Promise<void> {
   const record = requireClusterRecord(home, cluster);
   if (record.attached === undefined || record.attached.isGatewayKept) throw error;
-  const { moveToFreePorts } = await import('../start/new-cluster.js');
-  saveClusterRecord(home, await moveToFreePorts(home, record, new Set(record.members.flatMap(portsOf))));
+  const { Ports } = await import('../ports/ports.js');
+  saveClusterRecord(home, await new Ports(home, cluster, record.members.flatMap(portsOf)).moveNodes(record));
 }

@@ -24,6 +24,7 @@ import { removalCommand } from '../registry/cluster-kind.js';
 import {
   type ClusterRecord,
   connectionKeyOf,
+  idsOf,
   readClusterRecord,
   settledMembersOf,
 } from '../registry/cluster-record.js';
@@ -127,7 +128,7 @@ export class LocalBackend implements Backend {
 
   async resolve(selectors: readonly string[], timeoutMs: number, atOnce = false): Promise<readonly string[]> {
     const { record } = this;
-    const names = record.members.map(({ id }) => id);
+    const names = idsOf(record);
     const isPlain = selectors.every((selector) => names.includes(selector));
     if (isPlain) return names.filter((name) => selectors.includes(name));
     const { resolveSelectors } = await import('../nodes/resolve-selectors.js');

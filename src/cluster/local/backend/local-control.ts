@@ -228,7 +228,7 @@ export class LocalControl implements Control {
   }
 
   private async refuseFirstRelease(): Promise<void> {
-    const { refuseFirstRelease } = await import('../processes/first-release.js');
+    const { refuseFirstRelease } = await import('../launch/first-release.js');
     refuseFirstRelease(this.home, requireClusterRecord(this.home, this.backend.name));
   }
 

@@ -2,21 +2,21 @@
 
 import { listed } from '../../../base/text/count.js';
 import { clusterOption } from '../../api/clusters.js';
-import { clusterListeningOn, nameListener, stopAdvice } from '../processes/port-users.js';
+import { clusterListeningOn, nameListener, stopAdvice } from '../ports/port-owners.js';
+import { Ports } from '../ports/ports.js';
+import { leavesPortAtStart } from '../ports/reclaim-ports.js';
 import { processesOf } from '../processes/process-table.js';
 import { kindOf } from '../registry/cluster-kind.js';
-import { type ClusterRecord, readableRecords } from '../registry/cluster-record.js';
+import { type ClusterRecord, idsOf, readableRecords } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { portsOf } from '../registry/ports.js';
+import { portsOf } from '../registry/node-ports.js';
 import { saveClusterRecord } from '../registry/registry.js';
-import { moveToFreePorts } from '../start/new-cluster.js';
-import { leavesPortAtStart } from '../start/reclaim-ports.js';
 import { type Problem, underLock } from './findings.js';
 
 export async function findTakenPorts(home: Home): Promise<readonly Problem[]> {
   const problems: Problem[] = [];
   for (const record of readableRecords(home)) {
-    const ids = record.members.map((member) => member.id);
+    const ids = idsOf(record);
     const processes = processesOf(home, record.name, ids);
     const down = record.members.filter((member) => (processes.get(member.id) ?? []).length === 0);
     const taken: number[] = [];
@@ -62,7 +62,7 @@ function describe(home: Home, record: ClusterRecord, taken: readonly number[], a
   return {
     finding: { ...finding, remedy: 'move the cluster to free ports' },
     repair: underLock(home, record.name, async () => {
-      const moved = await moveToFreePorts(home, record, new Set(taken));
+      const moved = await new Ports(home, record.name, taken).moveNodes(record);
       saveClusterRecord(home, { ...moved, portsFixed: false });
     }),
   };

@@ -3,15 +3,15 @@
 import { identityOf, sameProcess } from '../../../base/process/process-identity.js';
 import { describeEndpoint } from '../../api/status.js';
 import { startEndpoint, stopHungEndpoint } from '../endpoint/endpoint-process.js';
-import { recordProcess } from '../processes/launch.js';
+import { recordProcess } from '../launch/launch.js';
+import { clusterListeningOn, nameListener, stopAdvice } from '../ports/port-owners.js';
+import { leavesPortAtStart } from '../ports/reclaim-ports.js';
 import { forgetNodeProcess, readNodeProcess } from '../processes/node-files.js';
-import { clusterListeningOn, nameListener, stopAdvice } from '../processes/port-users.js';
 import { findNodeProcesses } from '../processes/process-table.js';
 import { endProcess } from '../processes/stop-nodes.js';
 import { type ClusterRecord, listClusterNames, readableRecords } from '../registry/cluster-record.js';
 import { ENDPOINT, IN_USE, newPortHint, readEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
-import { leavesPortAtStart } from '../start/reclaim-ports.js';
 import { endpointStatus } from '../state/endpoint-status.js';
 import { type Examination, type Problem, problemOfError, underLock } from './findings.js';
 

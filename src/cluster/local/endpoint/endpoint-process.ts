@@ -6,14 +6,9 @@ import { DRAIN_TIMES } from '../../../contracts/liveness/draining.js';
 import { clusterOption, type UpResult } from '../../api/clusters.js';
 import type { EndpointChoice } from '../../api/endpoint.js';
 import { type EndpointStatus, endpointState } from '../../api/status.js';
-import { recordProcess } from '../processes/launch.js';
-import { PortPool } from '../processes/port-pool.js';
-import {
-  clusterListeningOn,
-  describeReservation,
-  nameListener,
-  stopAdvice,
-} from '../processes/port-users.js';
+import { recordProcess } from '../launch/launch.js';
+import { clusterListeningOn, describeReservation, nameListener, stopAdvice } from '../ports/port-owners.js';
+import { PORT_ATTEMPTS_MAX, Ports } from '../ports/ports.js';
 import { settledProcessesOf, stopNodes } from '../processes/stop-nodes.js';
 import { type ClusterRecord, readableRecords } from '../registry/cluster-record.js';
 import {
@@ -30,11 +25,10 @@ import {
   writeEndpoint,
 } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
-import { LOOPBACK, nextFreePorts, portsOf } from '../registry/ports.js';
+import { firstPortOf, LOOPBACK, portsOf } from '../registry/node-ports.js';
 import { endpointStatus } from '../state/endpoint-status.js';
 
 const GRACE_MS = DRAIN_TIMES.totalMs + 1000;
-const PORT_ATTEMPTS_MAX = 5;
 
 /** Throws if the endpoint cannot listen where the request says. Call it before anything is started or changed. */
 export async function checkEndpointPlace(
@@ -137,7 +131,7 @@ export async function startEndpoint(home: Home, cluster: string): Promise<void> 
   const settings = readEndpoint(home, cluster);
   if (settings === null) return;
   const { bind, port } = settings;
-  home.machine.portClaims(home.clusterFolder(cluster)).add(port);
+  new Ports(home, cluster).claim([port]);
   const alive = (await settledProcessesOf(home, cluster, [ENDPOINT])).get(ENDPOINT)?.[0];
   if (alive !== undefined && home.machine.signalProcess(alive, 'SIGCONT')) return;
   const answer = (await home.machine.obstacleAt(settings)) ?? (await launch(home, cluster));
@@ -192,9 +186,9 @@ async function addEndpoint(
   { members, name }: ClusterRecord,
   settings: Omit<EndpointSettings, 'port'>,
 ): Promise<void> {
-  const pool = new PortPool(home, name, members.flatMap(portsOf));
+  const ports = new Ports(home, name, members.flatMap(portsOf));
   for (let attempt = 1; ; attempt += 1) {
-    const [port = 0] = await nextFreePorts(Math.min(...members.map(({ clientPort }) => clientPort)), 1, pool);
+    const port = await ports.next(firstPortOf(members));
     writeEndpoint(home, name, { ...settings, port });
     try {
       return await startEndpoint(home, name);

@@ -3,11 +3,11 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import type { DownResult } from '../../api/control.js';
 import { OUT_OF_SIGHT_HINT } from '../../api/status.js';
-import { releasePorts } from '../processes/kept-ports.js';
+import { Ports } from '../ports/ports.js';
 import { outOfSightError, requireInSight } from '../processes/out-of-sight.js';
 import { findNodeProcesses } from '../processes/process-table.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
-import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
+import { type ClusterRecord, idsOf, requireClusterRecord } from '../registry/cluster-record.js';
 import { ENDPOINT } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
@@ -76,13 +76,9 @@ export async function stopCluster(
 ): Promise<DownResult['nodes']> {
   const { name } = record;
   const strays = findNodeProcesses(home).filter((found) => found.cluster === name);
-  const ids = new Set([
-    ENDPOINT,
-    ...record.members.map((member) => member.id),
-    ...strays.map((found) => found.node),
-  ]);
+  const ids = new Set([ENDPOINT, ...idsOf(record), ...strays.map((found) => found.node)]);
   const outcomes = await stopNodes(home, name, [...ids], graceMs ?? stopGraceMs(record), 0);
-  releasePorts(home, record);
+  new Ports(home, record.name).release(record);
   await Promise.all(
     [home.clusterFolder(name), home.ephemeralFolder(name), home.movesFolder].map(
       home.machine.removeDeadSocketsBelow,

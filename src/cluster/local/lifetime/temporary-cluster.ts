@@ -2,6 +2,7 @@
 import type { ProcessIdentity } from '../../../base/process/process-identity.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import type { StartCluster } from '../../api/clusters.js';
+import { Ports } from '../ports/ports.js';
 import { listClusterNames } from '../registry/cluster-record.js';
 import { type Home, temporaryNameLock } from '../registry/home.js';
 import { releaseLock, takeFreeLock } from '../registry/operation-lock.js';
@@ -9,7 +10,6 @@ import type { StartContext } from '../start/initial-data.js';
 import { bringUp } from '../start/start-cluster.js';
 import { takeDown } from './down.js';
 import { OwnerWatchdog } from './owner-watchdog.js';
-import { takePortBlock } from './port-block.js';
 
 /** Other commands may be starting nodes of the cluster. */
 const LOCK_WAIT_MS = 20_000;
@@ -26,7 +26,8 @@ export async function withTemporaryCluster<T>(
 ): Promise<T> {
   const { home } = context;
   const isNewHome = !home.machine.isThere(home.folder);
-  const ports = await takePortBlock(home);
+  // The cluster has no name yet.
+  const ports = await new Ports(home, '').takeBlock();
   try {
     const watchdog = new OwnerWatchdog([builtFile('cli', 'remove-ephemeral.js'), home.folder]);
     const cluster = takeName(home, purpose, watchdog.process ?? home.machine.ownIdentity());

@@ -5,12 +5,12 @@ import type { MemberReport } from '../../../contracts/report/member-report.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { AddRequest, NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
-import { stopNodes } from '../processes/stop-nodes.js';
+import { ROLLBACK_GRACE_MS, stopNodes } from '../processes/stop-nodes.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { leftUnfinished, type RequestContext, requestChange, requestContext } from './request-change.js';
 import { forgetMembers } from './save-members.js';
-import { chooseNames, ROLLBACK_GRACE_MS, startJoining, startNewNodes } from './start-new-nodes.js';
+import { chooseNames, startJoining, startNewNodes } from './start-new-nodes.js';
 
 const ROLLBACK_MS_MAX = 3000;
 

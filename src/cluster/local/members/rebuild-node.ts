@@ -20,6 +20,7 @@ import { processesBeforeStart } from '../processes/stop-nodes.js';
 import { kindOf } from '../registry/cluster-kind.js';
 import {
   type ClusterRecord,
+  idsOf,
   isMajority,
   nodeDataFolder,
   requireClusterRecord,
@@ -56,7 +57,7 @@ export function rebuildNode(
   return withNodesInSight(home, cluster, 'node rebuild', options, async () => {
     await checkRebuild(home, cluster, id);
     const record = requireClusterRecord(home, cluster);
-    const members = record.members.map((member) => member.id);
+    const members = idsOf(record);
     const processes = await processesBeforeStart(home, record, members);
     const folder = nodeDataFolder(home, record, id);
     const aside = folderAside(folder);
@@ -81,7 +82,7 @@ export function rebuildNode(
 /** Throws if the node cannot be rebuilt, whatever the others do. Changes nothing. */
 export async function checkRebuild(home: Home, cluster: string, id: string): Promise<void> {
   const record = requireClusterRecord(home, cluster);
-  const members = record.members.map((member) => member.id);
+  const members = idsOf(record);
   checkRequest(record, members, id);
   await requireInSight(home, cluster);
   refuseNewerNode(home, record, id);
@@ -255,7 +256,7 @@ export function damageTail(home: Home, cluster: string, id: string, wait: LockWa
   return withNodesInSight(home, cluster, 'node rebuild', wait, async () => {
     await checkRebuild(home, cluster, id);
     const record = requireClusterRecord(home, cluster);
-    const members = record.members.map((member) => member.id);
+    const members = idsOf(record);
     const processes = await processesBeforeStart(home, record, members);
     if ((processes.get(id) ?? []).length > 0) throw new UserError('NODE_RUNNING', `${id} is running.`);
     await requireQuorumOfOthers(home, record, id, wait);

@@ -20,6 +20,7 @@ import { processesBeforeStart, stopGraceMs, stopNodes } from '../processes/stop-
 import { kindOf } from '../registry/cluster-kind.js';
 import {
   type ClusterRecord,
+  idsOf,
   neededMembersOf,
   nodeDataFolder,
   requireClusterRecord,
@@ -52,11 +53,7 @@ export function examineSurvivor(
     const record = requireClusterRecord(home, cluster);
     const survivor = await chooseSurvivor(home, record, id);
     if (survivor.isConfirmed || record.sharding !== undefined) return survivor;
-    const processes = await processesBeforeStart(
-      home,
-      record,
-      record.members.map((member) => member.id),
-    );
+    const processes = await processesBeforeStart(home, record, idsOf(record));
     await start({ home, record, processes, wait: patience }, [survivor.id]);
     return {
       ...survivor,
@@ -85,12 +82,7 @@ export function recover(
         [confirmed.better, confirmed.merged, confirmed.others, confirmed.shards],
       );
       if (!isAsConfirmed) throw clusterChanged(cluster);
-      await stopNodes(
-        home,
-        cluster,
-        record.members.map((member) => member.id),
-        stopGraceMs(record),
-      );
+      await stopNodes(home, cluster, idsOf(record), stopGraceMs(record));
       const pastBeginning = await beginningAfterRecovery(home, record, id);
       record = { ...recoveredFrom(record, id, { others, intact: merged }), pastBeginning };
       saveClusterRecord(home, record);

@@ -12,7 +12,7 @@ import type { MemberChange } from '../../api/operation.js';
 import { checkSelector } from '../../api/selectors.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
-import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
+import { type ClusterRecord, idsOf, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { endOperation } from '../registry/operations.js';
 import { awaitCaughtUp, whileCatchingUp } from './catching-up.js';
@@ -38,7 +38,7 @@ export function replaceNode(
 ): Promise<readonly NodeActionResult[]> {
   return withNodesInSight(home, cluster, 'node replace', options, async () => {
     const record = requireClusterRecord(home, cluster);
-    const members = record.members.map(({ id }) => id);
+    const members = idsOf(record);
     const earlier = earlierChange(
       record,
       ({ kind, nodes }) => kind === 'node replace' && nodes.includes(former),

@@ -8,6 +8,7 @@ import { writeNodeConfiguration } from '../processes/node-files.js';
 import {
   type ClusterRecord,
   foundersOf,
+  idsOf,
   type MemberAddress,
   nodeDataFolder,
   type SavedOperation,
@@ -37,12 +38,7 @@ export function registerMembers(
     members: [...record.members, ...added],
     learners: [...(record.learners ?? []), ...joining],
   });
-  passOnFaults(
-    home,
-    record.name,
-    record.members.map(({ id }) => id),
-    joining,
-  );
+  passOnFaults(home, record.name, idsOf(record), joining);
   return saved;
 }
 

@@ -5,18 +5,13 @@ import { checkNewName } from '../../api/clusters.js';
 import { type NodeActionResult, NodesFailedError } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { start } from '../nodes/start-actions.js';
-import { PortPool } from '../processes/port-pool.js';
-import { processesBeforeStart, stopNodes } from '../processes/stop-nodes.js';
+import { PORT_ATTEMPTS_MAX, Ports } from '../ports/ports.js';
+import { processesBeforeStart, ROLLBACK_GRACE_MS, stopNodes } from '../processes/stop-nodes.js';
 import { kindOf } from '../registry/cluster-kind.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
-import type { Home } from '../registry/home.js';
-import { chooseFreePorts, LOOPBACK, portsOf } from '../registry/ports.js';
+import { firstPortOf, portsOf } from '../registry/node-ports.js';
 import type { RequestContext } from './request-change.js';
 import { forgetMembers, registerMembers } from './save-members.js';
-
-/** New nodes that are rolled back have nothing to lose. */
-export const ROLLBACK_GRACE_MS = 1000;
-const PORT_ATTEMPTS_MAX = 5;
 
 export interface NewNodes {
   readonly record: ClusterRecord;
@@ -30,9 +25,10 @@ export interface NewNodes {
 export async function startNewNodes(requests: RequestContext, change: MemberChange): Promise<NewNodes> {
   const { home, record: known } = requests;
   const names = change.joining;
-  const avoid = new Set<number>();
+  const avoid = new Set(known.members.flatMap(portsOf));
   for (let attempt = 1; ; attempt += 1) {
-    const addresses = await addressesFor(home, known, names, avoid);
+    const ports = new Ports(home, known.name, avoid);
+    const addresses = await ports.forNodes(names, firstPortOf(known.members), kindOf(known).runsEtcd);
     const record = registerMembers(home, known, addresses, change);
     try {
       return { record, addresses, started: await startJoining({ ...requests, record }, names) };
@@ -83,18 +79,4 @@ export function chooseNames(
   const numbers = [...taken].map((id) => Number(/^n(\d{1,9})$/.exec(id)?.[1] ?? 0));
   const first = Math.max(...numbers) + 1;
   return Array.from({ length: count }, (_, place) => `n${first + place}`);
-}
-
-/** The next free ports above those of the other members, except those of `avoid`. */
-async function addressesFor(
-  home: Home,
-  record: ClusterRecord,
-  names: readonly string[],
-  avoid: ReadonlySet<number> = new Set(),
-): Promise<readonly MemberAddress[]> {
-  const pool = new PortPool(home, record.name, [...avoid, ...record.members.flatMap(portsOf)]);
-  const first = Math.min(...record.members.map(({ clientPort }) => clientPort));
-  const needs = { forEtcd: kindOf(record).runsEtcd };
-  const ports = await chooseFreePorts(names.length, first, pool, needs);
-  return ports.map((pair, place) => ({ id: names[place] ?? '', host: LOOPBACK, ...pair }));
 }

@@ -19,10 +19,10 @@ import {
   type UpgradeResult,
 } from '../../api/upgrade.js';
 import { startEndpoint, stopEndpoint } from '../endpoint/endpoint-process.js';
+import { firstReleaseNodes } from '../launch/first-release.js';
 import { leadersLast, restartInTurn, type Turn } from '../nodes/restart-in-turn.js';
 import { LocalRestartable } from '../nodes/restartable.js';
 import { awaitWholeShards } from '../nodes/whole-shards.js';
-import { firstReleaseNodes } from '../processes/first-release.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
 import { processesBeforeStart } from '../processes/stop-nodes.js';
 import { isSupervised, kindOf, upgradeCommand } from '../registry/cluster-kind.js';

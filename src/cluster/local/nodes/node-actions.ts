@@ -7,6 +7,7 @@ import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import { hasOwnLog } from '../../../contracts/report/engines.js';
 import type { ActionPatience, NodeAction, NodeActionResult } from '../../api/control.js';
 import { resolveSelector } from '../../api/selectors.js';
+import { reclaimPorts } from '../ports/reclaim-ports.js';
 import { requireInSight, withNodesInSight } from '../processes/out-of-sight.js';
 import {
   processesBeforeStart,
@@ -17,6 +18,7 @@ import {
 } from '../processes/stop-nodes.js';
 import { kindOf } from '../registry/cluster-kind.js';
 import {
+  idsOf,
   neededMembersOf,
   requireClusterRecord,
   settledMembersOf,
@@ -26,7 +28,6 @@ import type { Home } from '../registry/home.js';
 import type { LockWait } from '../registry/operation-lock.js';
 import { keepStopped } from '../registry/registry.js';
 import { holdVersion } from '../registry/version-hold.js';
-import { reclaimPorts } from '../start/reclaim-ports.js';
 import { observeFor } from '../state/after-election.js';
 import { awaitApplied } from '../state/await-applied.js';
 import { observeNodes } from '../state/status.js';
@@ -71,7 +72,7 @@ export function withSelectedNodes(
   const onlySignals = !STARTING.includes(action);
   const act = async (): Promise<readonly NodeActionResult[]> => {
     const record = requireClusterRecord(home, cluster);
-    const members = record.members.map((member) => member.id);
+    const members = idsOf(record);
     const processes = STARTING.includes(action)
       ? await processesBeforeStart(home, record, members)
       : await settledProcessesOf(home, cluster, members);

@@ -8,7 +8,7 @@ import { checkSelector, normalSelector, resolveSelector } from '../../api/select
 import type { ClusterStatus } from '../../api/status.js';
 import { readNodeProcess } from '../processes/node-files.js';
 import { kindOf } from '../registry/cluster-kind.js';
-import { type ClusterRecord, settledMembersOf, votingMembersOf } from '../registry/cluster-record.js';
+import { type ClusterRecord, idsOf, settledMembersOf, votingMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { observeFor } from '../state/after-election.js';
 import { nodeProcessStateNow } from '../state/status.js';
@@ -25,7 +25,7 @@ export async function resolveSelectors(
   timeoutMs: number,
   atOnce = false,
 ): Promise<readonly string[]> {
-  const members = record.members.map((member) => member.id);
+  const members = idsOf(record);
   const selectors = typed.map((selector) => normalSelector(selector, members));
   const settled = settledMembersOf(record).map(({ id }) => id);
   for (const selector of selectors) checkSelector(selector, members);

@@ -2,7 +2,7 @@
 
 import { type NodeActionResult, NodesFailedError, type Patience } from '../../api/control.js';
 import { processesOf } from '../processes/process-table.js';
-import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
+import { type ClusterRecord, idsOf, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { missingRound } from '../state/confirm.js';
 import { shardGroups } from '../state/shard-status.js';
@@ -46,7 +46,7 @@ export class LocalRestartable implements Restartable {
 
   async restart(ids: readonly string[]): Promise<readonly NodeActionResult[]> {
     const { cluster, home, patience, record } = this;
-    const members = record.members.map(({ id }) => id);
+    const members = idsOf(record);
     const processes = processesOf(home, cluster, members);
     const results = await restart({ home, record, processes, wait: patience }, ids);
     const failures = results.flatMap(({ failure }) => failure ?? []);

@@ -8,15 +8,15 @@ import type { ProcessIdentity } from '../../../base/process/process-identity.js'
 import type { NodeActionResult } from '../../api/control.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import { resumeEndpoint } from '../endpoint/endpoint-process.js';
-import { firstReleaseNodes, requireCompatiblePeers } from '../processes/first-release.js';
+import { firstReleaseNodes, requireCompatiblePeers } from '../launch/first-release.js';
 import {
   describeFailures,
   type FailedNode,
   failedNode,
   nodesFailedError,
   requireQuorum,
-} from '../processes/node-failure.js';
-import { type StartedNodes, startEachNode } from '../processes/start-nodes.js';
+} from '../launch/node-failure.js';
+import { type StartedNodes, startEachNode } from '../launch/start-nodes.js';
 import { requirePermission, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { type ClusterRecord, nodeDataFolder } from '../registry/cluster-record.js';
 import { checkDataFolders } from '../registry/data-folders.js';

@@ -20,6 +20,9 @@ const CLOSE_MS_MAX = 1000;
 /** Time for an orderly stop once a long script has ended. */
 const AFTER_SCRIPT_MS = 1500;
 
+/** Nodes that are rolled back have nothing to lose, so they get little time to exit. */
+export const ROLLBACK_GRACE_MS = 1000;
+
 /**
  * How long an orderly stop may take (`server/node/stop-serving.ts`). Between the drain and the closing, a node finishes the writes of
  * other nodes and hands over leadership, for up to one election timeout each.

@@ -4,7 +4,7 @@ import { connect, createServer, type Server } from 'node:net';
 import { systemErrorCode } from '../../../base/errors/user-error.js';
 import { ALL_ADDRESSES, ALL_IPV4_ADDRESSES } from '../../../base/system/bind-address.js';
 import { type EndpointSettings, IN_USE, NO_SUCH_ADDRESS } from '../registry/endpoint-file.js';
-import { LOOPBACK } from '../registry/ports.js';
+import { LOOPBACK } from '../registry/node-ports.js';
 
 const IPV6_LOOPBACK = '::1';
 const CONNECT_MS_MAX = 1000;

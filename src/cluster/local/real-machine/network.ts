@@ -5,7 +5,7 @@ import { connect, createServer, type Server } from 'node:net';
 import { systemErrorCode, UserError } from '../../../base/errors/user-error.js';
 import { AWAITING_CONDITION, replyTimeout } from '../../../base/system/process-timeouts.js';
 import { HEALTH_CHECK, healthReply } from '../registry/endpoint-file.js';
-import { LOOPBACK } from '../registry/ports.js';
+import { LOOPBACK } from '../registry/node-ports.js';
 
 export async function isPortFree(port: number): Promise<boolean> {
   try {

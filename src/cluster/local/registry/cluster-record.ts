@@ -23,7 +23,7 @@ import type { Operation } from '../../api/operation.js';
 import type { Holder } from '../machine.js';
 import { withoutMarks } from './former-marks.js';
 import type { Home } from './home.js';
-import type { NodePorts } from './ports.js';
+import type { NodePorts } from './node-ports.js';
 
 /** Where a node listens. */
 export interface MemberAddress extends Address, NodePorts {}
@@ -126,6 +126,10 @@ export interface CommonRecord extends NamedCluster, StoredSettings {
   /** Left out unless the cluster was restored or recovered. */
   readonly pastBeginning?: PastBeginning | undefined;
   readonly createdMs: number;
+}
+
+export function idsOf({ members }: ClusterRecord): readonly string[] {
+  return members.map(({ id }) => id);
 }
 
 /** Nodes that are being added. */

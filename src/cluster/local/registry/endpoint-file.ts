@@ -11,7 +11,7 @@ import type { NamedCluster } from '../../api/backend.js';
 import { clusterOption } from '../../api/clusters.js';
 import { asksForEndpoint, type EndpointChoice } from '../../api/endpoint.js';
 import type { Home } from './home.js';
-import { LOOPBACK } from './ports.js';
+import { LOOPBACK } from './node-ports.js';
 import { writeJson } from './write-whole.js';
 
 /** The endpoint has its folder, log and recorded process like a node of this name, which no node can have. */

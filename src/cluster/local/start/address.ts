@@ -5,18 +5,17 @@ import { toBinary } from '../../../base/text/binary-text.js';
 import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import type { UpRequest } from '../../api/clusters.js';
 import type { ClusterAddress } from '../../api/environment.js';
-import { PortPool } from '../processes/port-pool.js';
-import { hostOf } from '../registry/endpoint-file.js';
-import type { Home } from '../registry/home.js';
-import { withOperationLock } from '../registry/operation-lock.js';
-import { nextFreePorts } from '../registry/ports.js';
+import { Ports } from '../ports/ports.js';
 import {
   RESERVATIONS_LOCK,
   type Reservation,
   readReservation,
   removeReservation,
   saveReservation,
-} from '../registry/reservations.js';
+} from '../ports/reservations.js';
+import { hostOf } from '../registry/endpoint-file.js';
+import type { Home } from '../registry/home.js';
+import { withOperationLock } from '../registry/operation-lock.js';
 import { findBasePort } from '../settings/settings-sources.js';
 import { hasProjectPassword, opensEndpoint } from './project-edits.js';
 import type { Observed } from './shape.js';
@@ -58,7 +57,7 @@ export async function reserveAddress(
       if (known !== null) return known;
       // Fixed ports of the nodes start at the base port, so the search starts behind the largest cluster.
       const first = (settings['base-port'] ?? findBasePort(home, process.env)) + NODES_MAX;
-      const [port = 0] = await nextFreePorts(first, 1, new PortPool(home, name));
+      const port = await new Ports(home, name).next(first);
       const made = { folder, port, password: newPassword() };
       saveReservation(home, name, made);
       return made;

@@ -4,33 +4,31 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { hasOwnLog } from '../../../contracts/report/engines.js';
 import type { UpOptions, UpResult } from '../../api/clusters.js';
 import type { ClusterStatus } from '../../api/status.js';
-import { NodeEndedError } from '../processes/node-exit.js';
-import { describeFailures, type FailedNode, requireQuorum } from '../processes/node-failure.js';
+import { NodeEndedError } from '../launch/node-exit.js';
+import { describeFailures, type FailedNode, requireQuorum } from '../launch/node-failure.js';
+import { type StartedNodes, startEachNode } from '../launch/start-nodes.js';
+import { PORT_ATTEMPTS_MAX, Ports } from '../ports/ports.js';
 import { forgetEtcdData } from '../processes/node-files.js';
-import { type StartedNodes, startEachNode } from '../processes/start-nodes.js';
-import { stopNodes } from '../processes/stop-nodes.js';
+import { ROLLBACK_GRACE_MS, stopNodes } from '../processes/stop-nodes.js';
 import { kindOf } from '../registry/cluster-kind.js';
 import {
   type ClusterRecord,
+  idsOf,
   isMajority,
   neededMembersOf,
   settledMembersOf,
 } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { withoutRemovedVoters } from '../registry/intact-data.js';
-import { portsOf } from '../registry/ports.js';
+import { portsOf } from '../registry/node-ports.js';
 import { saveClusterRecord } from '../registry/registry.js';
 import { awaitApplied } from '../state/await-applied.js';
 import { awaitUsable, findEnded, type Judge } from '../state/await-cluster.js';
 import { clusterStatus, observeNodes } from '../state/status.js';
 import { describeProblem, groupTroubles } from '../state/trouble.js';
-import { moveToFreePorts } from './new-cluster.js';
 
-const PORT_ATTEMPTS_MAX = 5;
 /** A few split votes in a row are bad luck; more are a fault. */
 const ELECTIONS_MAX = 4;
-/** Nodes that are rolled back have nothing to lose, so they get little time to exit. */
-export const ROLLBACK_GRACE_MS = 1000;
 
 export interface RunningNodes extends Pick<UpResult, 'failed' | 'started' | 'status'> {
   readonly record: ClusterRecord;
@@ -102,8 +100,7 @@ async function startNodes(
   options: NodesOptions,
   judge: Judge,
 ): Promise<RunningNodes> {
-  const { endpointPort: port, wait } = options;
-  const avoid = new Set(port === undefined ? [] : [port]);
+  const avoid = [options.endpointPort];
   let record = planned;
   for (let attempt = 1; ; attempt += 1) {
     options.signal?.throwIfAborted();
@@ -115,7 +112,7 @@ async function startNodes(
         if (mayMove) throwFirst(failed.filter(({ error }) => isPortTaken(error)));
         judge(failed, isSettled);
       });
-      if (wait && !record.formed) saveClusterRecord(home, { ...record, formed: true });
+      if (options.wait && !record.formed) saveClusterRecord(home, { ...record, formed: true });
       const failed = describeFailures(ready.failed);
       const running = ids.filter((id) => !failed.some((one) => one.id === id));
       return { record, status: ready.status, started: running, failed };
@@ -123,8 +120,8 @@ async function startNodes(
       if (!mayMove || !isPortTaken(error) || attempt === PORT_ATTEMPTS_MAX) throw error;
       await stopNodes(home, record.name, ids, ROLLBACK_GRACE_MS);
       for (const id of ids) forgetEtcdData(home, record, id);
-      addPortsOf(avoid, record, error.node);
-      record = await moveToFreePorts(home, record, avoid);
+      avoid.push(...record.members.filter(({ id }) => id === error.node).flatMap(portsOf));
+      record = await new Ports(home, record.name, avoid).moveNodes(record);
     }
   }
 }
@@ -141,7 +138,7 @@ async function awaitStart(
     const timeoutMs = Math.max(options.timeoutMs, electionsMs);
     const usable = await awaitUsable(home, started, judge, { ...options, timeoutMs });
     if (!hasOwnLog(kindOf(record)) || !record.formed) return usable;
-    const ids = record.members.map(({ id }) => id);
+    const ids = idsOf(record);
     const status = await awaitApplied(home, record, ids, options);
     // Applying its log may end a node, as when its data does not fit into the memory.
     const ended = findEnded(home, record, launched).filter(({ id }) =>
@@ -163,8 +160,4 @@ function canChangePorts(record: ClusterRecord, ids: readonly string[]): boolean 
 
 function isPortTaken(error: unknown): error is NodeEndedError {
   return error instanceof NodeEndedError && error.fatalCode === 'PORT_TAKEN';
-}
-
-function addPortsOf(ports: Set<number>, record: ClusterRecord, node: string): void {
-  for (const port of record.members.filter(({ id }) => id === node).flatMap(portsOf)) ports.add(port);
 }

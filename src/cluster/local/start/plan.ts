@@ -23,7 +23,7 @@ import { describeSharding, shardingOf } from '../../api/sharding.js';
 import { kindOf, removalCommand } from '../registry/cluster-kind.js';
 import type { CommonRecord } from '../registry/cluster-record.js';
 import { endpointAfter } from '../registry/endpoint-file.js';
-import { LOOPBACK } from '../registry/ports.js';
+import { LOOPBACK } from '../registry/node-ports.js';
 import { appliesAtRestart, differingAspects, reasonFor, remedyFor } from './differences.js';
 import {
   type Existing,

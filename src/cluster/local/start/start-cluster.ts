@@ -19,10 +19,12 @@ import {
   resumeEndpoint,
   stopEndpoint,
 } from '../endpoint/endpoint-process.js';
-import { warnOfFractions } from '../processes/fraction-warning.js';
-import { NodeEndedError } from '../processes/node-exit.js';
+import { warnOfFractions } from '../launch/fraction-warning.js';
+import { NodeEndedError } from '../launch/node-exit.js';
+import { noteSkippedPorts } from '../ports/port-notices.js';
+import { reclaimPorts } from '../ports/reclaim-ports.js';
 import { requireInSight, withNodesInSight } from '../processes/out-of-sight.js';
-import { processesBeforeStart, stopNodes } from '../processes/stop-nodes.js';
+import { processesBeforeStart, ROLLBACK_GRACE_MS, stopNodes } from '../processes/stop-nodes.js';
 import {
   type ClusterRecord,
   connectionKeyOf,
@@ -44,18 +46,10 @@ import { withEndpoint } from '../state/endpoint-status.js';
 import { informedGateways } from '../state/etcd-gateways.js';
 import { clusterStatus, withUnfinished } from '../state/status.js';
 import { endReservation, withAddress } from './address.js';
-import {
-  type NodesOptions,
-  ROLLBACK_GRACE_MS,
-  type RunningNodes,
-  startMissingNodes,
-  startNewNodes,
-} from './await-nodes.js';
+import { type NodesOptions, type RunningNodes, startMissingNodes, startNewNodes } from './await-nodes.js';
 import { type StartContext, withInitialData } from './initial-data.js';
 import { newRecord } from './new-cluster.js';
 import { describePlan, planStart, type StartPlan } from './plan.js';
-import { noteSkippedPorts } from './port-notices.js';
-import { reclaimPorts } from './reclaim-ports.js';
 import type { Observed } from './shape.js';
 
 export type StartedCluster = Omit<UpResult, 'ephemeral'> & RunningNodes;

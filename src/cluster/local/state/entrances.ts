@@ -4,7 +4,7 @@ import type { Entrances } from '../../client/application-node.js';
 import { readIfAllowed } from '../processes/node-files.js';
 import { type ClusterRecord, settledMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { LOOPBACK } from '../registry/ports.js';
+import { LOOPBACK } from '../registry/node-ports.js';
 import { endpointStatus } from './endpoint-status.js';
 import { nodeProcessStateNow } from './status.js';
 

@@ -31,7 +31,7 @@ import { readIfAllowed } from '../processes/node-files.js';
 import { outOfSightAmong } from '../processes/out-of-sight.js';
 import { processesOf } from '../processes/process-table.js';
 import { kindOf } from '../registry/cluster-kind.js';
-import { type ClusterRecord, joiningOf, type MemberAddress } from '../registry/cluster-record.js';
+import { type ClusterRecord, idsOf, joiningOf, type MemberAddress } from '../registry/cluster-record.js';
 import { faultNames } from '../registry/fault-files.js';
 import type { Home } from '../registry/home.js';
 import { unfinishedOf } from '../registry/operations.js';
@@ -278,7 +278,7 @@ async function identitiesOf(
   home: Home,
   record: ClusterRecord,
 ): Promise<ReadonlyMap<string, ProcessIdentity | null>> {
-  const ids = record.members.map((member) => member.id);
+  const ids = idsOf(record);
   const onFile = new Map(ids.map((id) => [id, readIfAllowed(home, record.name, id)]));
   await home.machine.refreshStates(onFile.values());
   const allRun = [...onFile.values()].every(

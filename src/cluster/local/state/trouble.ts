@@ -10,7 +10,7 @@ import { clusterOption } from '../../api/clusters.js';
 import { nameShards } from '../../api/sharding.js';
 import { isStopped, OUT_OF_SIGHT_HINT } from '../../api/status.js';
 import { kindOf, removalCommand } from '../registry/cluster-kind.js';
-import { type ClusterRecord, isMajority, settledMembersOf } from '../registry/cluster-record.js';
+import { type ClusterRecord, idsOf, isMajority, settledMembersOf } from '../registry/cluster-record.js';
 import { PREFIX } from '../registry/etcd-settings.js';
 import type { Home } from '../registry/home.js';
 import { canStart, lossHint, withoutRemovedVoters } from '../registry/intact-data.js';
@@ -214,7 +214,7 @@ function adviseFor(home: Home, record: ClusterRecord, groups: readonly TroubledN
     .filter(({ trouble }) => trouble === 'stopped' || trouble === 'crashed')
     .flatMap(({ ids }) => ids.filter((id) => !canStart(home, record, id)));
   const remedies = remediesFor(record, groups, failed);
-  const intact = record.members.map(({ id }) => id).filter((id) => !failed.includes(id));
+  const intact = idsOf(record).filter((id) => !failed.includes(id));
   const isQuorumLost = !isMajority(withoutRemovedVoters(home, record), intact);
   if (failed.length > 0 && (isQuorumLost || remedies.length === 0)) {
     return lossHint(home, record) ?? 'Run: conclave doctor';

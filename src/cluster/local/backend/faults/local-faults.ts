@@ -22,7 +22,7 @@ import type { ClusterFault, FaultControl, HealChoice } from '../../../api/faults
 import { requireInSight } from '../../processes/out-of-sight.js';
 import { processesOf } from '../../processes/process-table.js';
 import { upgradeCommand } from '../../registry/cluster-kind.js';
-import type { ClusterRecord } from '../../registry/cluster-record.js';
+import { type ClusterRecord, idsOf } from '../../registry/cluster-record.js';
 import {
   readFaults,
   readJournal,
@@ -61,7 +61,7 @@ export class LocalFaults implements FaultControl {
       const id = newId(before.map((fault) => fault.id));
       const sinceMs = Date.now();
       const untilMs = forMs === null ? null : sinceMs + forMs;
-      const ids = this.record.members.map((member) => member.id);
+      const ids = idsOf(this.record);
       const nodes = ids.filter((node) => partsAt(node).length > 0);
       for (const node of nodes) {
         const saved = { id, text, slot, sinceMs, untilMs, parts: partsAt(node) };

@@ -29,7 +29,7 @@ import type {
   Steps,
 } from '../../../api/observer.js';
 import { readIfAllowed } from '../../processes/node-files.js';
-import { type ClusterRecord, requireClusterRecord } from '../../registry/cluster-record.js';
+import { type ClusterRecord, idsOf, requireClusterRecord } from '../../registry/cluster-record.js';
 import type { Home } from '../../registry/home.js';
 import { clientPassword } from '../../registry/password.js';
 import { presentRecord } from '../../registry/present-record.js';
@@ -159,7 +159,7 @@ export class LocalObserver implements Observer {
 
   /** The names, or those of all members if `nodes` is null. */
   private named(nodes: readonly string[] | null): readonly string[] {
-    return nodes ?? this.record.members.map(({ id }) => id);
+    return nodes ?? idsOf(this.record);
   }
 
   /** `nodes`: null for all. */

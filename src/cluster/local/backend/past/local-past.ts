@@ -15,7 +15,7 @@ import { REPLY_LIMITS } from '../../../client/node-connection.js';
 import { quorumRead } from '../../../client/quorum-read.js';
 import { scanPages } from '../../../client/scan-pages.js';
 import { refusedBy } from '../../../client/translate-errors.js';
-import { type ClusterRecord, nodeDataFolder } from '../../registry/cluster-record.js';
+import { type ClusterRecord, idsOf, nodeDataFolder } from '../../registry/cluster-record.js';
 import type { Home } from '../../registry/home.js';
 import { PastProcess } from './past-process.js';
 
@@ -115,7 +115,7 @@ async function findSource(home: Home, record: ClusterRecord, keys: Keys): Promis
   const report = parseReport('raft', await keys.send(['RAFT', 'STATUS', 'NODIGEST'], { isBound: true }));
   // An election has begun since the read, and no log has an entry of its term yet.
   if (report.lastLogTerm < report.term) return findSource(home, record, keys);
-  const nodes = new Set([report.id, ...record.members.map(({ id }) => id)]);
+  const nodes = new Set([report.id, ...idsOf(record)]);
   return {
     folders: [...nodes].map((id) => nodeDataFolder(home, record, id)),
     commitIndex: report.commitIndex,

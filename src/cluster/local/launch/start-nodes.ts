@@ -2,14 +2,14 @@
 
 import { hasLostPower } from '../../../server/wal/examine-data.js';
 import type { NodeOrder } from '../machine.js';
-import { type ClusterRecord, isMajority, nodeDataFolder } from '../registry/cluster-record.js';
+import { Ports } from '../ports/ports.js';
+import { type ClusterRecord, idsOf, isMajority, nodeDataFolder } from '../registry/cluster-record.js';
 import { claimDataFolders } from '../registry/data-folders.js';
 import type { Home } from '../registry/home.js';
 import { completeRecovery } from '../registry/recovered-cluster.js';
 import { saveClusterRecord } from '../registry/registry.js';
 import { requireCompatiblePeers } from './first-release.js';
 import { warnOfFractions } from './fraction-warning.js';
-import { keepPorts } from './kept-ports.js';
 import { type LaunchedNode, launchNode } from './launch.js';
 import { type FailedNode, failedNode } from './node-failure.js';
 
@@ -40,7 +40,7 @@ export async function startEachNode(
   saveClusterRecord(home, record);
   const sound = ids.filter((id) => !failed.some((one) => one.id === id));
   if (sound.length > 0) warnOfFractions(home, record);
-  keepPorts(home, record);
+  new Ports(home, record.name).keep(record);
   const launched: LaunchedNode[] = [];
   for (const id of sound) {
     try {
@@ -54,7 +54,7 @@ export async function startEachNode(
 
 /** A node that starts repairs its log, which removes the evidence. A majority that had stopped cleanly has every acknowledged write. */
 function notePowerFailure(home: Home, record: ClusterRecord): ClusterRecord {
-  const ids = record.members.map(({ id }) => id);
+  const ids = idsOf(record);
   const intact = ids.filter((id) => !hasLostPower(nodeDataFolder(home, record, id)));
   return intact.length === ids.length || isMajority(record, intact)
     ? record

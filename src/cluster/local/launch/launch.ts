@@ -4,10 +4,10 @@ import { hasCode } from '../../../base/errors/user-error.js';
 import type { ProcessIdentity } from '../../../base/process/process-identity.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import type { NodeOrder, StartedProcess } from '../machine.js';
+import { writeNodeConfiguration, writeNodeProcess } from '../processes/node-files.js';
 import { gatewayDownError, isSupervised, kindOf } from '../registry/cluster-kind.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { writeNodeConfiguration, writeNodeProcess } from './node-files.js';
 
 export interface LaunchedNode extends StartedProcess {
   readonly id: string;

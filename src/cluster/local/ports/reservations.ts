@@ -3,8 +3,8 @@ import { basename, join } from 'node:path';
 import { attempt } from '../../../base/errors/user-error.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
-import type { Home } from './home.js';
-import { writeJson } from './write-whole.js';
+import type { Home } from '../registry/home.js';
+import { writeJson } from '../registry/write-whole.js';
 
 /** No cluster can have this name. */
 export const RESERVATIONS_LOCK = '.reservations';

@@ -2,24 +2,22 @@
 import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { stopCluster } from '../../../src/cluster/local/lifetime/down.js';
-import { takePortBlock } from '../../../src/cluster/local/lifetime/port-block.js';
-import { keepPorts } from '../../../src/cluster/local/processes/kept-ports.js';
-import { PortPool } from '../../../src/cluster/local/processes/port-pool.js';
-import { LinkedClaims } from '../../../src/cluster/local/real-machine/port-claims.js';
-import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
+import { stopCluster } from '../../../../src/cluster/local/lifetime/down.js';
+import { Ports } from '../../../../src/cluster/local/ports/ports.js';
+import { saveReservation } from '../../../../src/cluster/local/ports/reservations.js';
+import { LinkedClaims } from '../../../../src/cluster/local/real-machine/port-claims.js';
+import { realHome } from '../../../../src/cluster/local/real-machine/real-machine.js';
 import {
   type ClusterRecord,
   requireClusterRecord,
-} from '../../../src/cluster/local/registry/cluster-record.js';
-import { writeEndpoint } from '../../../src/cluster/local/registry/endpoint-file.js';
-import type { Home } from '../../../src/cluster/local/registry/home.js';
-import { withOperationLock } from '../../../src/cluster/local/registry/operation-lock.js';
-import { removeCluster, saveClusterRecord } from '../../../src/cluster/local/registry/registry.js';
-import { saveReservation } from '../../../src/cluster/local/registry/reservations.js';
-import { temporaryFolder } from '../../temporary-folder.js';
-import { clusterRecord } from './cluster-record.js';
-import { freePort } from './free-ports.js';
+} from '../../../../src/cluster/local/registry/cluster-record.js';
+import { writeEndpoint } from '../../../../src/cluster/local/registry/endpoint-file.js';
+import type { Home } from '../../../../src/cluster/local/registry/home.js';
+import { withOperationLock } from '../../../../src/cluster/local/registry/operation-lock.js';
+import { removeCluster, saveClusterRecord } from '../../../../src/cluster/local/registry/registry.js';
+import { temporaryFolder } from '../../../temporary-folder.js';
+import { clusterRecord } from '../cluster-record.js';
+import { freePort } from '../free-ports.js';
 
 const name = 'default';
 
@@ -31,11 +29,11 @@ function newHome(): Home {
 
 async function claimed() {
   const [home, port] = [newHome(), await freePort()];
-  expect(await new PortPool(home, name).take(port)).toBe(true);
+  expect(await new Ports(home, name).take(port)).toBe(true);
   return { home, port };
 }
 
-const isOffered = (port: number) => new PortPool(newHome(), name).take(port);
+const isOffered = (port: number) => new Ports(newHome(), name).take(port);
 
 function saveRecord(home: Home, clientPort: number, changes: Partial<ClusterRecord> = {}): ClusterRecord {
   const record = clusterRecord([{ id: 'n1', host: '127.0.0.1', clientPort }], changes);
@@ -43,7 +41,7 @@ function saveRecord(home: Home, clientPort: number, changes: Partial<ClusterReco
   return record;
 }
 
-const saveNode = (home: Home, clientPort: number) => keepPorts(home, saveRecord(home, clientPort));
+const saveNode = (home: Home, clientPort: number) => new Ports(home, name).keep(saveRecord(home, clientPort));
 
 test.each(
   Object.entries({
@@ -113,10 +111,10 @@ test('the claims of deleted homes do not pile up', () => {
 
 test('of two clusters that have both seen a port free, only one gets it', async () => {
   const [home, port] = [newHome(), await freePort()];
-  const late = new PortPool(newHome(), name);
+  const late = new Ports(newHome(), name);
   expect(late.isReserved(port)).toBe(false);
   await withOperationLock(home, name, 'up', { timeoutMs: 1000 }, async () => {
-    expect([await new PortPool(home, name).take(port), await late.take(port)]).toEqual([true, false]);
+    expect([await new Ports(home, name).take(port), await late.take(port)]).toEqual([true, false]);
   });
 });
 
@@ -124,7 +122,7 @@ test('a temporary cluster does not hold its block on the port of a node that is 
   const { home, port } = await claimed();
   saveNode(home, port);
   vi.stubEnv('CONCLAVE_BASE_PORT', String(port));
-  const block = await takePortBlock(newHome()).finally(() => vi.unstubAllEnvs());
+  const block = await new Ports(newHome(), '').takeBlock().finally(() => vi.unstubAllEnvs());
   block.release();
   expect(block.firstPort).toBeGreaterThan(port + 1);
 });

@@ -1,9 +1,9 @@
 /** Recognizes running nodes of the first release, which cannot connect to any later one. */
 import { attempt, UserError } from '../../../base/errors/user-error.js';
+import { processesOf } from '../processes/process-table.js';
 import { upgradeCommand } from '../registry/cluster-kind.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { processesOf } from './process-table.js';
 
 /** Judges by the file that each node was started with, so it also works for those that do not answer. */
 export function firstReleaseNodes(home: Home, { members, name }: ClusterRecord): readonly string[] {

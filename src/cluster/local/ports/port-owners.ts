@@ -1,13 +1,21 @@
-/** Tells which of the user's clusters has a port, so that an error does not blame another program for it. */
+/** Reads from the files of clusters whose a port is, so that no other takes it and no error blames another program for it. */
 
+import { join } from 'node:path';
+import { attempt } from '../../../base/errors/user-error.js';
 import { visible } from '../../../base/text/printable.js';
-import { removalCommand } from '../registry/cluster-kind.js';
-import { type ClusterRecord, listClusterNames, readableRecords } from '../registry/cluster-record.js';
+import { findNodeProcesses } from '../processes/process-table.js';
+import { kindOf, removalCommand } from '../registry/cluster-kind.js';
+import {
+  type ClusterRecord,
+  listClusterNames,
+  readableRecords,
+  readClusterRecord,
+} from '../registry/cluster-record.js';
 import { ENDPOINT, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
-import { portsOf } from '../registry/ports.js';
-import { reservedPorts } from '../registry/reservations.js';
-import { findNodeProcesses } from './process-table.js';
+import { portsOf } from '../registry/node-ports.js';
+import { readLock } from '../registry/operation-lock.js';
+import { RESERVATIONS_LOCK, readReservation, reservedPorts } from './reservations.js';
 
 /** Several clusters can have a port in their files, so only a living process counts. Null if none but `except` has one. */
 export function clusterListeningOn(home: Home, port: number, except: string): ClusterRecord | null {
@@ -67,4 +75,36 @@ function partWith(home: Home, { members, name }: ClusterRecord, port: number): s
 export interface Claimant {
   readonly home: Home;
   readonly name: string;
+}
+
+/** A cluster whose files cannot be read keeps its ports. */
+export function needsPort({ home, name }: Claimant, port: number): boolean {
+  // The locks are read first, because a cluster saves its ports before it releases its lock.
+  const isNeeded = attempt(
+    () =>
+      [name, RESERVATIONS_LOCK].some((lock) => readLock(home, lock)?.stale === false) ||
+      portsKeptBy({ home, name }).includes(port) ||
+      readReservation(home, name)?.port === port,
+  );
+  return isNeeded ?? true;
+}
+
+function portsKeptBy({ home, name }: Claimant): readonly (number | undefined)[] {
+  const record = readClusterRecord(home, name);
+  if (record !== null && !keepsPorts(home, record)) return kindOf(record).immovablePorts;
+  return [...(record?.members.flatMap(portsOf) ?? []), knownEndpoint(home, name)?.port];
+}
+
+/** 0.10.0 wrote no such file, and left its claims behind. But after its `down`, no process is on record, not even a killed one. */
+export function keepsPorts(home: Home, { members, name }: ClusterRecord): boolean {
+  const parts = [ENDPOINT, ...members.map(({ id }) => id)];
+  return (
+    home.machine.isThere(keptFile(home, name)) ||
+    parts.some((id) => home.machine.isThere(home.nodeProcessFile(name, id)))
+  );
+}
+
+/** Tells a cluster whose nodes were stopped one by one from one that is down. */
+export function keptFile(home: Home, name: string): string {
+  return join(home.clusterFolder(name), 'ports-kept');
 }

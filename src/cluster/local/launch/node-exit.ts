@@ -4,14 +4,14 @@ import { REMOVED_CODE } from '../../../contracts/configuration/configuration.js'
 import { INJECTED_FAULT } from '../../../contracts/faults/disk-rule.js';
 import { repairOf } from '../../../server/wal/damage-remedy.js';
 import { clusterOption } from '../../api/clusters.js';
+import { clusterListeningOn, nameClaimant, nameListener, stopAdvice } from '../ports/port-owners.js';
+import { Ports } from '../ports/ports.js';
 import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, votingMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { findFatal, LogFileReader } from '../registry/node-log.js';
-import { portsOf } from '../registry/ports.js';
+import { portsOf } from '../registry/node-ports.js';
 import type { LaunchedNode } from './launch.js';
-import { PortPool } from './port-pool.js';
-import { clusterListeningOn, nameClaimant, nameListener, stopAdvice } from './port-users.js';
 
 const LINES_SHOWN = 10;
 const LOG_BYTES_MAX = 256 * 1024;
@@ -60,9 +60,9 @@ export function explainEnd(home: Home, record: ClusterRecord, launched: Launched
       const message = `${start}: ${nameListener(user)} uses port ${port}.`;
       return new NodeEndedError(id, fatal.code, fatal.code, message, stopAdvice(user));
     }
-    const pool = new PortPool(home, record.name);
+    const claimed = new Ports(home, record.name);
     for (const port of ports) {
-      const rival = pool.rivalFor(port);
+      const rival = claimed.rivalFor(port);
       if (rival === undefined) continue;
       const message = `${start}: ${fatal.message}\nPort ${port} belongs to ${nameClaimant(rival)}.`;
       return new NodeEndedError(id, fatal.code, fatal.code, message, hint);

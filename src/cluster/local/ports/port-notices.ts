@@ -5,13 +5,13 @@ import { systemTable } from '../../../base/process/table/system-table.js';
 import { visible } from '../../../base/text/printable.js';
 import { wrapWords } from '../../../base/text/text-width.js';
 import { clusterOption } from '../../api/clusters.js';
-import { PortPool } from '../processes/port-pool.js';
-import { nameClaimant, nameOwner } from '../processes/port-users.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import { knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
+import { PORT_DISTANCE, portsOf } from '../registry/node-ports.js';
 import { leaveNotice } from '../registry/notices.js';
-import { PORT_DISTANCE, portsOf } from '../registry/ports.js';
+import { nameClaimant, nameOwner } from './port-owners.js';
+import { Ports } from './ports.js';
 
 const HOLDERS_SHOWN = 4;
 /** With its indentation, a line fits into the usual terminal. */
@@ -48,11 +48,11 @@ export async function noteMove(home: Home, record: ClusterRecord, taken: readonl
 
 /** One indented line for each holder. */
 async function describeHolders(home: Home, name: string, ports: readonly number[]): Promise<string> {
-  const pool = new PortPool(home, name);
+  const claimed = new Ports(home, name);
   const portsByHolder = new Map<string, number[]>();
   let listeners: readonly PortUse[] | undefined;
   for (const port of ports.toSorted((one, other) => one - other)) {
-    const rival = pool.rivalFor(port);
+    const rival = claimed.rivalFor(port);
     let holder = rival === undefined ? nameOwner(home, port) : nameClaimant(rival);
     if (holder === undefined) {
       listeners ??= await systemTable()

@@ -3,23 +3,23 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { findTakenPorts } from '../../../src/cluster/local/doctor/find-ports.js';
-import { keepPorts, releasePorts } from '../../../src/cluster/local/processes/kept-ports.js';
-import { LinkedClaims } from '../../../src/cluster/local/real-machine/port-claims.js';
-import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
+import { findTakenPorts } from '../../../../src/cluster/local/doctor/find-ports.js';
+import { noteSkippedPorts } from '../../../../src/cluster/local/ports/port-notices.js';
+import { Ports } from '../../../../src/cluster/local/ports/ports.js';
+import { reclaimPorts } from '../../../../src/cluster/local/ports/reclaim-ports.js';
+import { LinkedClaims } from '../../../../src/cluster/local/real-machine/port-claims.js';
+import { realHome } from '../../../../src/cluster/local/real-machine/real-machine.js';
 import {
   type ClusterRecord,
   requireClusterRecord,
-} from '../../../src/cluster/local/registry/cluster-record.js';
-import { readEndpoint, writeEndpoint } from '../../../src/cluster/local/registry/endpoint-file.js';
-import type { Home } from '../../../src/cluster/local/registry/home.js';
-import { takeNotices } from '../../../src/cluster/local/registry/notices.js';
-import { saveClusterRecord } from '../../../src/cluster/local/registry/registry.js';
-import { noteSkippedPorts } from '../../../src/cluster/local/start/port-notices.js';
-import { reclaimPorts } from '../../../src/cluster/local/start/reclaim-ports.js';
-import { temporaryFolder } from '../../temporary-folder.js';
-import { clusterRecord } from './cluster-record.js';
-import { freeBasePort } from './free-ports.js';
+} from '../../../../src/cluster/local/registry/cluster-record.js';
+import { readEndpoint, writeEndpoint } from '../../../../src/cluster/local/registry/endpoint-file.js';
+import type { Home } from '../../../../src/cluster/local/registry/home.js';
+import { takeNotices } from '../../../../src/cluster/local/registry/notices.js';
+import { saveClusterRecord } from '../../../../src/cluster/local/registry/registry.js';
+import { temporaryFolder } from '../../../temporary-folder.js';
+import { clusterRecord } from '../cluster-record.js';
+import { freeBasePort } from '../free-ports.js';
 
 /** It has one node, and has not been started. */
 function saved(clientPort: number, changes: Partial<ClusterRecord> = {}, home = realHome(temporaryFolder())) {
@@ -31,7 +31,7 @@ function saved(clientPort: number, changes: Partial<ClusterRecord> = {}, home = 
 
 function running(clientPort: number, endpointPort?: number): Home {
   const { home, record } = saved(clientPort);
-  keepPorts(home, record);
+  new Ports(home, record.name).keep(record);
   if (endpointPort === undefined) return home;
   writeEndpoint(home, record.name, { port: endpointPort, standalone: false });
   new LinkedClaims(home.clusterFolder(record.name)).add(endpointPort);
@@ -101,13 +101,13 @@ test('ports that the user has chosen stay, and so do those of a cluster that is 
   const first = await freeBasePort(4);
   running(first, first + 1);
   const [fixed, killed, asking] = [saved(first, { portsFixed: true }), saved(first), saved(first + 2)];
-  keepPorts(killed.home, killed.record);
+  new Ports(killed.home, killed.record.name).keep(killed.record);
   writeEndpoint(asking.home, 'default', { port: first + 1, standalone: true });
   for (const { home, record } of [fixed, killed, asking]) {
     expect(await reclaimPorts(home, record, first + 1)).toBe(record);
     expect(takeNotices(home)).toEqual([]);
   }
-  releasePorts(killed.home, killed.record);
+  new Ports(killed.home, killed.record.name).release(killed.record);
   expect(await reclaimPorts(killed.home, killed.record)).not.toEqual(killed.record);
 });
 
