@@ -236,6 +236,7 @@ export const FOUNDATIONS = {
     'start',
     'nodes',
     'members',
+    'upgrade',
     'lifetime',
     'backend',
     'attached',

@@ -4,7 +4,6 @@ import type { NodeAddress } from '../../../src/cluster/api/backend.js';
 import type { MemberChange } from '../../../src/cluster/api/operation.js';
 import type { ClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import { versionFor } from '../../../src/contracts/versions/formats.js';
-import type { Field } from '../../../src/verify/lab/reader/reading.js';
 
 export function clusterRecord(
   members: readonly NodeAddress[],

@@ -188,7 +188,7 @@ export class LocalControl implements Control {
 
   async upgrade(patience: Patience & UpgradeOptions, onStep: OnUpgradeStep): Promise<UpgradeResult> {
     const [{ upgradeCluster }, { wakeCluster }, { hasEarlierData }] = await Promise.all([
-      import('../members/upgrade.js'),
+      import('../upgrade/upgrade.js'),
       import('../lifetime/use-cluster.js'),
       import('../registry/version-hold.js'),
     ]);

@@ -32,7 +32,7 @@ import { lossHint, readGroupLosses, readNodeLoss } from '../registry/intact-data
 import type { LockWait } from '../registry/operation-lock.js';
 import { setAside } from '../registry/registry.js';
 import { writeWhole } from '../registry/write-whole.js';
-import { NodeProgress } from '../state/node-progress.js';
+import { awaitNodes } from '../state/node-progress.js';
 import { findLeader, hasQuorum, ledReportOf, type ObservedNode, observeNodes } from '../state/status.js';
 import { diagnose } from '../state/trouble.js';
 import { renewEtcdMember } from './etcd-members.js';
@@ -219,10 +219,7 @@ async function awaitRecovery(
   id: string,
   options: RebuildOptions,
 ): Promise<void> {
-  const progress = new NodeProgress();
-  await home.machine.poll(options, async (deadline) => {
-    const nodes = await observeNodes(home, record);
-    progress.extend(deadline, nodes);
+  await awaitNodes(home, record, options, (nodes, deadline) => {
     const node = nodes.find(({ member }) => member.id === id);
     const own = ledReportOf(node?.report ?? null);
     if (own !== null && own.recovering === null && own.lastApplied > 0) return true;

@@ -21,7 +21,7 @@ import { type ClusterRecord, isMajority, type MemberAddress } from '../registry/
 import type { Home } from '../registry/home.js';
 import { withoutRemovedVoters } from '../registry/intact-data.js';
 import { withConnection } from '../state/node-probe.js';
-import { NodeProgress } from '../state/node-progress.js';
+import { awaitNodes } from '../state/node-progress.js';
 import { findLeader, observeNodes } from '../state/status.js';
 import { type Diagnosis, diagnose, stalledHint, type Trouble, troubleOf } from '../state/trouble.js';
 
@@ -96,10 +96,7 @@ export function requestChange(
 
 /** Waits only for nodes that run, since they may answer a little later. */
 async function requireMajority({ deadline, home, record, signal }: RequestContext): Promise<void> {
-  const progress = new NodeProgress();
-  await home.machine.poll({ deadline, signal }, async () => {
-    const nodes = await observeNodes(home, record);
-    progress.extend(deadline, nodes);
+  await awaitNodes(home, record, { deadline, signal }, (nodes) => {
     const diagnosis = diagnose(home, record, nodes);
     if (diagnosis === null) return true;
     const starting = nodes.filter((node) => MAY_ANSWER.includes(troubleOf(node, nodes)));

@@ -9,9 +9,8 @@ import type { Patience } from '../../api/control.js';
 import { electionMsMax } from '../../api/timeouts.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { NodeProgress } from '../state/node-progress.js';
+import { awaitNodes } from '../state/node-progress.js';
 import { observeShards } from '../state/shard-status.js';
-import { observeNodes } from '../state/status.js';
 import { stalledHint } from '../state/trouble.js';
 import { describeStuck, hasEnded, isStopped, noteProgress, type ShardContext } from './stuck-shards.js';
 
@@ -28,40 +27,42 @@ export async function awaitWholeShards(
 ): Promise<void> {
   if (record.sharding === undefined) return;
   const goals = new Map<ShardId, number>();
-  const progress = new NodeProgress();
-  await home.machine.poll({ signal, timeoutMs: timeoutMs + electionMsMax(record) }, async (deadline) => {
-    const nodes = await observeNodes(home, record);
-    progress.extend(deadline, nodes);
-    const shards = observeShards(record, nodes).filter(({ replicas }) =>
-      replicas.some((id) => ids.includes(id)),
-    );
-    for (const { commitIndex, id, leader } of shards)
-      if (leader !== null && !goals.has(id)) goals.set(id, commitIndex ?? 0);
-    const behindIn = (shard: ShardState): readonly string[] =>
-      shard.replicas.filter((id) => ids.includes(id) && !isWhole(shard, id, goals.get(shard.id)));
-    const pending = shards.filter((shard) => behindIn(shard).length > 0);
-    onProgress(shards.length - pending.length, shards.length);
-    const [first] = pending;
-    if (first === undefined) return true;
-    deadline.advance('shards', shards.length - pending.length);
-    for (const shard of pending) noteProgress(deadline, shard, behindIn(shard));
-    const context = { home, record, nodes };
-    requireRunning(context, pending.flatMap(behindIn));
-    const lacking = pending.filter((shard) => (deadline.isOver ? !shard.quorum : isStopped(shard, nodes)));
-    if (lacking.length > 0) {
-      const { hint, problem } = describeStuck(context, lacking);
-      throw new UserError('NO_QUORUM', `${ids.join(', ')} cannot catch up, because ${problem}.`, hint);
-    }
-    if (deadline.isOver) {
-      const problem = `${behindIn(first).join(', ')} has not caught up with shard ${first.id}`;
-      throw new UserError(
-        'TIMEOUT',
-        `No progress for ${durationText(deadline.timeoutMs)}: ${problem}.`,
-        stalledHint(context, nodes),
+  await awaitNodes(
+    home,
+    record,
+    { signal, timeoutMs: timeoutMs + electionMsMax(record) },
+    (nodes, deadline) => {
+      const shards = observeShards(record, nodes).filter(({ replicas }) =>
+        replicas.some((id) => ids.includes(id)),
       );
-    }
-    return undefined;
-  });
+      for (const { commitIndex, id, leader } of shards)
+        if (leader !== null && !goals.has(id)) goals.set(id, commitIndex ?? 0);
+      const behindIn = (shard: ShardState): readonly string[] =>
+        shard.replicas.filter((id) => ids.includes(id) && !isWhole(shard, id, goals.get(shard.id)));
+      const pending = shards.filter((shard) => behindIn(shard).length > 0);
+      onProgress(shards.length - pending.length, shards.length);
+      const [first] = pending;
+      if (first === undefined) return true;
+      deadline.advance('shards', shards.length - pending.length);
+      for (const shard of pending) noteProgress(deadline, shard, behindIn(shard));
+      const context = { home, record, nodes };
+      requireRunning(context, pending.flatMap(behindIn));
+      const lacking = pending.filter((shard) => (deadline.isOver ? !shard.quorum : isStopped(shard, nodes)));
+      if (lacking.length > 0) {
+        const { hint, problem } = describeStuck(context, lacking);
+        throw new UserError('NO_QUORUM', `${ids.join(', ')} cannot catch up, because ${problem}.`, hint);
+      }
+      if (deadline.isOver) {
+        const problem = `${behindIn(first).join(', ')} has not caught up with shard ${first.id}`;
+        throw new UserError(
+          'TIMEOUT',
+          `No progress for ${durationText(deadline.timeoutMs)}: ${problem}.`,
+          stalledHint(context, nodes),
+        );
+      }
+      return undefined;
+    },
+  );
 }
 
 function isWhole({ leader, reports }: ShardState, id: string, goal = Number.POSITIVE_INFINITY): boolean {

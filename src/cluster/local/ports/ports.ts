@@ -155,11 +155,9 @@ async function addressesOf(
   runsEtcd: boolean,
   choose: (offset: number, place: number) => Promise<number>,
 ): Promise<MemberAddress[]> {
-  const members: MemberAddress[] = [];
-  for (const [place, id] of ids.entries()) {
-    const [clientPort, peerPort] = [await choose(0, place), await choose(PORT_DISTANCE, place)];
-    const etcd = runsEtcd && { etcdPort: await choose(2 * PORT_DISTANCE, place) };
-    members.push({ id, host: LOOPBACK, clientPort, peerPort, ...etcd });
-  }
+  const members = ids.map((id) => ({ id, host: LOOPBACK, clientPort: 0, peerPort: 0 }));
+  for (const [purpose, field] of ['clientPort', 'peerPort', ...(runsEtcd ? ['etcdPort'] : [])].entries())
+    for (const [place, member] of members.entries())
+      Object.assign(member, { [field]: await choose(purpose * PORT_DISTANCE, place) });
   return members;
 }

@@ -11,7 +11,6 @@ import {
 } from '../../api/clusters.js';
 import { NodesFailedError } from '../../api/control.js';
 import { operationOf } from '../../api/operation.js';
-import type { ClusterStatus } from '../../api/status.js';
 import {
   arrangeEndpoint,
   changeEndpoint,
@@ -38,15 +37,14 @@ import type { Home } from '../registry/home.js';
 import { changedFiles } from '../registry/loaded-files.js';
 import { type LockOwner, RESTING_OPERATION } from '../registry/operation-lock.js';
 import { endOperation, workerOn } from '../registry/operations.js';
-import { markParts } from '../registry/parts-mark.js';
 import { removeCluster, saveClusterRecord } from '../registry/registry.js';
-import { hasEarlierData, holdVersion, releaseVersion } from '../registry/version-hold.js';
+import { hasEarlierData } from '../registry/version-hold.js';
 import { findBasePort } from '../settings/settings-sources.js';
 import { withEndpoint } from '../state/endpoint-status.js';
-import { informedGateways } from '../state/etcd-gateways.js';
 import { clusterStatus, withUnfinished } from '../state/status.js';
 import { endReservation, withAddress } from './address.js';
 import { type NodesOptions, type RunningNodes, startMissingNodes, startNewNodes } from './await-nodes.js';
+import { admitUpgrade, requireStandaloneNodes } from './earlier-data.js';
 import { type StartContext, withInitialData } from './initial-data.js';
 import { newRecord } from './new-cluster.js';
 import { describePlan, planStart, type StartPlan } from './plan.js';
@@ -86,19 +84,20 @@ export async function startLocked(
   const { home } = context;
   const { name, purpose } = request;
   const observed = await observe(home, name);
+
   const plan = planStart(await withAddress(home, request, observed), observed);
   requireNoRefusal(plan);
   await checkEndpointPlace(home, name, plan.endpoint);
+
   return withInitialData(context, request, plan, options, async (load) => {
     const isNew = observed.record === null;
     const planned = await recordOf(home, { ...request, ...load }, observed, plan);
     const waiting = { ...options, wait: request.wait || load !== null, endpointPort: plan.endpoint.port };
-    if (purpose === 'wake') holdVersion(home, planned);
-    else releaseVersion(home, planned);
+    const finishUpgrade = admitUpgrade(home, planned, request);
     let nodes: RunningNodes | undefined;
     try {
       nodes = isNew
-        ? await startBesideEndpoint(context, planned, plan, waiting)
+        ? await startBesideEndpoint(home, planned, plan, waiting)
         : await startMissingNodes(home, planned, plan.nodes, waiting);
       // The worker of a restore outlasts the lock. Its socket needs the folder of the cluster, which exists only now.
       if (isNew && request.operation)
@@ -108,9 +107,7 @@ export async function startLocked(
       const endpoint = await (purpose === 'wake'
         ? resumeEndpoint(home, nodes.record)
         : changeEndpoint(home, nodes.record, plan.endpoint, isNew));
-      const mayUpgrade = purpose !== 'wake' && !status.otherVersions?.length;
-      const hasMarkedParts =
-        mayUpgrade && waiting.wait && (await markFoundParts(home, nodes.record, options));
+      const isUpgraded = await finishUpgrade(nodes, waiting);
       const record = saveOutcome(home, request, plan, planned);
       // Nobody expects certain ports of a temporary cluster.
       if (isNew && !record.portsFixed && request.firstPort === undefined)
@@ -127,7 +124,7 @@ export async function startLocked(
         changedData: await changedFiles(record, request.project?.summary.data ?? record.data ?? []),
         unapplied: plan.unapplied,
         hasLostPower: nodes.record.hasLostPower,
-        isUpgraded: (mayUpgrade && observed.hasEarlierData) || hasMarkedParts,
+        isUpgraded,
         ignored: plan.ignored,
       };
     } catch (error) {
@@ -139,15 +136,6 @@ export async function startLocked(
       throw isNew && error instanceof NodeEndedError ? error.afterRollback() : error;
     }
   });
-}
-
-/** 0.9.0 has stored parts on etcd without a mark, and only running gateways can tell. Returns whether it has added the mark. */
-async function markFoundParts(home: Home, record: ClusterRecord, options: UpOptions): Promise<boolean> {
-  if (record.engine !== 'etcd' || record.hasParts) return false;
-  const gateways = await informedGateways(home, record, options);
-  const hasParts = gateways.some(({ report }) => report.collections === 'parts');
-  if (hasParts) markParts(home, record.name, true);
-  return hasParts;
 }
 
 function outcomeOf({ down, isStopped, record }: Observed): UpResult['outcome'] {
@@ -214,33 +202,18 @@ async function recordOf(
 
 /** No client knows a port that conclave chooses, so such an endpoint can start beside the nodes. A later step reports its failure. */
 async function startBesideEndpoint(
-  context: StartContext,
+  home: Home,
   record: ClusterRecord,
   { data, endpoint }: StartPlan,
   options: NodesOptions,
 ): Promise<RunningNodes> {
-  const starting = startNewNodes(context.home, record, options);
-  if (data === null && endpoint.port === undefined && readClusterRecord(context.home, record.name) !== null)
-    await Promise.allSettled([starting, arrangeEndpoint(context.home, record, endpoint)]);
+  const starting = startNewNodes(home, record, options);
+  if (data === null && endpoint.port === undefined && readClusterRecord(home, record.name) !== null)
+    await Promise.allSettled([starting, arrangeEndpoint(home, record, endpoint)]);
   const nodes = await starting;
   // The nodes have moved to other ports, which the endpoint must know before its first client.
-  if (connectionKeyOf(nodes.record) !== connectionKeyOf(record))
-    await stopEndpoint(context.home, record.name);
+  if (connectionKeyOf(nodes.record) !== connectionKeyOf(record)) await stopEndpoint(home, record.name);
   return nodes;
-}
-
-/** It is the node that answers a client of the endpoint, and one before 0.3 always calls itself a cluster. */
-export function requireStandaloneNodes({
-  cluster,
-  otherVersions = [],
-}: Pick<ClusterStatus, 'cluster' | 'otherVersions'>): void {
-  const older = otherVersions.find(({ version }) => /^0\.[0-2]\./.test(version));
-  if (older === undefined) return;
-  throw usageError(
-    'CLUSTER_DIFFERS',
-    `The cluster "${cluster}" still runs conclave ${older.version} on ${older.nodes.join(', ')}, so it cannot become standalone yet.`,
-    `Upgrade it first: ${older.command}`,
-  );
 }
 
 /** A start that has waited for the cluster is also the last step of a recovery. */

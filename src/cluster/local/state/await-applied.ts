@@ -5,17 +5,9 @@ import type { ClusterStatus } from '../../api/status.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { CommitTracker } from './commit-tracker.js';
-import { NodeProgress } from './node-progress.js';
+import { awaitNodes } from './node-progress.js';
 import { shardGroups } from './shard-status.js';
-import {
-  findLeader,
-  hasQuorum,
-  ledReportOf,
-  type ObservedNode,
-  observeNodes,
-  settledAmong,
-  summarize,
-} from './status.js';
+import { findLeader, hasQuorum, ledReportOf, type ObservedNode, settledAmong, summarize } from './status.js';
 
 /**
  * Resolves with the last status. The timeout counts only the time without progress, and then the wait just ends: the nodes run, and
@@ -28,10 +20,7 @@ export async function awaitApplied(
   { onProgress, signal, timeoutMs }: StartPatience,
 ): Promise<ClusterStatus> {
   const trackers: AppliedTracker[] = [];
-  const progress = new NodeProgress();
-  return home.machine.poll({ signal, timeoutMs }, async (deadline) => {
-    const nodes = await observeNodes(home, record);
-    progress.extend(deadline, nodes);
+  return awaitNodes(home, record, { signal, timeoutMs }, (nodes, deadline) => {
     const status = summarize(record, nodes);
     const hasFaults = status.nodes.some(({ faults }) => faults.length > 0);
     const groups = [

@@ -1,8 +1,11 @@
 /** Tells a node that is busy from one that hangs, so that a wait can continue while there is progress. */
 
-import type { Deadline } from '../../../base/system/poll.js';
+import type { Deadline, PollOptions } from '../../../base/system/poll.js';
 import { isLedReport } from '../../../contracts/report/engines.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
 import type { ObservedNode } from './observed-node.js';
+import { observeNodes } from './status.js';
 
 /**
  * Extends one wait while nodes load their data or apply their logs. Only the entries that existed when it began count, so clients
@@ -57,4 +60,19 @@ function logsOf({ report }: ObservedNode): readonly LogPosition[] {
     { ...report, group: 'all nodes' },
     ...held.map((each) => ({ ...each, group: `shard ${each.shard}` })),
   ];
+}
+
+/** Observes the nodes until `check` returns something other than undefined, as in `poll`. Only the time without progress counts. */
+export function awaitNodes<T>(
+  home: Home,
+  record: ClusterRecord,
+  options: PollOptions & { readonly observe?: typeof observeNodes },
+  check: (nodes: readonly ObservedNode[], deadline: Deadline) => T | undefined,
+): Promise<T> {
+  const progress = new NodeProgress();
+  return home.machine.poll(options, async (deadline) => {
+    const nodes = await (options.observe ?? observeNodes)(home, record);
+    progress.extend(deadline, nodes);
+    return check(nodes, deadline);
+  });
 }

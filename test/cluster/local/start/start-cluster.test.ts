@@ -1,6 +1,6 @@
 /** A start of a standalone cluster whose nodes still run an earlier release. */
 import { expect, test } from 'vitest';
-import { requireStandaloneNodes } from '../../../../src/cluster/local/start/start-cluster.js';
+import { requireStandaloneNodes } from '../../../../src/cluster/local/start/earlier-data.js';
 
 test('only nodes that cannot appear as a standalone Redis need an upgrade first', () => {
   const startWith = (version: string) => () =>

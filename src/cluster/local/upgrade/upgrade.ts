@@ -31,7 +31,7 @@ import { knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { endOperation, operationOf, saveOperation } from '../registry/operations.js';
 import { hasEarlierData, releaseVersion } from '../registry/version-hold.js';
-import { NodeProgress } from '../state/node-progress.js';
+import { awaitNodes } from '../state/node-progress.js';
 import { otherVersionsOf } from '../state/other-versions.js';
 import { membersAmong, type ObservedNode, observeLocalNodes, reportsOf } from '../state/status.js';
 import { describeProblem, groupTroubles } from '../state/trouble.js';
@@ -54,123 +54,97 @@ export async function upgradeCluster(
   options: Patience & UpgradeOptions,
   onStep: OnUpgradeStep,
 ): Promise<UpgradeResult> {
-  const { engine } = requireClusterRecord(home, cluster);
+  const { hasOwnData, ownsNodes } = kindOf(requireClusterRecord(home, cluster));
+  const target = new (ownsNodes ? UpgradedNodes : UpgradedGateway)(home, cluster, options);
   return withNodesInSight(home, cluster, 'upgrade', options, async () => {
-    const result = await new Upgrade(home, cluster, options, onStep).run();
-    return engine === 'etcd' && !options.keepsLayout ? upgradeLayout(home, result, options, onStep) : result;
+    const result = await upgradeNodes(target, onStep);
+    return hasOwnData || options.keepsLayout ? result : upgradeLayout(home, result, options, onStep);
   });
 }
 
-class Upgrade {
-  constructor(
-    private readonly home: Home,
-    private readonly cluster: string,
-    private readonly options: Patience,
-    private readonly onStep: OnUpgradeStep,
-  ) {}
+async function upgradeNodes(target: UpgradedNodes, onStep: OnUpgradeStep): Promise<UpgradeResult> {
+  const { home, record } = target;
+  const cluster = record.name;
+  const nodes = await observe(target);
 
-  /** Every start of a node changes it. */
-  private get record(): ClusterRecord {
-    return requireClusterRecord(this.home, this.cluster);
-  }
+  const plan = planUpgrade(home, record, nodes);
+  const result = { cluster, version: packageVersion(), downtime: downtimeOf(record, plan), nodes: [] };
+  const upgradesProcesses = plan.outdated.length > 0 || operationOf(record, 'upgrade') !== undefined;
+  const upgradesData = hasEarlierData(home, record);
+  if (!upgradesProcesses && !(upgradesData && nodes.some(isAlive)))
+    return { ...result, outcome: nodes.some(isAlive) ? 'up to date' : 'not running' };
+  // An upgrade that cannot begin leaves nothing unfinished.
+  if (!plan.isAtOnce && plan.absent.length === 0) await target.awaitHealth();
 
-  async run(): Promise<UpgradeResult> {
-    const { cluster, home, record } = this;
-    await processesBeforeStart(home, record, neededMembersOf(record));
-    const nodes = await this.observe();
-    const plan = planUpgrade(home, record, nodes);
-    const result = { cluster, version: packageVersion(), downtime: downtimeOf(record, plan), nodes: [] };
-    const upgradesProcesses = plan.outdated.length > 0 || operationOf(record, 'upgrade') !== undefined;
-    const upgradesData = hasEarlierData(home, record);
-    if (!upgradesProcesses && !(upgradesData && nodes.some(isAlive))) {
-      return { ...result, outcome: nodes.some(isAlive) ? 'up to date' : 'not running' };
-    }
-    // An upgrade that cannot begin leaves nothing unfinished.
-    if (!plan.isAtOnce && plan.absent.length === 0) await this.awaitHealth();
-    const operation: Operation = { kind: 'upgrade', command: upgradeCommand(record) };
-    saveOperation(home, record, operation);
-    if (result.downtime !== null) this.onStep(`Clients are not served for a moment: ${result.downtime}.`);
-    if (upgradesProcesses) await this.restartEndpoint();
-    const done = await this.restartAll(plan);
-    releaseVersion(home, record);
-    await this.awaitClusterVersion();
-    endOperation(home, record, operation);
-    if (upgradesData) this.onStep(describeDataUpgrade(cluster, result.version));
-    return { ...result, nodes: done, outcome: 'upgraded' };
-  }
-
-  /** Waits for nodes that an interrupted upgrade has only just launched. Throws if the version of one stays unknown. */
-  private async observe(): Promise<readonly ObservedNode[]> {
-    const { home, options, record } = this;
-    const progress = new NodeProgress();
-    return home.machine.poll(options, async (deadline) => {
-      const nodes = await observeLocalNodes(home, record);
-      progress.extend(deadline, nodes);
-      const groups = groupTroubles(
-        nodes,
-        nodes.filter((node) => isAlive(node) && node.report === null),
-      );
-      if (groups.length === 0 || firstReleaseNodes(home, record).length > 0) return nodes;
-      if (deadline.isOver || groups.some(({ trouble }) => trouble !== 'silent')) {
-        const { hint, problem } = describeProblem(home, record, groups);
-        throw new UserError('UNREACHABLE', `Cannot upgrade "${record.name}": ${problem}.`, hint);
-      }
-      return undefined;
-    });
-  }
-
-  /** It goes first, because a new endpoint understands old nodes, but not always the reverse. */
-  private async restartEndpoint(): Promise<void> {
-    const { cluster, home } = this;
-    if (knownEndpoint(home, cluster) === null) return;
-    this.onStep('Restarting the endpoint; its clients have to connect again.');
+  const operation: Operation = { kind: 'upgrade', command: upgradeCommand(record) };
+  saveOperation(home, record, operation);
+  if (result.downtime !== null) onStep(`Clients are not served for a moment: ${result.downtime}.`);
+  // The endpoint goes first, because a new one understands old nodes, but not always the reverse.
+  if (upgradesProcesses && knownEndpoint(home, cluster) !== null) {
+    onStep('Restarting the endpoint; its clients have to connect again.');
     await stopEndpoint(home, cluster);
     await startEndpoint(home, cluster);
   }
+  const done = await restartAll(target, plan, onStep);
+  await target.awaitHealth();
+  releaseVersion(home, record);
+  await target.awaitClusterVersion();
+  endOperation(home, record, operation);
+  if (upgradesData) onStep(describeDataUpgrade(cluster, result.version));
+  return { ...result, nodes: done, outcome: 'upgraded' };
+}
 
-  private async restartAll({ absent, isAtOnce, outdated }: UpgradePlan): Promise<readonly UpgradedNode[]> {
-    const { cluster, home, options, record } = this;
-    // The majority needs the absent nodes while another one restarts.
-    const first: Turn = isAtOnce
-      ? { ids: [...outdated, ...absent], step: 'Stopping and starting all nodes' }
-      : { ids: absent, step: `Starting ${absent.join(', ')}` };
-    const awaitTurn = async (left: readonly string[]): Promise<Turn> => {
-      if (first.ids.some((id) => left.includes(id))) return first;
-      await this.awaitHealth();
-      return leadersLast(record, await observeLocalNodes(home, record), left, 'Upgrading', outdated.length);
-    };
-    const Nodes = kindOf(record).ownsNodes ? LocalRestartable : RestartableGateway;
-    const nodes = new Nodes(home, cluster, options);
-    const ids = [...new Set([...first.ids, ...outdated])];
-    const done = await restartInTurn(nodes, ids, awaitTurn, { onStep: this.onStep });
-    await this.awaitHealth();
-    return done.map(({ id, outcome, pid }) => ({
-      id,
-      outcome: outcome === 'started' ? outcome : 'upgraded',
-      pid,
-    }));
-  }
+/** Waits for nodes that an interrupted upgrade has only just launched. Throws if the version of one stays unknown. */
+async function observe({ home, patience, record }: UpgradedNodes): Promise<readonly ObservedNode[]> {
+  await processesBeforeStart(home, record, neededMembersOf(record));
+  return awaitNodes(home, record, { ...patience, observe: observeLocalNodes }, (nodes, deadline) => {
+    const silent = nodes.filter((node) => isAlive(node) && node.report === null);
+    const groups = groupTroubles(nodes, silent);
+    if (groups.length === 0 || firstReleaseNodes(home, record).length > 0) return nodes;
+    if (!deadline.isOver && groups.every(({ trouble }) => trouble === 'silent')) return undefined;
+    const { hint, problem } = describeProblem(home, record, groups);
+    throw new UserError('UNREACHABLE', `Cannot upgrade "${record.name}": ${problem}.`, hint);
+  });
+}
 
-  /** Resolves once every node has caught up and serves. A gateway can restart whatever the state of etcd. */
-  private async awaitHealth(): Promise<void> {
-    const { home, options, record } = this;
-    if (!kindOf(record).ownsNodes) return;
+async function restartAll(
+  target: UpgradedNodes,
+  { absent, isAtOnce, outdated }: UpgradePlan,
+  onStep: OnUpgradeStep,
+): Promise<readonly UpgradedNode[]> {
+  const { home, record } = target;
+  // The majority needs the absent nodes while another one restarts.
+  const first: Turn = isAtOnce
+    ? { ids: [...outdated, ...absent], step: 'Stopping and starting all nodes' }
+    : { ids: absent, step: `Starting ${absent.join(', ')}` };
+  const awaitTurn = async (left: readonly string[]): Promise<Turn> => {
+    if (first.ids.some((id) => left.includes(id))) return first;
+    await target.awaitHealth();
+    return leadersLast(record, await observeLocalNodes(home, record), left, 'Upgrading', outdated.length);
+  };
+  const done = await restartInTurn(target, [...new Set([...first.ids, ...outdated])], awaitTurn, { onStep });
+  return done.map(({ id, outcome, pid }) => ({
+    id,
+    outcome: outcome === 'started' ? outcome : 'upgraded',
+    pid,
+  }));
+}
+
+class UpgradedNodes extends LocalRestartable {
+  /** Resolves once every node has caught up and serves. */
+  async awaitHealth(): Promise<void> {
+    const { home, patience, record } = this;
     const hint = `An upgrade needs every node. Faults end with: conclave fault heal${clusterOption(record)}.`;
-    // The upgrade restarts the endpoint itself, so one that is down is no obstacle.
-    const healthy = {
-      ...requirementOf({ type: 'healthy', text: 'healthy' }, record.engine),
-      hint,
-      needsEndpoint: false,
-    };
+    const healthy = requirementOf({ type: 'healthy', text: 'healthy' }, record.engine);
     // Slow clusters need time for an election.
-    const timeoutMs = options.timeoutMs + electionMsMax(record);
-    await waitFor(home, record, healthy, timeoutMs, options.signal);
-    await awaitWholeShards(home, record, neededMembersOf(record), options);
+    const timeoutMs = patience.timeoutMs + electionMsMax(record);
+    // The upgrade restarts the endpoint itself, so one that is down is no obstacle.
+    await waitFor(home, record, { ...healthy, hint, needsEndpoint: false }, timeoutMs, patience.signal);
+    await awaitWholeShards(home, record, neededMembersOf(record), patience);
   }
 
-  private async awaitClusterVersion(): Promise<void> {
-    const { home, options, record } = this;
-    if (!kindOf(record).ownsNodes) return;
+  async awaitClusterVersion(): Promise<void> {
+    const { signal, timeoutMs } = this.patience;
     const { version } = FORMATS.clusterVersion;
     const missing = (nodes: readonly ObservedNode[]): string | null =>
       nodes.every(({ report }) => report?.clusterVersion === version)
@@ -178,16 +152,19 @@ class Upgrade {
         : 'a member has not confirmed it';
     const hint = 'Every member must be running. To find those that are not: conclave doctor.';
     await waitFor(
-      home,
-      record,
+      this.home,
+      this.record,
       { name: `cluster version ${version}`, missing, hint },
-      options.timeoutMs,
-      options.signal,
+      timeoutMs,
+      signal,
     );
   }
 }
 
-class RestartableGateway extends LocalRestartable {
+/** A gateway can restart whatever the state of etcd. */
+class UpgradedGateway extends UpgradedNodes {
+  override async awaitHealth(): Promise<void> {}
+  override async awaitClusterVersion(): Promise<void> {}
   override restart(ids: readonly string[]): Promise<readonly NodeActionResult[]> {
     return withWritesHeld(this.home, this.record, () => super.restart(ids));
   }
