@@ -60,12 +60,18 @@ export function collectingContext(clusters: Clusters): {
 let config: Promise<Config> | null = null;
 
 /** Runs a command line; null if it needs its own process, like help and the REPL. */
-export async function runInProcess(home: Home, argv: readonly string[]): Promise<CommandOutcome | null> {
+export async function runInProcess(
+  home: Home,
+  argv: readonly string[],
+  clusters?: Clusters,
+): Promise<CommandOutcome | null> {
   const commands = await commandsInProcess();
   const isKnown = (words: string): boolean => commands.entries.some((entry) => entry.name === words);
   const name = [2, 1].map((count) => argv.slice(0, count).join(' ')).find(isKnown);
   if (name === undefined || argv.includes('--help')) return null;
-  const { context, outcome } = collectingContext(LocalClusters.of({ CONCLAVE_HOME: home.folder }));
+  const { context, outcome } = collectingContext(
+    clusters ?? LocalClusters.of({ CONCLAVE_HOME: home.folder }),
+  );
   await commands.run(name, argv.slice(name.split(' ').length), context);
   return outcome();
 }
