@@ -2,6 +2,7 @@
  * Changes of the members of a cluster, as arithmetic on configurations. Both engines use it: it knows which changes are
  * possible, and which joint configuration leads from the old voters to the new ones (dissertation, section 4.3).
  */
+
 import { isVoter, membersOf } from './quorum.js';
 import type { Configuration, MemberAddress, NodeId, PlacementNote } from './types.js';
 
@@ -84,8 +85,14 @@ export function memberRole(configuration: Configuration, id: NodeId): MemberRole
   return voters.includes(id) ? 'voter' : 'leaving';
 }
 
+/** A node of Paxos that has restarted during an addition also knows the address of a node that is no member yet. */
+function addressesOfMembers(configuration: Configuration): readonly MemberAddress[] {
+  return configuration.addresses.filter(({ id }) => membersOf(configuration).includes(id));
+}
+
 /** Why a new member cannot use its address; null if it can. */
-function sharedPort({ addresses }: Configuration, { add }: MemberChange): string | null {
+function sharedPort(configuration: Configuration, { add }: MemberChange): string | null {
+  const addresses = addressesOfMembers(configuration);
   for (const [place, { clientPort, host, peerPort }] of add.entries()) {
     const others = [...addresses, ...add.slice(0, place)].filter((other) => isSameHost(other.host, host));
     for (const other of others) {
@@ -114,7 +121,7 @@ function changed(configuration: Configuration, change: MemberChange): Configurat
     ...configuration,
     voters: voters.filter(stays),
     learners: [...learners.filter(stays), ...addedBy(change)],
-    addresses: [...configuration.addresses, ...add],
+    addresses: [...addressesOfMembers(configuration), ...add],
     ...(placement && { placement }),
   };
 }
