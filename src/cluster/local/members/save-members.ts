@@ -11,12 +11,12 @@ import {
   idsOf,
   type MemberAddress,
   nodeDataFolder,
+  requireClusterRecord,
   type SavedOperation,
 } from '../registry/cluster-record.js';
 import { passOnFaults } from '../registry/fault-files.js';
 import type { Home } from '../registry/home.js';
 import { withOperation } from '../registry/operations.js';
-import { presentRecord } from '../registry/present-record.js';
 import { saveClusterRecord, setAside } from '../registry/registry.js';
 
 /** Registers new members with the change that adds them, before they start, so that `down` and `doctor` find them. */
@@ -26,7 +26,7 @@ export function registerMembers(
   added: readonly MemberAddress[],
   change: MemberChange,
 ): ClusterRecord {
-  const record = presentRecord(home, known);
+  const record = requireClusterRecord(home, known.name);
   const joining = added.map(({ id }) => id);
   // A node that was given up in a recovery may have had the name, without the survivor knowing it.
   for (const id of joining) setNodeAside(home, record, id);
@@ -49,7 +49,7 @@ export function registerVoters(
   ids: readonly string[],
   isVoting: boolean,
 ): ClusterRecord {
-  const record = presentRecord(home, known);
+  const record = requireClusterRecord(home, known.name);
   const others = without(record.learners, ids);
   const own = ids.filter((id) => record.members.some((member) => member.id === id));
   const learners = isVoting ? others : [...others, ...own];
@@ -58,7 +58,7 @@ export function registerVoters(
 
 /** Removes nodes that are no members any more, with their data. Their processes must have ended. */
 export function forgetMembers(home: Home, known: ClusterRecord, ids: readonly string[]): ClusterRecord {
-  const record = presentRecord(home, known);
+  const record = requireClusterRecord(home, known.name);
   const stays = ({ id }: { readonly id: string }): boolean => !ids.includes(id);
   const runs = Object.entries(record.runs ?? {}).filter(([id]) => stays({ id }));
   const left = saveMembers(home, {

@@ -15,12 +15,13 @@ import {
   type ClusterRecord,
   type CommonRecord,
   readClusterRecord,
+  requireClusterRecord,
   type SavedOperation,
 } from './cluster-record.js';
 import type { Home } from './home.js';
 import { digestsAfter } from './loaded-files.js';
 import { busyError, type LockWait, readLock, withOperationLock } from './operation-lock.js';
-import { isSameCluster, presentRecord } from './present-record.js';
+import { isSameCluster } from './present-record.js';
 import { saveClusterRecord } from './registry.js';
 import { copyToNodes } from './restore-record.js';
 
@@ -33,7 +34,7 @@ export function withOperation(record: ClusterRecord, operation: SavedOperation):
 
 /** Saves the intent before the first step, or progress after a later one. */
 export function saveOperation(home: Home, known: ClusterRecord, operation: SavedOperation): ClusterRecord {
-  const present = presentRecord(home, known);
+  const present = requireClusterRecord(home, known.name);
   const record = withOperation(present, operation);
   const former = workerOn(present, operation);
   const isTakenOver = former?.socket !== operation.worker?.socket;
@@ -50,7 +51,7 @@ export function endOperation(
   operation: Operation,
   result: Partial<CommonRecord> = {},
 ): ClusterRecord {
-  const present = presentRecord(home, known);
+  const present = requireClusterRecord(home, known.name);
   const record = { ...present, ...result, operations: othersThan(present, operation) };
   saveClusterRecord(home, record);
   home.machine.withdraw(home.clusterFolder(record.name), workerOn(present, operation));

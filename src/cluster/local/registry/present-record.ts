@@ -3,7 +3,10 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { type ClusterRecord, readClusterRecord } from './cluster-record.js';
 import type { Home } from './home.js';
 
-/** `known` itself if the cluster no longer exists, cannot be read, or was replaced by another one of the same name. */
+/**
+ * `known` itself if the cluster no longer exists, cannot be read, or was replaced by another one of the same name. So never save the
+ * result, which could undo a change of the members.
+ */
 export function presentRecord(home: Home, known: ClusterRecord): ClusterRecord {
   try {
     const found = readClusterRecord(home, known.name);
