@@ -30,7 +30,7 @@ export function readReservation(home: Home, name: string): Reservation | null {
 
 export function reservedPorts(home: Home, except: string): readonly number[] {
   return allReservations(home).flatMap(([name, { folder, port }]) =>
-    name !== except && home.machine.isThere(folder) ? port : [],
+    name !== except && attempt(() => home.machine.factsOf(folder)) ? port : [],
   );
 }
 
@@ -45,7 +45,7 @@ function allReservations(home: Home): readonly (readonly [name: string, reservat
 /** Also forgets those of checkouts that are gone. */
 export function saveReservation(home: Home, name: string, reservation: Reservation): void {
   for (const [other, { folder }] of allReservations(home))
-    if (!home.machine.isThere(folder)) removeReservation(home, other);
+    if (!attempt(() => home.machine.factsOf(folder))) removeReservation(home, other);
   writeJson(home, fileOf(home, name), { version: FORMATS.reservation.version, ...reservation });
 }
 

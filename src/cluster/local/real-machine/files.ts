@@ -60,7 +60,9 @@ export const files: Files = {
   makeFolder,
   append: (file, text) => appendFileSync(file, text),
   save(file, text, { isPublic, sync } = {}) {
-    replaceFile(file, text, { mode: isPublic ? 0o644 : 0o600, flush: sync !== 'nothing', keepsOwner: true });
+    const options = { mode: isPublic ? 0o644 : 0o600, flush: sync !== 'nothing', keepsOwner: true };
+    // In a data folder, the next draft must replace one that a kill has left.
+    replaceFile(file, text, sync === 'folder' ? { ...options, suffix: 'tmp' } : options);
     if (sync === 'folder')
       for (const folder of [dirname(file), dirname(dirname(file))]) withOpen(folder, fsyncSync);
   },

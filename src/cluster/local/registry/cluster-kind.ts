@@ -43,7 +43,6 @@ export function kindOf(record: ClusterRecord): ClusterKind {
 function replicatedKind(record: ClusterRecord): ClusterKind {
   const fewVoters = `with fewer than ${SERVING_VOTERS_MIN} voters, no majority is left while one restarts`;
   return {
-    ...ENGINES[record.engine],
     ownsNodes: true,
     runsEtcd: false,
     hasOneLog: ENGINES[record.engine].hasSharedLog,
@@ -53,6 +52,7 @@ function replicatedKind(record: ClusterRecord): ClusterKind {
     process: { flags: [], usesTls: false },
     verbs: { remove: 'down --wipe', upgrade: 'upgrade' },
     nodeSettings: () => ({}),
+    ...ENGINES[record.engine],
   };
 }
 

@@ -208,7 +208,7 @@ async function startBesideEndpoint(
   options: NodesOptions,
 ): Promise<RunningNodes> {
   const starting = startNewNodes(home, record, options);
-  if (data === null && endpoint.port === undefined && readClusterRecord(home, record.name) !== null)
+  if (data === null && endpoint.port === undefined && home.machine.isThere(home.recordFile(record.name)))
     await Promise.allSettled([starting, arrangeEndpoint(home, record, endpoint)]);
   const nodes = await starting;
   // The nodes have moved to other ports, which the endpoint must know before its first client.

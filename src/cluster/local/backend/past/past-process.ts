@@ -52,7 +52,8 @@ export class PastProcess {
   end(reason: unknown): void {
     this.ending ??= { reason };
     this.pending?.reject(this.ending.reason);
-    this.child.kill('SIGKILL');
+    // Without a pid, the signal would go to the whole process group.
+    if (this.child.pid !== undefined) this.child.kill('SIGKILL');
   }
 
   private send(method: keyof PastService, values: readonly unknown[]): Promise<unknown> {
