@@ -212,9 +212,9 @@ export class MemoryNode extends MemoryProcess {
       conclaveVersion: this.release.version,
       clusterVersion: this.clusterVersion,
     };
-    if (engine.kind === 'paxos') return writeFields(PAXOS_FIELDS, { ...engine.status(), ...own });
+    if (engine.kind === 'paxos') return writeFields(PAXOS_FIELDS, Object.assign(own, engine.status()));
     return engine.kind === 'raft'
-      ? writeFields(RAFT_FIELDS, { ...engine.status(), ...own, digest: null })
+      ? writeFields(RAFT_FIELDS, Object.assign(own, engine.status(), { digest: null }))
       : null;
   }
 

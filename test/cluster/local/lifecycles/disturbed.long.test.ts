@@ -1,0 +1,29 @@
+/** The trials of `disturbed.test.ts` in breadth. The campaigns try every place in every set-up. */
+import { describe, expect, test } from 'vitest';
+import { IS_CAMPAIGN } from '../../../seed.js';
+import { atMost, disturbEverywhere, operationsOn, runTogether } from './trials.js';
+
+describe.each([
+  ['raft', { 'a failed call': 15, 'Ctrl-C': 8 }],
+  ['paxos', atMost(1)],
+  ['shards', atMost(1)],
+] as const)('on %s', (setup, trialsMax) => {
+  test.each(operationsOn(setup))(
+    '%s can be killed, interrupted or fail at any point',
+    async (name) => {
+      expect(await disturbEverywhere(setup, name, IS_CAMPAIGN ? {} : trialsMax)).toEqual([]);
+    },
+    600_000,
+  );
+});
+
+describe.each(IS_CAMPAIGN ? (['raft', 'paxos', 'shards'] as const) : (['raft'] as const))(
+  'on %s',
+  (setup) => {
+    const names = operationsOn(setup);
+    test.each(names.flatMap((one) => names.map((other) => [one, other] as const)))(
+      '%s can run beside %s',
+      (one, other) => runTogether(setup, one, other),
+    );
+  },
+);
