@@ -26,7 +26,7 @@ export interface Files {
   /** These three throw the errors of the system, which the caller explains. Only the owner may enter a new folder. */
   makeFolder(folder: string): void;
   append(file: string, text: string): void;
-  /** A reader sees the old content or the new one, even after a crash. The file keeps its owner. */
+  /** A reader sees the old content or the new one, even after a crash. */
   save(file: string, text: string, options?: SaveOptions): void;
   /** Creates the folder of `to` if needed. */
   move(from: string, to: string): void;
@@ -41,7 +41,7 @@ export interface Files {
 export interface SaveOptions {
   /** Other users who may enter the folder can read it. */
   readonly isPublic?: boolean;
-  /** What must survive a power failure; by default the content. `folder` adds the name of the file and that of its folder. */
+  /** What must survive a power failure; by default the content. `folder`, for data folders, adds the names of file and folder. */
   readonly sync?: 'nothing' | 'content' | 'folder';
 }
 

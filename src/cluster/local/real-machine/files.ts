@@ -60,9 +60,9 @@ export const files: Files = {
   makeFolder,
   append: (file, text) => appendFileSync(file, text),
   save(file, text, { isPublic, sync } = {}) {
-    const options = { mode: isPublic ? 0o644 : 0o600, flush: sync !== 'nothing', keepsOwner: true };
-    // In a data folder, the next draft must replace one that a kill has left.
-    replaceFile(file, text, sync === 'folder' ? { ...options, suffix: 'tmp' } : options);
+    // In a data folder, the next draft replaces one that a kill has left, and the owner shows who has started the node.
+    const draft = sync === 'folder' ? { suffix: 'tmp' } : { keepsOwner: true };
+    replaceFile(file, text, { mode: isPublic ? 0o644 : 0o600, flush: sync !== 'nothing', ...draft });
     if (sync === 'folder')
       for (const folder of [dirname(file), dirname(dirname(file))]) withOpen(folder, fsyncSync);
   },
