@@ -1,14 +1,21 @@
-/** The one run of `npm test` through what a new user does first, on three real nodes. The long tests try each command in depth. */
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+/**
+ * What a new user does first, and every flag of the commands on keys, on three real nodes. Starting them costs more than most cases, so all
+ * share one cluster, which loses its nodes one by one.
+ */
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { PseudoTerminal } from '../ui/terminal/pseudo-terminal.js';
 import { terminalTest } from '../ui/terminal/terminal-test.js';
 import { Conclave } from './conclave.js';
+import { testFlagCoverage } from './flag-coverage.js';
+import { testExport, testImport, testReset } from './keys/files.js';
+import { testAsOf, testGet, testScan, testWatch } from './keys/reading.js';
+import { testAt, testCluster, testDatabase, testFence, testStale, testTimeout } from './keys/shared-flags.js';
+import { testDel, testEdit, testExec, testIncr, testPut } from './keys/writing.js';
 
-let conclave: Conclave;
+const conclave = new Conclave();
 
 beforeAll(async () => {
-  conclave = new Conclave();
   // One test waits for an election.
   await conclave.output('up', '--election-timeout', '1500');
 });
@@ -19,6 +26,25 @@ test('get returns what put has stored', async () => {
   expect(await conclave.output('put', 'greeting', 'hello')).toBe('OK\n');
   expect(await conclave.output('get', 'greeting')).toBe('hello');
 });
+
+testFlagCoverage(['put', 'get', 'del', 'incr', 'scan', 'edit', 'exec', 'watch', 'export', 'import', 'reset']);
+
+describe('earlier values', () => testAsOf(conclave));
+describe('put', () => testPut(conclave));
+describe('get', () => testGet(conclave));
+describe('del', () => testDel(conclave));
+describe('incr', () => testIncr(conclave));
+describe('edit', () => testEdit(conclave));
+describe('exec', () => testExec(conclave));
+describe('watch', () => testWatch(conclave));
+describe('export', () => testExport(conclave));
+describe('import', () => testImport(conclave));
+describe('reset', () => testReset(conclave));
+describe('scan', () => testScan(conclave));
+describe('databases', () => testDatabase(conclave));
+describe('fences', () => testFence(conclave));
+describe('the choice of a node', () => testAt(conclave));
+describe('the choice of a cluster', () => testCluster(conclave));
 
 test('ring lookup places a key on the nodes of the cluster', async () => {
   expect(await conclave.json('ring', 'lookup', 'greeting')).toMatchObject({
@@ -47,7 +73,36 @@ terminalTest('the dashboard shows the leader, and q closes it', async () => {
   expect(await terminal.exited).toBe(0);
 });
 
+describe('without a majority', () => {
+  beforeAll(async () => {
+    await conclave.output('put', 'k', 'kept');
+    const { leader, nodes }: ClusterStatus = await conclave.json('status');
+    const [survivor] = nodes.filter(({ id, process }) => process === 'running' && id !== leader);
+    // A fresh read makes the node catch up.
+    await conclave.output('get', 'k', '--at', survivor!.id);
+    const others = nodes.filter((node) => node !== survivor).map(({ id }) => id);
+    await conclave.output('node', 'kill', others.join());
+  });
+
+  testStale(conclave);
+
+  describe('and with the last node paused', () => {
+    beforeAll(() => conclave.output('node', 'pause', 'all'));
+    afterAll(() => conclave.output('node', 'resume', 'all'));
+    testTimeout(conclave);
+  });
+});
+
 test('down ends every node', async () => {
   await conclave.output('down');
   expect(conclave.pids()).toEqual([]);
+});
+
+test('the ring commands use the nodes of a stopped cluster', async () => {
+  const nodes = [{ name: 'n1' }, { name: 'n2' }, { name: 'n3' }];
+  expect(await conclave.json('ring', 'show')).toMatchObject({ nodes });
+  expect(await conclave.json('ring', 'simulate', '--keys', '10')).toMatchObject({ nodes });
+  expect(await conclave.json('ring', 'diff', '--remove', 'n3')).toMatchObject({
+    fairMinimum: expect.closeTo(1 / 3),
+  });
 });

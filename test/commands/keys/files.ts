@@ -1,0 +1,75 @@
+/** The cases of the commands that move keys to and from files. They run on the cluster of the main path. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, test } from 'vitest';
+import { temporaryFolder } from '../../temporary-folder.js';
+import { commandLines } from '../command-lines.js';
+import type { Conclave } from '../conclave.js';
+
+/** The file is deleted after the test. */
+export function fileWith(text: string): string {
+  const file = join(temporaryFolder(), 'keys.redis');
+  writeFileSync(file, text);
+  return file;
+}
+
+export function testExport(conclave: Conclave): void {
+  const { json, output } = commandLines(conclave);
+  beforeAll(() => output('exec MSET item:2 b item:1 a items c'));
+
+  test('export --prefix writes the keys that begin with it', async () => {
+    const file = fileWith('');
+    expect(await output('export --prefix item:', file)).toBe(`Exported 2 keys to ${file}.\n`);
+    expect(readFileSync(file, 'utf8')).toBe('SET item:1 a\nSET item:2 b\n');
+  });
+
+  test('export --match writes the keys that match, and --json counts them', async () => {
+    const file = fileWith('');
+    expect(await json('export --match item?', file)).toMatchObject({ cluster: 'default', file, keys: 1 });
+    expect(readFileSync(file, 'utf8')).toBe('SET items c\n');
+  });
+}
+
+export function testImport(conclave: Conclave): void {
+  const { failure, json, output } = commandLines(conclave);
+
+  test('import adds to the keys that exist', async () => {
+    await output('put stock 1');
+    const file = fileWith('INCR stock\nINCR stock\n');
+    expect(await output('import', file)).toBe(`Loaded 2 commands from ${file}.\n`);
+    expect(await output('get stock')).toBe('3');
+  });
+
+  test('import loads a file with a wrong line only with --skip-invalid, and --json counts the lines', async () => {
+    const file = fileWith('INCR loads\nNOSUCH\n');
+    expect(await failure('import', file)).toMatchObject({ exit: 2, code: 'BAD_DATA' });
+    expect(await json('import --skip-invalid', file)).toMatchObject({
+      cluster: 'default',
+      commands: 1,
+      skipped: 1,
+    });
+    expect(await output('get loads')).toBe('1');
+  });
+}
+
+export function testReset(conclave: Conclave): void {
+  const { failure, json, output } = commandLines(conclave);
+
+  test('reset deletes all keys, but only with --yes', async () => {
+    await output('put doomed yes');
+    expect(await failure('reset')).toMatchObject({ exit: 2, code: 'CONFIRMATION_NEEDED' });
+    expect(await output('get doomed')).toBe('yes');
+    expect(await output('reset --yes')).toBe('Deleted all keys of cluster "default".\n');
+    expect(await output('scan')).toBe('');
+  });
+
+  test('reset --data loads each file, one with a wrong line only with --skip-invalid, and --json lists them', async () => {
+    const data = ['--data', fileWith('SET a 1\n'), '--data', fileWith('SET b 2\nNOSUCH\n')];
+    expect(await failure('reset --yes', ...data)).toMatchObject({ exit: 2, code: 'BAD_DATA' });
+    expect(await json('reset --yes --skip-invalid', ...data)).toMatchObject({
+      cluster: 'default',
+      loaded: [{ skipped: 0 }, { skipped: 1 }],
+    });
+    expect(await output('scan --values')).toBe('a\t1\nb\t2\n');
+  });
+}
