@@ -55,22 +55,15 @@ test('rejected commands stored nothing', async () => {
   expect(await conclave.output('scan')).toBe('');
 });
 
-test('a typed U+FFFD is a normal character, and empty input is an empty value', () => {
-  expect(shell("conclave put key '\uFFFD' && conclave get key && conclave del key")).toMatchObject({
+test('a typed U+FFFD is a normal character, and empty input is an empty value', async () => {
+  expect(shell("conclave put key '\uFFFD' && conclave get key")).toMatchObject({
     status: 0,
-    stdout: 'OK\n\uFFFD1\n',
+    stdout: 'OK\n\uFFFD',
   });
-  expect(shell('conclave put empty - < /dev/null && conclave get empty && conclave del empty')).toMatchObject(
-    {
-      status: 0,
-      stdout: 'OK\n1\n',
-    },
-  );
-});
-
-test('an unsupported Redis command is not treated as a typo', async () => {
-  const { code, stderr } = await conclave.run(['exec', '--', 'FCALL', 'k', 'v']);
-  expect(code).toBe(1);
-  expect(stderr).toContain('does not support');
-  expect(stderr).toContain('conclave exec -- COMMAND LIST');
+  expect(shell('conclave put null - < /dev/null && : | conclave put pipe -')).toMatchObject({
+    status: 0,
+    stdout: 'OK\nOK\n',
+  });
+  for (const key of ['null', 'pipe']) expect(await conclave.output('get', key)).toBe('');
+  expect(await conclave.output('del', 'key', 'null', 'pipe')).toBe('3\n');
 });

@@ -1,4 +1,4 @@
-/** All commands on one real Raft cluster. */
+/** The commands that manage and observe one real Raft cluster. Those on keys are in the main path. */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from 'vitest';
 import { identityOf } from '../../src/base/process/process-identity.js';
@@ -85,94 +85,6 @@ test('the JSON of status has the documented fields', async () => {
   ]);
   expect(status).toMatchObject({ cluster: 'default', engine: 'raft', quorum: true });
   expect(status.nodes.map((node) => node.pid).sort()).toEqual(conclave.pids().sort());
-});
-
-test('put, get and del work with UTF-8', async () => {
-  expect(await conclave.output('put', 'greeting', 'hällo')).toBe('OK\n');
-  expect(Buffer.from(await conclave.output('get', 'greeting'), 'latin1').toString()).toBe('hällo');
-  expect(await conclave.json('get', 'greeting')).toEqual({ key: 'greeting', value: 'hällo' });
-  expect(await conclave.output('del', 'greeting', 'nothing')).toBe('1\n');
-  expect(await conclave.failure('get', 'greeting')).toMatchObject({ exit: 1, code: 'KEY_NOT_FOUND' });
-  const { code, stdout, stderr } = await conclave.run(['get', 'greeting']);
-  expect({ code, stdout }).toEqual({ code: 1, stdout: '' });
-  expect(stderr).toContain('greeting');
-});
-
-test('binary values are stored and returned unchanged', async () => {
-  const bytes = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
-  expect(await conclave.run(['put', 'bytes', '-'], { input: bytes })).toMatchObject({ code: 0 });
-  expect(await conclave.output('get', 'bytes')).toBe(bytes.toString('latin1'));
-  expect(await conclave.json('get', 'bytes')).toEqual({
-    key: 'bytes',
-    valueBase64: bytes.toString('base64'),
-  });
-  await conclave.run(['put', 'empty', '-'], { input: '' });
-  expect(await conclave.output('get', 'empty')).toBe('');
-});
-
-test('put supports conditions and expiry', async () => {
-  await conclave.output('put', 'lock', 'me', '--if-absent', '--ttl', '1m');
-  expect(await conclave.failure('put', 'lock', 'you', '--if-absent')).toMatchObject({
-    exit: 1,
-    code: 'PRECONDITION_FAILED',
-  });
-  expect((await conclave.failure('put', 'lock', 'you', '--if-value', 'them')).exit).toBe(1);
-  await conclave.output('put', 'lock', 'you', '--if-value', 'me');
-  await conclave.output('put', 'short', 'life', '--ttl', '50ms');
-  await expect.poll(async () => (await conclave.run(['get', 'short'])).code, { timeout: 30_000 }).toBe(1);
-  expect(await conclave.failure('put', 'a', 'b', '--ttl', 'soon')).toMatchObject({
-    exit: 2,
-    code: 'BAD_DURATION',
-  });
-});
-
-test('incr adds to numbers, and rejects other values', async () => {
-  expect(await conclave.output('incr', 'visits')).toBe('1\n');
-  expect(await conclave.json('incr', 'visits', '--by', '-5')).toEqual({ key: 'visits', value: -4 });
-  await conclave.output('put', 'text', 'x');
-  expect((await conclave.failure('incr', 'text')).exit).toBe(1);
-  expect((await conclave.failure('incr', 'visits', '--by', 'x')).exit).toBe(2);
-});
-
-test('scan lists keys with a literal prefix', async () => {
-  await conclave.output('exec', '--', 'MSET', 'user:2', 'b', 'user:1', 'a', 'user*', 'star', 'users', 'all');
-  expect(await conclave.output('scan', 'user:')).toBe('user:1\nuser:2\n');
-  expect(await conclave.output('scan', 'user*')).toBe('user*\n');
-  expect(await conclave.json('scan', 'user:', '--values')).toEqual({
-    complete: true,
-    items: [
-      { key: 'user:1', value: 'a' },
-      { key: 'user:2', value: 'b' },
-    ],
-  });
-  const limited: { items: unknown[] } = await conclave.json('scan', '--limit', '2');
-  expect(limited.items).toHaveLength(2);
-});
-
-test('exec sends all arguments, including duplicates and dashes', async () => {
-  expect(await conclave.output('exec', '--', 'PING')).toBe('PONG\n');
-  expect(await conclave.output('exec', '--', 'SET', 'SET', '--json')).toBe('OK\n');
-  expect(await conclave.output('exec', '--', 'GET', 'SET')).toBe('--json\n');
-  expect(await conclave.json('exec', 'MGET', 'SET', 'none')).toEqual({ reply: ['--json', null] });
-  expect(await conclave.failure('exec', '--', 'NOSUCH')).toMatchObject({ exit: 1, code: 'REFUSED' });
-});
-
-test('--at reads from one existing node, fresh or stale', async () => {
-  await conclave.output('put', 'here', 'yes');
-  await conclave.output('wait', '--for', 'converged');
-  for (const node of ['n1', 'n2', 'n3', 'leader', 'random']) {
-    expect(await conclave.output('get', 'here', '--at', node)).toBe('yes');
-    expect(await conclave.output('get', 'here', '--at', node, '--consistency', 'stale')).toBe('yes');
-  }
-  expect(await conclave.failure('get', 'here', '--at', 'n9')).toMatchObject({
-    exit: 2,
-    code: 'UNKNOWN_NODE',
-    hint: expect.stringContaining('n1, n2, n3'),
-  });
-  expect(await conclave.failure('get', 'here', '--at', 'all')).toMatchObject({
-    exit: 2,
-    code: 'ONE_NODE_ONLY',
-  });
 });
 
 test('leader transfer changes the leader', async () => {

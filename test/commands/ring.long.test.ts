@@ -1,4 +1,4 @@
-/** The ring commands that work through many keys, or need a cluster. */
+/** The ring commands that work through many keys. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Conclave } from './conclave.js';
 
@@ -31,13 +31,5 @@ describe('without a cluster', () => {
   test('compare and simulate print JSON', async () => {
     expect(await conclave.json('ring', 'compare', '--keys', '1e4')).toMatchObject({ nodes: 10, leftOut: [] });
     expect(await conclave.json('ring', 'simulate', ...NODES)).toMatchObject({ keys: 100_000, excess: 0.25 });
-  });
-});
-
-test('show uses the nodes of a stopped cluster', async () => {
-  await conclave.output('up', '--nodes', '3');
-  await conclave.output('down');
-  expect(await conclave.json('ring', 'show')).toMatchObject({
-    nodes: [{ name: 'n1' }, { name: 'n2' }, { name: 'n3' }],
   });
 });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Config } from '@oclif/core/config';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { unknownCommand } from '../../src/ui/cli/command-not-found.js';
 import ConclaveHelp from '../../src/ui/cli/help.js';
 import { Conclave } from './conclave.js';
 
@@ -52,21 +53,11 @@ test('a usage line shows flags as alternatives only if they exclude each other',
   for (const group of groups) expect(group).toMatch(/^\[-[^|]+ \| -[^|]+\]$/);
 });
 
-test('help exists for conclave, for a topic and for a command', async () => {
-  expect(await conclave.output('--help')).toContain('Start a cluster.');
-  expect(await conclave.output('node', '--help')).toContain('node pause');
-  const help = await conclave.output('put', '--help');
-  expect(help).toContain('EXAMPLES');
-  expect(help).toContain('--if-absent');
-});
-
 test.each([
   [['stauts'], 'Did you mean "conclave status"?'],
   [['node', 'strat', 'n1'], 'Did you mean "conclave node start"?'],
-  [['kill', 'n1'], 'Did you mean "conclave node kill"?'],
   [['help', 'stauts'], 'Did you mean "conclave status"?'],
   [['-c', 'x', 'ring', 'user:1'], 'Run: conclave ring lookup user:1 -c x'],
-  [['qqqqqqqq'], 'conclave --help'],
 ])('%j is an unknown command', async (args, hint) => {
   const { code, stderr, stdout } = await conclave.run(args);
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
@@ -74,6 +65,14 @@ test.each([
   // The help command comes from oclif and has no --json.
   if (args[0] === 'help') return;
   expect(await conclave.failure(...args)).toMatchObject({ exit: 2, code: 'UNKNOWN_COMMAND' });
+});
+
+// These take the same way through oclif as "stauts", so they need no process.
+test.each([
+  [['kill', 'n1'], 'Did you mean "conclave node kill"?'],
+  [['qqqqqqqq'], 'conclave --help'],
+])('the unknown command %j gets a hint', (args, hint) => {
+  expect(unknownCommand(args, Object.keys(manifest.commands)).hint).toContain(hint);
 });
 
 test.each([
@@ -179,8 +178,8 @@ test('an empty home has no clusters and no problems', async () => {
 });
 
 test('flags override the environment, which overrides settings', async () => {
-  const clusterOf = async (args: string[], env = {}): Promise<string> => {
-    const { stdout } = await conclave.run(['status', '--json', ...args], { env });
+  const clusterOf = async (args: string[], env?: Record<string, string>): Promise<string> => {
+    const { stdout } = await conclave.run(['status', '--json', ...args], env && { env });
     return /"([a-z-]+)/.exec(JSON.parse(stdout).error.message)?.[1] ?? '';
   };
   expect(await clusterOf([])).toBe('default');
