@@ -20,9 +20,9 @@ export class Computer {
   /** Sees each node before it has done anything, and may change how it behaves. */
   onNode: (node: MemoryNode) => void = () => undefined;
 
-  constructor(seed = TEST_SEED) {
+  constructor(seed = TEST_SEED, folder = HOME_FOLDER) {
     this.system = new MemorySystem(seed);
-    this.home = this.homeOf(new MemoryProcess(this.system));
+    this.home = this.homeOf(new MemoryProcess(this.system), folder);
     this.clusters = new LocalClusters(this.home, '/');
   }
 

@@ -12,12 +12,13 @@ import {
   type NodeConfiguration,
   PROCESS_FILE,
   REMOVED_CODE,
+  SURVIVOR_FILE,
   VERSION_HOLD_FILE,
 } from '../../../../src/contracts/configuration/configuration.js';
 import { writeFields } from '../../../../src/contracts/report/fields.js';
 import { PAXOS_FIELDS } from '../../../../src/contracts/report/paxos-report.js';
 import type { ProcessReport } from '../../../../src/contracts/report/process-report.js';
-import { RAFT_FIELDS } from '../../../../src/contracts/report/raft-report.js';
+import { RAFT_FIELDS, type RaftReport } from '../../../../src/contracts/report/raft-report.js';
 import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { answerAboutMembers } from '../../../../src/server/node/clients/node-commands/members.js';
 import { paxosSettings, raftSettings } from '../../../../src/server/node/open-replica.js';
@@ -49,6 +50,8 @@ export class MemoryNode extends MemoryProcess {
   loadingMs = this.system.random.of('starts').between(1, 10);
   /** The messages of other nodes do not reach it. */
   isDeaf = false;
+  /** What its status says in place of the truth. */
+  reported: Partial<RaftReport> = {};
   /** Null until it listens. */
   replica: NodeReplica | null = null;
   private isStopping = false;
@@ -91,7 +94,9 @@ export class MemoryNode extends MemoryProcess {
     if ([...this.system.processes.values()].some(({ lockedFolder }) => lockedFolder === dataFolder))
       throw new FolderLockedError(dataFolder, null);
     this.lockedFolder = dataFolder;
-    const replica = await this.open(this.host());
+    const note = join(dataFolder, SURVIVOR_FILE);
+    const replica = await this.open(this.host(), this.files.isThere(note));
+    this.files.remove(note);
     const { clientPort, peerPort } = this.address;
     if (!this.listen(clientPort, peerPort)) throw new FatalError('PORT_TAKEN', `port ${clientPort} is taken`);
     this.replica = replica;
@@ -113,13 +118,16 @@ export class MemoryNode extends MemoryProcess {
     });
   }
 
-  private open(host: Host): Promise<NodeReplica> {
+  /** Only Raft without shards can recover here, because the others would also read the data of other nodes. */
+  private open(host: Host, isSoleSurvivor: boolean): Promise<NodeReplica> {
     const { engine, sharding } = this.configuration;
     const configuration = { dataBytesMax: 2 ** 30, ...this.configuration };
     if (engine === 'paxos')
       return PaxosReplica.open({ ...paxosSettings(configuration), segmentBytes: SEGMENT_BYTES }, host);
     const settings = { ...raftSettings(configuration), segmentBytes: SEGMENT_BYTES };
-    return sharding ? ShardedReplica.open({ ...settings, sharding }, host) : RaftReplica.open(settings, host);
+    return sharding
+      ? ShardedReplica.open({ ...settings, sharding }, host)
+      : RaftReplica.open({ ...settings, isSoleSurvivor }, host);
   }
 
   private host(): Host {
@@ -214,7 +222,7 @@ export class MemoryNode extends MemoryProcess {
     };
     if (engine.kind === 'paxos') return writeFields(PAXOS_FIELDS, Object.assign(own, engine.status()));
     return engine.kind === 'raft'
-      ? writeFields(RAFT_FIELDS, Object.assign(own, engine.status(), { digest: null }))
+      ? writeFields(RAFT_FIELDS, Object.assign(own, engine.status(), { digest: null }, this.reported))
       : null;
   }
 

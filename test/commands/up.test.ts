@@ -1,0 +1,246 @@
+/** Every flag of `up`, on a computer in memory. */
+
+import { chmodSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { ENDPOINT } from '../../src/cluster/local/registry/endpoint-file.js';
+import { dies, hangs, isDeaf, once } from '../cluster/local/memory/behaviours.js';
+import { Desk, deskAfter } from '../cluster/local/memory/desk.js';
+import { temporaryFolder } from '../temporary-folder.js';
+import { testFlagCoverage } from './flag-coverage.js';
+import { testOperationFlags } from './operation-flags.js';
+
+testFlagCoverage(['up']);
+testOperationFlags('up');
+
+function fileWith(text: string): string {
+  const file = join(temporaryFolder(), 'file');
+  writeFileSync(file, text, { mode: 0o600 });
+  return file;
+}
+
+test('up creates a cluster, leaves it alone, completes it, and restarts it with its data', async () => {
+  const desk = new Desk();
+  expect(await desk.output('up')).toMatch(
+    /^Cluster "default" is up: 3 new nodes\.\n\n.*leader n1 +term 1 .* {3}quorum\n/,
+  );
+  const [first, pids] = [desk.record(), desk.pids()];
+  expect(first).toMatchObject({ engine: 'raft', formed: true, ephemeral: false, portsFixed: false });
+  await desk.ask('n1', 'SET', 'a', 'kept');
+  expect(await desk.output('up')).toContain('Cluster "default" is already running.');
+  expect(desk.pids()).toEqual(pids);
+  desk.node('n3').signal('SIGKILL');
+  expect(await desk.output('up')).toContain('Started n3; the rest');
+  expect(await desk.output('down', 'up')).toContain('is up again, with its data');
+  expect(desk.record()).toEqual({ ...first, runs: { n1: 2, n2: 2, n3: 3 } });
+  expect(await desk.ask('n3', 'GET', 'a')).toBe('kept');
+});
+
+test.for([1, 2, 5])('up --nodes %i starts that many, which take a write', async (count) => {
+  const desk = new Desk();
+  expect((await desk.json(`up --nodes ${count}`)).nodes).toHaveLength(count);
+  expect(desk.running()).toHaveLength(count);
+  await desk.ask('n1', 'SET', 'a', '1');
+});
+
+test.for([
+  ['--engine paxos', { engine: 'paxos' }],
+  ['--shards 2', { sharding: { shards: 2, replicas: 3, redirects: false } }],
+  ['--shards 2 --replicas 1 --redirects', { sharding: { shards: 2, replicas: 1, redirects: true } }],
+  ['--ephemeral', { ephemeral: true }],
+  ['--base-port 20000', { members: [{ clientPort: 20_000, peerPort: 20_100 }] }],
+] as const)('up %s shapes a new cluster, and is refused for an existing one', async ([flags, expected]) => {
+  const desk = await deskAfter(`up --nodes 1 ${flags}`, 'up --nodes 1 -c plain', 'down -c plain');
+  expect(desk.record()).toMatchObject(expected);
+  expect(desk.node('n1').configuration).toMatchObject(expected);
+  await desk.fails(`up ${flags} -c plain`, 'CLUSTER_DIFFERS', 2);
+  expect(desk.running('plain')).toEqual([]);
+});
+
+test.for([
+  ['--heartbeat 20', { heartbeatMs: 20, electionTimeoutMs: 120 }],
+  ['--election-timeout 80', { heartbeatMs: 40, electionTimeoutMs: 80 }],
+  ['--tempo slow', { heartbeatMs: 1000, electionTimeoutMs: 5000, messageDelayMs: 500 }],
+  ['--max-memory 2mb', { dataBytesMax: 2 * 2 ** 20 }],
+  ['--notify-keyspace-events Ex', { keyspaceEvents: 'Ex' }],
+  ['--no-sync', { sync: false }],
+  ['--lease-reads', { leaseReads: true }],
+  ['--adaptive-heartbeat', { adaptiveHeartbeat: true }],
+  ['--no-keep-past', { keepsPast: false }],
+] as const)(
+  'up %s applies to a new or stopped cluster, but not to a running one',
+  async ([flags, expected]) => {
+    const desk = await deskAfter('up --nodes 1');
+    await desk.fails(`up ${flags}`, 'CLUSTER_DIFFERS', 2);
+    await desk.output('down', `up ${flags}`, `up --nodes 1 ${flags} -c new`);
+    for (const cluster of ['default', 'new']) {
+      expect(desk.record(cluster)).toMatchObject(expected);
+      expect(desk.node('n1', cluster).configuration).toMatchObject(expected);
+    }
+  },
+);
+
+test('up does not resize a cluster, and names the command that does', async () => {
+  const desk = await deskAfter('up --nodes 2', 'up --nodes 2');
+  expect((await desk.fails('up --nodes 5', 'CLUSTER_DIFFERS', 2)).hint).toMatch(/node add 3$/);
+  expect((await desk.fails('up --nodes 1', 'CLUSTER_DIFFERS', 2)).hint).toMatch(/node remove n2$/);
+});
+
+test('up says once that a setting has no effect on the engine', async () => {
+  const desk = new Desk();
+  expect((await desk.type('up --nodes 1 --engine paxos --lease-reads')).stderr).toContain('has no effect');
+  expect((await desk.type('up --lease-reads')).stderr).toBe('');
+});
+
+test('up --endpoint, --port and --standalone change the endpoint until --no-endpoint', async () => {
+  const desk = await deskAfter('up --nodes 1');
+  expect(await desk.output('up --endpoint')).toContain('was started.');
+  expect(desk.running()).toEqual([ENDPOINT, 'n1']);
+  expect(await desk.output('up --port 20000')).toMatch(/was restarted.*endpoint 127.0.0.1:20000 +running/s);
+  await desk.output('up --standalone', 'down');
+  expect((await desk.json('up')).endpoint).toMatchObject({ port: 20_000, standalone: true, reachable: true });
+  expect(await desk.output('up --no-standalone')).not.toContain('standalone');
+  expect(await desk.output('up --no-endpoint')).toContain('was removed.');
+  expect(desk.running()).toEqual(['n1']);
+});
+
+test('up --bind opens the endpoint only with a password', async () => {
+  const desk = new Desk();
+  expect(await desk.type('up --bind 0.0.0.0')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('password'),
+  });
+  expect(desk.clusters.names()).toEqual([]);
+  expect(await desk.output(`up --nodes 1 --bind 0.0.0.0 --password-file ${fileWith('secret')}`)).toContain(
+    'bound to 0.0.0.0',
+  );
+});
+
+test('up --password-file sets the password, and replaces only that of a stopped cluster', async () => {
+  const [first, second] = [
+    `up --nodes 1 --password-file ${fileWith('first\n')}`,
+    `up --password-file ${fileWith('second')}`,
+  ];
+  const desk = await deskAfter(first);
+  expect(desk.node('n1').configuration.password).toBe('first');
+  await desk.ask('n1', 'SET', 'a', 'kept');
+  expect((await desk.fails(second, 'CLUSTER_DIFFERS', 2)).hint).toContain('conclave down');
+  expect(await desk.output(first)).toMatch(/already running.* password\n.*--askpass/s);
+  await desk.output('down', second, 'down', 'up');
+  expect(desk.node('n1').configuration.password).toBe('second');
+  expect(await desk.ask('n1', 'GET', 'a')).toBe('kept');
+});
+
+test('up refuses an empty password file, and warns of one that others can read', async () => {
+  const [desk, file] = [new Desk(), fileWith('secret')];
+  await desk.fails(`up --password-file ${fileWith('')}`, 'BAD_PASSWORD_FILE', 2);
+  expect(desk.pids()).toEqual([]);
+  expect(await desk.type(`up --nodes 1 --password-file ${file}`)).toMatchObject({ code: 0, stderr: '' });
+  chmodSync(file, 0o644);
+  expect(await desk.type(`up --password-file ${file}`)).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining(`Run: chmod 600 ${file}`),
+  });
+});
+
+test('up takes only the settings of a new cluster from the environment', async () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv('CONCLAVE_NODES', '1').stubEnv('CONCLAVE_PASSWORD_FILE', fileWith('secret'));
+  const desk = await deskAfter('up');
+  vi.stubEnv('CONCLAVE_NODES', '2').stubEnv('CONCLAVE_PASSWORD_FILE', '/nowhere');
+  await desk.output('up');
+  expect(desk.record()).toMatchObject({ password: 'secret', members: [{ id: 'n1' }] });
+  expect((await desk.fails('up -c new', 'BAD_PASSWORD_FILE', 2)).message).toContain(
+    '/nowhere cannot be read',
+  );
+});
+
+test('up --dry-run lists the steps, such as the load of --data, and changes nothing', async () => {
+  const desk = new Desk();
+  expect(await desk.output('up --dry-run --nodes 2 --data /a.redis --data /b.redis')).toBe(
+    '1. Create the raft cluster "default" with 2 nodes.\n2. Start n1, n2.\n3. Load /a.redis and /b.redis.\nNothing was changed.\n',
+  );
+  expect(desk.clusters.names()).toEqual([]);
+  await desk.output('up --nodes 1');
+  expect(await desk.type('up --dry-run --nodes 2')).toMatchObject({
+    code: 2,
+    stdout: expect.stringContaining('--nodes would make the start fail'),
+  });
+});
+
+test('up --data checks its files before a node starts', async () => {
+  const desk = new Desk();
+  desk.onNode = vi.fn(dies);
+  expect(await desk.type(`up --data ${fileWith('NONSENSE a\n')}`)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('NONSENSE'),
+  });
+  expect(desk.onNode).not.toHaveBeenCalled();
+});
+
+test('up --etcd-binary chooses the program of etcd', async () => {
+  const desk = new Desk();
+  expect((await desk.fails('up --engine etcd --etcd-binary /nowhere', 'ETCD_NOT_FOUND')).message).toContain(
+    '/nowhere',
+  );
+  desk.onNode = hangs;
+  await desk.output(`up --nodes 1 --engine etcd --no-wait --etcd-binary ${process.execPath}`);
+  expect(desk.record().etcdProgram).toBe(process.execPath);
+  await desk.output('down', 'up --no-wait --etcd-binary /bin/sh');
+  expect(desk.record().etcdProgram).toBe('/bin/sh');
+});
+
+test('up --no-wait returns without a quorum, and the cluster becomes healthy later', async () => {
+  const desk = new Desk();
+  expect(await desk.json('up --no-wait --nodes 2')).toMatchObject({ quorum: false, leader: null });
+  expect(desk.record().formed).toBe(false);
+  await desk.output('wait --for healthy', 'down');
+  expect(await desk.json('up --no-wait')).toMatchObject({ quorum: false, leader: null });
+  await desk.output('wait --for healthy');
+});
+
+test('up --timeout limits the wait for a leader', async () => {
+  const desk = new Desk();
+  desk.onNode = isDeaf;
+  expect((await desk.fails('up --nodes 2 --timeout 200ms', 'NO_LEADER')).tookMs).toBeLessThan(1000);
+  expect(desk.pids()).toEqual([]);
+});
+
+test('up removes a new cluster whose node exits, unless --no-rollback keeps it', async () => {
+  const desk = new Desk();
+  desk.behave({ n2: dies });
+  const { hint, message } = await desk.fails('up --endpoint', 'NODE_DID_NOT_START');
+  expect(message).toMatch(/n2 exited during startup \(exit code 3\).*\n.*terribly wrong/);
+  expect(hint).toContain('--no-rollback');
+  expect([desk.pids(), desk.files.listFolder(desk.home.folder)]).toEqual([[], []]);
+  await desk.fails('up --no-rollback', 'NODE_DID_NOT_START');
+  expect(desk.running()).toEqual(['n1', 'n3']);
+  expect(await desk.output('logs n2')).toContain('terribly wrong');
+});
+
+test('an interrupted up removes a new cluster', async () => {
+  const desk = new Desk();
+  desk.behave({ n1: hangs });
+  expect(await desk.interrupt('up')).toMatchObject({
+    code: 130,
+    stderr: expect.stringContaining('rolled back'),
+  });
+  expect([desk.pids(), desk.files.listFolder(desk.home.folder)]).toEqual([[], []]);
+});
+
+test.for([
+  ['down', []],
+  ['node stop n2', ['n1']],
+] as const)(
+  'after %s, an interrupted up stops only what it has started, and keeps the data',
+  async ([line, running]) => {
+    const desk = await deskAfter('up --nodes 2');
+    await desk.ask('n1', 'SET', 'a', 'kept');
+    await desk.output(line);
+    desk.behave({ n2: once(hangs) });
+    expect((await desk.interrupt('up')).code).toBe(130);
+    expect(desk.running()).toEqual(running);
+    await desk.output('up');
+    expect(await desk.ask('n2', 'GET', 'a')).toBe('kept');
+  },
+);

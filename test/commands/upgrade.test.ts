@@ -1,0 +1,89 @@
+/** `upgrade`, on a computer in memory whose nodes claim to be of another release. */
+
+import { expect, test } from 'vitest';
+import { dies, hangs, isDeaf, once } from '../cluster/local/memory/behaviours.js';
+import { Desk } from '../cluster/local/memory/desk.js';
+import { INSTALLED_RELEASE } from '../cluster/local/memory/node.js';
+import { testFlagCoverage } from './flag-coverage.js';
+import { testOperationFlags } from './operation-flags.js';
+
+const EARLIER = { version: '0.9.0', clusterVersion: INSTALLED_RELEASE.clusterVersion - 1 };
+
+testFlagCoverage(['upgrade']);
+testOperationFlags('upgrade');
+
+async function clusterOf(release: typeof EARLIER, ...lines: readonly string[]): Promise<Desk> {
+  const desk = new Desk();
+  desk.onNode = (node) => Object.assign(node, { release });
+  await desk.output(...lines);
+  desk.behave({});
+  return desk;
+}
+
+test('upgrade restarts the endpoint, then nodes that are down, and the leader last', async () => {
+  const desk = await clusterOf(EARLIER, 'up --endpoint', 'node stop n3');
+  const before = desk.pids();
+  expect(await desk.output('status')).toContain('Run: conclave upgrade');
+  expect(await desk.output('upgrade')).toMatch(
+    /^Restarting the endpoint.*\nStarting n3.\nUpgrading n2 \(1 of 2\).\nUpgrading the leader n1 .*now runs/s,
+  );
+  const after = desk.pids();
+  expect(after.filter((pid) => !before.includes(pid))).toHaveLength(4);
+  expect(await desk.column('versions')).toEqual(
+    Array(3).fill({ conclave: INSTALLED_RELEASE.version, cluster: INSTALLED_RELEASE.clusterVersion }),
+  );
+  expect(await desk.output('upgrade')).toContain('already runs');
+  expect(desk.pids()).toEqual(after);
+});
+
+test('upgrade does not begin while a node is paused or cut off', async () => {
+  const desk = await clusterOf(EARLIER, 'up', 'node pause n3');
+  const pids = desk.pids();
+  expect((await desk.fails('upgrade', 'UNREACHABLE')).hint).toContain('node resume n3');
+  await desk.output('node resume n3');
+  isDeaf(desk.node('n3'));
+  await desk.fails('upgrade --timeout 50ms', 'TIMEOUT');
+  expect(desk.pids()).toEqual(pids);
+  expect(await desk.json('status')).not.toHaveProperty('unfinished');
+});
+
+test('upgrade stops at a node that does not come back, and the next one finishes', async () => {
+  const desk = await clusterOf(EARLIER, 'up');
+  desk.behave({ n2: once(dies) });
+  await desk.fails('upgrade', 'NODE_DID_NOT_START');
+  expect(await desk.json('status')).toMatchObject({ unfinished: [{ command: 'conclave upgrade' }] });
+  expect(await desk.outcomes('upgrade')).toBe('n2 started, n3 upgraded, n1 upgraded');
+});
+
+test('upgrade never goes back to an earlier version', async () => {
+  const desk = await clusterOf({ ...INSTALLED_RELEASE, version: '99.0.0' }, 'up --nodes 1');
+  expect(await desk.type('upgrade')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('cannot go back'),
+  });
+});
+
+test('upgrade leaves a stopped cluster to its next start', async () => {
+  const desk = await clusterOf(EARLIER, 'up --nodes 1', 'down');
+  expect(await desk.json('upgrade')).toMatchObject({ outcome: 'not running' });
+  expect(desk.pids()).toEqual([]);
+  expect(await desk.json('up')).toMatchObject({ upgraded: true });
+});
+
+test('upgrade passes --yes on to the step for the prefix in etcd, which --keep-layout leaves out', async () => {
+  const desk = new Desk();
+  desk.onNode = hangs;
+  await desk.output(`up --nodes 1 --engine etcd --no-wait --etcd-binary ${process.execPath}`, 'down');
+  expect(await desk.output('upgrade')).toContain('run: conclave upgrade\n');
+  expect(await desk.output('upgrade --yes')).toContain('run: conclave upgrade --yes\n');
+  expect(await desk.output('upgrade --keep-layout')).not.toContain('prefix');
+});
+
+test('no node starts or joins beside one of the first release, so upgrade restarts them together', async () => {
+  const desk = await clusterOf(EARLIER, 'up --nodes 2');
+  for (const { file } of [desk.node('n1'), desk.node('n2')])
+    desk.files.save(file, JSON.stringify({ ...Object(desk.files.readJson(file)), founders: undefined }));
+  for (const line of ['node restart n1', 'node add']) await desk.fails(line, 'UPGRADE_NEEDED');
+  expect(desk.running()).toEqual(['n1', 'n2']);
+  expect(await desk.output('upgrade')).toMatch(/not served for a moment.*\nStopping and starting all nodes/);
+});
