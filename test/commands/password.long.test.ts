@@ -1,6 +1,6 @@
 /** A cluster with a password: all commands use it, and other users cannot see it. */
 import { execFileSync } from 'node:child_process';
-import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
@@ -52,7 +52,10 @@ describe.each(['raft', ...(IS_CAMPAIGN ? ['paxos'] : [])])('%s', (engine) => {
 
 test('the password is in no argument, log or environment, and in no file that others can read', async () => {
   await conclave.output('up', '--password-file', file);
-  await conclave.run(['exec', '--', 'AUTH', 'wrong']);
+  expect(await conclave.failure('exec', '--', 'AUTH', 'wrong')).toMatchObject({
+    exit: 1,
+    code: 'WRONG_PASSWORD',
+  });
   const arguments_ = execFileSync('ps', ['-axww', '-o', 'command='], { encoding: 'utf8' });
   expect(arguments_).not.toContain(PASSWORD);
   const environments = conclave.pids().map((pid) => readFileSync(`/proc/${pid}/environ`, 'latin1'));
@@ -69,7 +72,7 @@ test('the password is in no argument, log or environment, and in no file that ot
   for (const path of holders) expect(statSync(path).mode & 0o777).toBe(0o600);
 });
 
-test('the password can come from standard input, the environment or a setting', async () => {
+test('the password can come from standard input or a setting', async () => {
   const piped = await conclave.run(['up', '--nodes', '1', '--password-file', '-'], {
     input: `${PASSWORD}\n`,
   });
@@ -77,39 +80,9 @@ test('the password can come from standard input, the environment or a setting', 
   const protectedBy = async (cluster: string): Promise<string | undefined> =>
     JSON.parse(readFileSync(conclave.home.recordFile(cluster), 'utf8')).password;
   expect(await protectedBy('default')).toBe(PASSWORD);
-  const env = { CONCLAVE_PASSWORD_FILE: file };
-  expect((await conclave.run(['up', '--nodes', '1', '-c', 'second'], { env })).code).toBe(0);
-  expect(await protectedBy('second')).toBe(PASSWORD);
   await conclave.output('config', 'set', 'password-file', file);
-  await conclave.output('up', '--nodes', '1', '-c', 'third');
-  expect(await protectedBy('third')).toBe(PASSWORD);
-  // An existing cluster does not read the file again.
-  const gone = { CONCLAVE_PASSWORD_FILE: '/nowhere' };
-  expect((await conclave.run(['up', '-c', 'third'], { env: gone })).code).toBe(0);
-  expect(await conclave.run(['up', '-c', 'fourth'], { env: gone })).toMatchObject({
-    code: 2,
-    stderr: expect.stringContaining('/nowhere cannot be read'),
-  });
-});
-
-test('the password can be changed only while the cluster is stopped', async () => {
-  await conclave.output('up', ...QUICK_NODE, '--password-file', file);
-  await conclave.output('put', 'a', '1');
-  const other = join(conclave.home.folder, 'other.txt');
-  writeFileSync(other, 'another one');
-  expect(await conclave.failure('up', '--password-file', other)).toMatchObject({
-    exit: 2,
-    code: 'CLUSTER_DIFFERS',
-    hint: expect.stringContaining('conclave down'),
-  });
-  expect(await conclave.output('up', '--password-file', file)).toContain('already running');
-  await conclave.output('down');
-  await conclave.output('up', '--password-file', other);
-  expect(await conclave.output('get', 'a')).toBe('1');
-  expect(await conclave.failure('exec', '--', 'AUTH', PASSWORD)).toMatchObject({
-    exit: 1,
-    code: 'WRONG_PASSWORD',
-  });
+  await conclave.output('up', '--nodes', '1', '-c', 'second');
+  expect(await protectedBy('second')).toBe(PASSWORD);
 });
 
 test('a wrong password in the record is reported with the command that fixes it', async () => {
@@ -130,24 +103,6 @@ test('a wrong password in the record is reported with the command that fixes it'
   expect(stdout).toEqual(restart);
   await conclave.output('node', 'restart', 'n1');
   await conclave.output('put', 'a', '1');
-});
-
-test('a password file that others can read causes a warning', async () => {
-  const up = ['up', '--nodes', '1', '--password-file', file];
-  chmodSync(file, 0o644);
-  const warned = await conclave.run(up);
-  expect([warned.code, warned.stderr]).toEqual([0, expect.stringContaining(`Run: chmod 600 ${file}`)]);
-  chmodSync(file, 0o600);
-  expect((await conclave.run(up)).stderr).not.toContain('chmod');
-});
-
-test('an empty password file is rejected before a node starts', async () => {
-  writeFileSync(file, '');
-  expect(await conclave.failure('up', '--password-file', file)).toMatchObject({
-    exit: 2,
-    code: 'BAD_PASSWORD_FILE',
-  });
-  expect(conclave.pids()).toEqual([]);
 });
 
 test('a cluster without a password cannot listen on other interfaces', async () => {

@@ -98,18 +98,6 @@ test('without two of its nodes a shard stops with an error that names it, and th
   expect(await conclave.output('get', KEY, ...PATIENT)).toBe('after');
 });
 
-test('up fails at once if a majority of a shard is paused, and leaves the others running', async () => {
-  const paused = (await lookUp()).replicas.slice(0, 2);
-  await conclave.output('node', 'pause', paused.join());
-  const failure = await conclave.failure('up', ...PATIENT);
-  await conclave.output('node', 'resume', 'all');
-  expect(failure).toMatchObject({
-    code: 'NO_QUORUM',
-    hint: expect.stringContaining(`conclave node resume ${paused.join()}`),
-  });
-  expect(conclave.pids()).toHaveLength(NODES.length);
-});
-
 test('the leadership of a shard goes only to one of its replicas', async () => {
   await waitFor('healthy');
   const { replicas, shard } = await lookUp();

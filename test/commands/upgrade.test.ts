@@ -1,6 +1,7 @@
 /** `upgrade`, on a computer in memory whose nodes claim to be of another release. */
 
 import { expect, test } from 'vitest';
+import { upgradeCluster } from '../../src/cluster/local/upgrade/upgrade.js';
 import { dies, hangs, isDeaf, once } from '../cluster/local/memory/behaviours.js';
 import { Desk } from '../cluster/local/memory/desk.js';
 import { INSTALLED_RELEASE } from '../cluster/local/memory/node.js';
@@ -86,4 +87,14 @@ test('no node starts or joins beside one of the first release, so upgrade restar
   for (const line of ['node restart n1', 'node add']) await desk.fails(line, 'UPGRADE_NEEDED');
   expect(desk.running()).toEqual(['n1', 'n2']);
   expect(await desk.output('upgrade')).toMatch(/not served for a moment.*\nStopping and starting all nodes/);
+});
+
+test('a command that only wakes a cluster leaves its data to upgrade', async () => {
+  const desk = await clusterOf(EARLIER, 'up --nodes 1', 'down');
+  const request = { name: 'default', settings: {}, purpose: 'wake', wait: true, rollback: true } as const;
+  await desk.clusters.up(request, { timeoutMs: 5000, isPatient: true });
+  expect(await desk.column('versions')).toMatchObject([{ cluster: EARLIER.clusterVersion }]);
+  // The command would also start a watchdog, which is a real process.
+  await upgradeCluster(desk.home, 'default', { timeoutMs: 5000 }, () => undefined);
+  expect(await desk.column('versions')).toMatchObject([{ cluster: INSTALLED_RELEASE.clusterVersion }]);
 });

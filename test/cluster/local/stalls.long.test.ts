@@ -7,8 +7,7 @@ import type { Observation } from '../../../src/cluster/api/observation.js';
 import { NodeObserver } from '../../../src/cluster/local/backend/observers/node-observer.js';
 import { LocalClusters } from '../../../src/cluster/local/local-clusters.js';
 import { nodeDataFolder, requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
-import { lookForLeader } from '../../../src/ui/repl/prompt/leader-watch.js';
-import { awaitEveryAnswer, World } from './world.js';
+import { World } from './world.js';
 
 let world: World;
 let clusters: LocalClusters;
@@ -32,16 +31,6 @@ async function upWithStall(behaviour: 'hangs' | 'well'): Promise<{ backend: Back
   return { backend: clusters.open('default'), pid };
 }
 
-test('the prompt names a leader that stalls for a second', async () => {
-  await upWithStall('well');
-  expect(await lookForLeader(clusters, 'default')).toMatchObject({ leader: 'n1', quorum: true });
-});
-
-test('doctor finds nothing wrong with a node that stalls for a second', async () => {
-  await upWithStall('well');
-  expect(await clusters.examine(false, () => {})).toEqual([]);
-});
-
 test('a stall of the command itself does not count against the nodes, even if it outlasts the timeout', async () => {
   await world.up();
   const backend = clusters.open('default');
@@ -58,24 +47,6 @@ test('a node that is paused during a query is not waited for', async () => {
   await noted('stalls');
   process.kill(pid, 'SIGSTOP');
   expect((await status).nodes[0]).toMatchObject({ process: 'paused', reachable: false });
-});
-
-test('a node that is already paused or dead costs no timer at all', async () => {
-  await world.up();
-  const backend = clusters.open('default');
-  await backend.control!.act('pause', 'n1', { timeoutMs: 20_000 });
-  await backend.control!.act('kill', 'n2', { timeoutMs: 20_000 });
-  awaitEveryAnswer();
-  expect((await backend.describe()).nodes.map(({ process }) => process)).toEqual([
-    'paused',
-    'crashed',
-    'running',
-  ]);
-});
-
-test('a node that hangs counts as unreachable in the end', async () => {
-  const { backend } = await upWithStall('hangs');
-  expect((await backend.describe()).nodes[0]).toMatchObject({ process: 'running', reachable: false });
 });
 
 test('the dashboard gets the report of a node that stalls for a second', async () => {

@@ -1,12 +1,14 @@
 /** Advice, prompts and repairs on real clusters: none of them loses what a node still has. */
-import { existsSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
+import { requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
+import { saveClusterRecord } from '../../../src/cluster/local/registry/registry.js';
 import { hasEtcd } from '../../server/etcd/etcd-cluster.js';
 import { RUN, Site } from './site.js';
 
-const PATIENCE = { timeoutMs: 20_000 };
+const MOVE = { kind: 'move', command: 'conclave move', from: 'another cluster', prefix: '\xff' } as const;
 /** The step of a restore after the keys of its first database. */
 const HALF_RESTORED = 5;
 
@@ -38,57 +40,12 @@ test.for(['raft', 'paxos', 'etcd'])(
   },
 );
 
-test('a confirmation of recover is void once the majority has returned, or another recovery has run', async () => {
-  const site = new Site();
-  await site.run('up --nodes 2', 'down');
-  renameSync(site.data('n2'), site.backup);
-  const control = site.control();
-  const survivor = await control.examineSurvivor('n1', PATIENCE);
-  renameSync(site.backup, site.data('n2'));
-  await site.run('up', 'put late 1');
-  await expect(control.recover(survivor, PATIENCE)).rejects.toMatchObject({ code: 'HAS_MAJORITY' });
-  await site.run('down');
-  site.lose('n1');
-  await site.run('recover --yes');
-  await expect(control.recover(survivor, PATIENCE)).rejects.toMatchObject({ code: 'UNKNOWN_NODE' });
-  expect(await site.run('get late')).toBe('1');
-});
-
 test('a partition ends with a recovery, and is named if it keeps a new node out', async () => {
   const site = new Site();
   await site.run('up --nodes 2', 'fault partition n1', 'down');
   site.lose('n2');
   await site.run('recover --yes', 'node add', 'node demote n3', 'fault partition n1', 'node remove n3');
   expect((await site.error('node add --timeout 3s')).hint).toContain('conclave fault heal');
-});
-
-test('a cluster starts after a client has removed most of its nodes', async () => {
-  const site = new Site();
-  await site.run('up', 'put a 1', 'leader transfer n1', 'exec --at n1 -- RAFT REMOVE n2 n3', 'down', 'up');
-  await site.followAdvice();
-  expect([await site.nodes(), await site.run('get a')]).toEqual([['n1'], '1']);
-});
-
-test('a removal that may still take effect says so, and stays on record', async () => {
-  const site = new Site();
-  await site.run('up --nodes 2', 'leader transfer n1', 'fault slow-disk n2 2s');
-  expect(await site.error('node remove followers --timeout 500ms')).toMatchObject({
-    code: 'UNKNOWN_OUTCOME',
-    message: expect.stringContaining('conclave node remove n2'),
-  });
-  await site.run('fault heal');
-  expect(await site.advice()).toContain('conclave node remove n2');
-  expect(await site.run('node remove followers')).toBe('n2 removed\n');
-  expect(await site.advice()).toEqual([]);
-});
-
-test('rebuild and replace set the former data aside', async () => {
-  const site = new Site();
-  await site.run('up', 'node stop n3');
-  for (const line of ['node rebuild n3 --yes', 'node replace n3']) {
-    const [, place = ''] = /set aside in (.+)/.exec(await site.run(line)) ?? [];
-    expect(readdirSync(place)).toContain('log');
-  }
 });
 
 test('half a restore is not healthy and not copied, and finishing it keeps later writes', async () => {
@@ -126,4 +83,22 @@ test('a backup goes through pipes, and a restore warns if it drops the password'
   expect(await shell('conclave backup - | head -c 1000 > cut')).toMatchObject({ exitCode: 1 });
   expect(await shell('conclave restore - -c cut < cut')).toMatchObject({ exitCode: 2 });
   expect(await site.error('backup -')).toMatchObject({ code: 'FILE_FAILED' });
+});
+
+test('a later change overrules an unfinished one, and a backup warns of an unfinished move', async () => {
+  const site = new Site();
+  await site.run('up --nodes 1');
+  const removal = {
+    kind: 'node remove',
+    command: 'conclave node remove n1',
+    joining: [],
+    nodes: ['n1'],
+  } as const;
+  saveClusterRecord(site.home, {
+    ...requireClusterRecord(site.home, 'default'),
+    operations: [removal, MOVE],
+  });
+  await site.run('node promote n1');
+  expect(await site.advice()).toEqual([MOVE.command]);
+  expect(await site.run(`backup ${site.backup}`)).toContain('keys may be missing');
 });

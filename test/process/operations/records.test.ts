@@ -94,21 +94,3 @@ test('a damaged node of two is not advised to wipe the other one', () => {
 test('a record of format 1 is saved in a format that earlier releases refuse', () => {
   expect(requireClusterRecord(siteWith({ version: 1 }).home, 'default').version).toBeGreaterThan(1);
 });
-
-test('a later change overrules an unfinished one, and a backup warns of an unfinished move', async () => {
-  const site = new Site();
-  await site.run('up --nodes 1');
-  const removal = {
-    kind: 'node remove',
-    command: 'conclave node remove n1',
-    joining: [],
-    nodes: ['n1'],
-  } as const;
-  saveClusterRecord(site.home, {
-    ...requireClusterRecord(site.home, 'default'),
-    operations: [removal, MOVE],
-  });
-  await site.run('node promote n1');
-  expect(await site.advice()).toEqual([MOVE.command]);
-  expect(await site.run(`backup ${site.backup}`)).toContain('keys may be missing');
-});
