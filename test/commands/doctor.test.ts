@@ -110,9 +110,9 @@ test('doctor does not promise to repair the ports of etcd, which cannot change',
 });
 
 test('doctor starts an endpoint that has crashed, unless its port is taken', async () => {
-  const desk = await deskAfter('up --nodes 1 --port 20000');
-  desk.system.listenerOn(20_000)?.signal('SIGKILL');
-  const program = desk.occupy(20_000);
+  const desk = await deskAfter('up --nodes 1 --port 4000');
+  desk.system.listenerOn(4000)?.signal('SIGKILL');
+  const program = desk.occupy(4000);
   expect(await kinds(desk)).toEqual(['taken port']);
   program.signal('SIGKILL');
   await expectRepaired(desk, 'failed endpoint');

@@ -85,8 +85,8 @@ test('wait --for returns only once its condition holds', async () => {
 });
 
 test('wait gives the endpoint of its --cluster up to --timeout, and reports it with --json', async () => {
-  const desk = await deskAfter('up --nodes 1 --port 20000 -c other', 'wait --for healthy -c other');
-  desk.system.listenerOn(20_000)?.signal('SIGKILL');
+  const desk = await deskAfter('up --nodes 1 --port 4000 -c other', 'wait --for healthy -c other');
+  desk.system.listenerOn(4000)?.signal('SIGKILL');
   const { message, tookMs } = await desk.fails(
     'wait --for healthy --cluster other --timeout 250ms',
     'TIMEOUT',
@@ -116,8 +116,8 @@ test('leader show does not name a leader that no majority confirms, nor wait bey
 });
 
 test('ls counts running and paused nodes, as text and with --json', async () => {
-  const desk = await deskAfter('up --base-port 20000');
-  expect(await desk.output('ls')).toMatch(/default +running +3\/3 +raft +20000-20002\n/);
+  const desk = await deskAfter('up --base-port 4000');
+  expect(await desk.output('ls')).toMatch(/default +running +3\/3 +raft +4000-4002\n/);
   expect(await desk.output('node pause n1', 'ls')).toMatch(/default +1 paused +2\/3/);
   expect(await desk.json('ls')).toMatchObject({ clusters: [{ running: 2, paused: 1, nodes: 3 }] });
   expect(await desk.output('node pause all', 'ls')).toMatch(/default +paused +0\/3/);

@@ -48,7 +48,7 @@ test.for([
   ['--shards 2', { sharding: { shards: 2, replicas: 3, redirects: false } }],
   ['--shards 2 --replicas 1 --redirects', { sharding: { shards: 2, replicas: 1, redirects: true } }],
   ['--ephemeral', { ephemeral: true }],
-  ['--base-port 20000', { members: [{ clientPort: 20_000, peerPort: 20_100 }] }],
+  ['--base-port 4000', { members: [{ clientPort: 4000, peerPort: 4100 }] }],
 ] as const)('up %s shapes a new cluster, and is refused for an existing one', async ([flags, expected]) => {
   const desk = await deskAfter(`up --nodes 1 ${flags}`, 'up --nodes 1 -c plain', 'down -c plain');
   expect(desk.record()).toMatchObject(expected);
@@ -96,9 +96,9 @@ test('up --endpoint, --port and --standalone change the endpoint until --no-endp
   const desk = await deskAfter('up --nodes 1');
   expect(await desk.output('up --endpoint')).toContain('was started.');
   expect(desk.running()).toEqual([ENDPOINT, 'n1']);
-  expect(await desk.output('up --port 20000')).toMatch(/was restarted.*endpoint 127.0.0.1:20000 +running/s);
+  expect(await desk.output('up --port 4000')).toMatch(/was restarted.*endpoint 127.0.0.1:4000 +running/s);
   await desk.output('up --standalone', 'down');
-  expect((await desk.json('up')).endpoint).toMatchObject({ port: 20_000, standalone: true, reachable: true });
+  expect((await desk.json('up')).endpoint).toMatchObject({ port: 4000, standalone: true, reachable: true });
   expect(await desk.output('up --no-standalone')).not.toContain('standalone');
   expect(await desk.output('up --no-endpoint')).toContain('was removed.');
   expect(desk.running()).toEqual(['n1']);

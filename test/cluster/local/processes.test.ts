@@ -95,8 +95,8 @@ test('a start waits for the end of a node that is stopping', async () => {
 });
 
 test('the endpoint starts with a node, and up resumes it or replaces one that hangs', async () => {
-  const desk = await deskAfter('up --nodes 1 --port 20000', 'down', 'node start n1');
-  const endpoint = desk.system.listenerOn(20_000)!;
+  const desk = await deskAfter('up --nodes 1 --port 4000', 'down', 'node start n1');
+  const endpoint = desk.system.listenerOn(4000)!;
   endpoint.signal('SIGSTOP');
   expect(await desk.output('status')).toContain('Applications are not served');
   expect(await desk.output('up')).toContain('was resumed');
@@ -108,14 +108,14 @@ test('the endpoint starts with a node, and up resumes it or replaces one that ha
 
 test('an endpoint keeps its port if the new one belongs to a stopped cluster or fails', async () => {
   const desk = await deskAfter(
-    'up --nodes 1 --port 20000',
-    'up --nodes 1 --base-port 20001 -c other',
+    'up --nodes 1 --port 4000',
+    'up --nodes 1 --base-port 4001 -c other',
     'down -c other',
   );
-  await desk.fails('up --port 20001', 'PORT_TAKEN');
-  desk.system.listenerOn(20_000)?.onExit.add(() => desk.occupy(20_002));
-  await desk.fails('up --port 20002', 'PORT_TAKEN');
-  expect((await desk.json('status')).endpoint).toMatchObject({ port: 20_000, reachable: true });
+  await desk.fails('up --port 4001', 'PORT_TAKEN');
+  desk.system.listenerOn(4000)?.onExit.add(() => desk.occupy(4002));
+  await desk.fails('up --port 4002', 'PORT_TAKEN');
+  expect((await desk.json('status')).endpoint).toMatchObject({ port: 4000, reachable: true });
 });
 
 test('a cluster of dev rests once its last user has left, unless up has taken it over', async () => {

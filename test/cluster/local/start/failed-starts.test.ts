@@ -23,11 +23,11 @@ describe('a new cluster', () => {
   test('never leaves the ports that the user chose', async () => {
     const desk = new Desk();
     desk.behave({ n2: once(failsWith('PORT_TAKEN')) });
-    expect((await desk.fails('up --base-port 20000', 'PORT_TAKEN')).message).toContain('n2');
-    await desk.fails('up --base-port 20000 --port 20001', 'BAD_PORT', 2);
-    for (const port of [20_001, 20_100]) {
+    expect((await desk.fails('up --base-port 4000', 'PORT_TAKEN')).message).toContain('n2');
+    await desk.fails('up --base-port 4000 --port 4001', 'BAD_PORT', 2);
+    for (const port of [4001, 4100]) {
       const program = desk.occupy(port);
-      expect((await desk.fails('up --base-port 20000', 'PORT_TAKEN')).message).toContain(port);
+      expect((await desk.fails('up --base-port 4000', 'PORT_TAKEN')).message).toContain(port);
       expect((await desk.fails(`up --port ${port}`, 'PORT_TAKEN')).message).toContain('Nothing was started');
       program.signal('SIGKILL');
     }
@@ -120,11 +120,11 @@ describe('up of an existing cluster', () => {
   });
 
   test('keeps its ports if one is taken, and its nodes if only the endpoint fails', async () => {
-    const desk = await deskAfter('up --nodes 1 --port 20000', 'down');
+    const desk = await deskAfter('up --nodes 1 --port 4000', 'down');
     const program = desk.occupy(desk.record().members[0]!.clientPort);
     expect((await desk.fails('up', 'PORT_TAKEN')).hint).toContain('doctor --fix');
     expect(desk.pids()).toEqual([]);
-    program.ports = [20_000];
+    program.ports = [4000];
     await desk.fails('up', 'PORT_TAKEN');
     expect(desk.running()).toEqual(['n1']);
   });
