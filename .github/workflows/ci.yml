@@ -13,11 +13,32 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
+  # The script names its steps itself, so a new one cannot be forgotten here.
+  list:
+    name: List the steps of .ci/run
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        shell: bash
+        run: .ci/run --list | jq --raw-input --raw-output '"names=\(split(" "))"' >>"$GITHUB_OUTPUT"
+
   linux:
-    name: All checks and tests
+    name: .ci/run ${{ matrix.step }}
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        step: ${{ fromJSON(needs.list.outputs.names) }}
     uses: ./.github/workflows/debian.yml
     with:
       script: .ci/run
+      step: ${{ matrix.step }}
       node: "20"
 
   # The slow steps of .ci/run choose their own versions of Node, so only the short tests need to be repeated.

@@ -6,6 +6,9 @@ on:
       script:
         type: string
         required: true
+      step:
+        type: string
+        default: ""
       node:
         type: string
         default: "20"
@@ -35,7 +38,8 @@ jobs:
           init-shell: none
       # Git refuses a clone that belongs to another user, here that of the runner.
       - run: chown -R root .
-      - run: '"$SCRIPT"'
+      - run: '"$SCRIPT" ${STEP:+"$STEP"}'
         env:
           SCRIPT: ${{ inputs.script }}
+          STEP: ${{ inputs.step }}
           TEST_SEED: ${{ inputs.seed }}
