@@ -33,9 +33,14 @@ import { readJson, storedFolders } from './stored-folder.js';
 import { filesLike, storedHome, storedProject, storedTrust } from './stored-home.js';
 
 /** Another release has stored the same formats, so only the campaigns open these. */
-const REPEATED =
-  /^(9db13796|18e7c9e3|259053bf)-(paxos|etcd|shards)|^db357d01-(raft|paxos|shards|project|unsynced)|^7c832f9b-trust/;
-const STORED = storedFolders().filter((name) => IS_CAMPAIGN || !REPEATED.test(name));
+const REPEATED = [
+  /^39aee077-etcd/,
+  /^(176a9502|9db13796|18e7c9e3|259053bf)-(paxos|etcd|shards)/,
+  /^259053bf-project/,
+  /^db357d01-(raft|paxos|shards|project|unsynced)/,
+  /^7c832f9b-(shards|project|unsynced|stages|trust)/,
+];
+const STORED = storedFolders().filter((name) => IS_CAMPAIGN || !REPEATED.some((one) => one.test(name)));
 const storedAs = (kind: string): readonly string[] => STORED.filter((name) => name.endsWith(`-${kind}`));
 const ONE_NODE = ['--engine', 'raft', '--nodes', '1'];
 const FILES = storedAs('files');
@@ -124,12 +129,20 @@ async function distinctFiles(
 function distinctAccepted(
   names: readonly string[],
   pattern: RegExp,
-  application: string,
+  ...programs: string[]
 ): Promise<readonly StoredFile[]> {
   return distinctFiles(names, pattern, (file) =>
-    JSON.stringify([readAccepted(file).causes, readFileSync(join(dirname(file), application), 'utf8')]),
+    JSON.stringify([
+      readAccepted(file).causes,
+      programs.map((name) => readFileSync(join(dirname(file), name), 'utf8')),
+    ]),
   );
 }
+
+test('a cluster of each release is opened, also outside of the campaigns', () => {
+  const releasesOf = (names: readonly string[]) => new Set(names.map((name) => name.split('-')[0]));
+  expect(releasesOf(CLUSTERS)).toEqual(releasesOf(storedFolders()));
+});
 
 test.for(CLUSTERS)('the cluster %s starts with all its keys, and works', async (name, { skip }) => {
   const isEtcd = name.endsWith('etcd');
@@ -343,12 +356,17 @@ describe.each(FILES)('%s', (name) => {
 });
 
 test('the plans of each release keep their faults, and a replay says so if it ends differently', async () => {
+  const replayed = new Set<string>();
   for (const { conclave, file, name } of await distinctFiles(FILES, /plan.json/)) {
     const title = `${name}: ${basename(file)}`;
     const { plan, invariant } = readPlanFile(file);
     expect(plan.faults, title).toEqual(readJson(file).plan.faults);
     if (isLater(name)) expect(invariant, title).toBe(readJson(file).invariant);
     else expect(invariant, title).toMatch(/ are (durable|kept)$/);
+    // Files of different versions often hold the same plan, and a replay depends only on what was read.
+    const read = JSON.stringify(readPlanFile(file));
+    if (replayed.has(read)) continue;
+    replayed.add(read);
     const { stdout, stderr } = await conclave.run(['sim', 'replay', '--plan', file]);
     expect(stdout, title).toContain('of virtual time');
     expect(stderr.includes('differs from the saved one'), title).toBe(!stdout.includes(invariant));
@@ -420,13 +438,15 @@ test('a finding that a release accepted covers only its function', async () => {
   }
 });
 
-test.each(FILES.filter(hasPast))('a half-done call that %s accepted passes --atomic', async (name) => {
-  const conclave = await storedHome(name);
-  expect(readFileSync(filesLike(conclave, /bank.json/)[0], 'utf8')).toContain('half done');
+test('a half-done call that a release accepted passes --atomic', async () => {
+  const stored = await distinctAccepted(FILES.filter(hasPast), /bank.json/, 'bank.cjs', 'bank.test.cjs');
   const flags = '--effects lose-request --atomic --accepted bank.json'.split(' ');
-  expect(await explore(conclave, 'bank.test.cjs', ...flags)).toMatchObject({
-    code: 0,
-    halfDone: [],
-    unusedAccepted: [],
-  });
+  for (const { conclave, file, name } of stored) {
+    expect(readFileSync(file, 'utf8'), name).toContain('half done');
+    expect(await explore(conclave, 'bank.test.cjs', ...flags), name).toMatchObject({
+      code: 0,
+      halfDone: [],
+      unusedAccepted: [],
+    });
+  }
 });
