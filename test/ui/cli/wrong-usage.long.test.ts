@@ -34,6 +34,7 @@ interface KnownCommand {
 }
 
 const commands = (await configInProcess()).commands as unknown as readonly KnownCommand[];
+const table = await commandsInProcess();
 
 const NO_NUMBERS = ['', ' ', 'many', 'NaN', '-1', '1e999', `1${'0'.repeat(400)}`, '0x'];
 const NO_TIMES = ['', ' ', 'soon', '10parsecs', '5sx', '-5s', 'NaN', '99999999d', '1s2s', '1m30'];
@@ -199,7 +200,7 @@ afterAll(() => {
 async function run(id: string, argv: readonly string[]): Promise<Outcome> {
   const refused = (): Promise<never> => Promise.reject(new Error(`${id} did not refuse ${argv.join(' ')}`));
   const { context, outcome } = collectingContext(LocalClusters.of(process.env));
-  await (await commandsInProcess()).run(id, argv, { ...context, interruptible: refused, withKeys: refused });
+  await table.run(id, argv, { ...context, interruptible: refused, withKeys: refused });
   const { stdout, stderr, code } = outcome();
   return { stdout: stdout.toString(), stderr, code };
 }

@@ -95,6 +95,7 @@ async function run(
   const env = adapterEnvironment(
     {
       PATH: process.env.PATH,
+      NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
       TMPDIR: folder,
       STEPS: steps,
       [SOCKET_VARIABLE]: path,
