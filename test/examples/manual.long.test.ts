@@ -144,6 +144,7 @@ function openShell(): (
     HOME: project,
     CONCLAVE_HOME: conclave.home.folder,
     CONCLAVE_BASE_PORT: process.env.CONCLAVE_BASE_PORT,
+    NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
     npm_config_update_notifier: 'false',
   };
   let last = 0;
@@ -184,6 +185,14 @@ function isRun({ lines }: CodeBlock): boolean {
   return !lines.some((line) => LEFT_OUT.some((pattern) => pattern.test(line)));
 }
 
+/** The README repeats a block of the page on `explore`, which takes many runs. */
+function isRepeated(page: string, { lines }: CodeBlock): boolean {
+  return (
+    page === 'README.md' &&
+    shellBlocksOf('docs/testing/explore.md').some((other) => other.lines.join('\n') === lines.join('\n'))
+  );
+}
+
 async function runBlocks(blocks: readonly CodeBlock[], { before, meanwhile }: Situation): Promise<void> {
   if (blocks.length === 0) return;
   const run = openShell();
@@ -213,7 +222,9 @@ test('only the pages on installing, containers and launchers have all their exam
 });
 
 test.each(pagesThatRun)('the shell examples of %s run as printed', { timeout: 600_000 }, async (page) => {
-  const blocks = shellBlocksOf(page).filter(isRun);
+  const blocks = shellBlocksOf(page).filter(
+    (block) => isRun(block) && (IS_CAMPAIGN || !isRepeated(page, block)),
+  );
   const ofApplication = blocks.filter(({ lines }) => IN_APPLICATION.test(lines.join('\n')));
   await runBlocks(ofApplication, {});
   await runBlocks(
