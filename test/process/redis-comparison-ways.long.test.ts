@@ -86,7 +86,10 @@ function familiesFor(setup: string, way: string): typeof ALL_FAMILIES {
   if (way === 'the endpoint') return IS_CAMPAIGN && setup === 'Raft' ? ALL_FAMILIES : [STRINGS];
   // Once a node has found its replica of the shard, a command takes the way that it takes without shards.
   const isLikeRaft = setup === 'shards' && way !== 'a node without a replica';
-  return isLikeRaft && !IS_CAMPAIGN ? [STRINGS, TRANSACTIONS, SCRIPTS] : ALL_FAMILIES;
+  // The leader also runs all that a follower gets, and Redis's own tests send it every type directly.
+  return (isLikeRaft || way === 'the leader') && !IS_CAMPAIGN
+    ? [STRINGS, TRANSACTIONS, SCRIPTS]
+    : ALL_FAMILIES;
 }
 
 it('the random commands include all commands on keys whose reply is certain', () => {

@@ -13,6 +13,18 @@ import { Load } from './load.js';
 
 const PROGRESS = 20;
 const PAUSE_MS = IS_CAMPAIGN ? 0 : 30;
+/** The later changes repeat the first ones with more nodes, so only the campaigns go up to the limit. */
+const SIZES = IS_CAMPAIGN
+  ? {
+      added: ['2', '4'],
+      largest: 9,
+      removed: [
+        ['n1', 'n3', 'n5', 'n8'],
+        ['n2', 'n9'],
+      ],
+      left: ['n4', 'n6', 'n7'],
+    }
+  : { added: ['2'], largest: 5, removed: [['n1', 'n3']], left: ['n2', 'n4', 'n5'] };
 const PATIENCE = ['--timeout', '60s'];
 
 async function json(cluster: Cluster, ...words: string[]) {
@@ -39,27 +51,24 @@ async function changeAndKill(cluster: Cluster, victim: string, ...words: string[
   await cluster.command('node', ...words, ...PATIENCE);
 }
 
-test(`grows from 3 to 9 nodes and shrinks to 3 under load with kills, and loses nothing (seed ${TEST_SEED})`, async () => {
+test(`grows from 3 to ${SIZES.largest} nodes and shrinks to 3 under load with kills, and loses nothing (seed ${TEST_SEED})`, async () => {
   const generator = new Generator(TEST_SEED);
   const cluster = await Cluster.up({ nodes: 3, flags: ['--shards', '8', '--election-timeout', '600'] });
   const load = new Load(cluster);
   const clients = new HistoryClients(cluster, 'raft', TEST_SEED, PAUSE_MS);
-  for (const count of ['2', '4']) {
+  for (const count of SIZES.added) {
     await load.progress(PROGRESS);
     await changeAndKill(cluster, generator.pick(cluster.ids), 'add', count);
   }
   const grown: ClusterStatus = await json(cluster, 'status');
-  expect(new Set(grown.shards.flatMap(({ replicas }) => replicas)).size).toBeGreaterThan(7);
-  expect((await json(cluster, 'node', 'add')).error.code).toBe('TOO_MANY_NODES');
-  for (const leaving of [
-    ['n1', 'n3', 'n5', 'n8'],
-    ['n2', 'n9'],
-  ]) {
+  expect(new Set(grown.shards.flatMap(({ replicas }) => replicas)).size).toBeGreaterThan(SIZES.largest - 2);
+  expect((await json(cluster, 'node', 'add', String(10 - SIZES.largest))).error.code).toBe('TOO_MANY_NODES');
+  for (const leaving of SIZES.removed) {
     await load.progress(PROGRESS);
     const victim = generator.pick(cluster.ids.filter((id) => !leaving.includes(id)));
     await changeAndKill(cluster, victim, 'remove', leaving.join());
   }
-  expect(cluster.ids).toEqual(['n4', 'n6', 'n7']);
+  expect(cluster.ids).toEqual(SIZES.left);
   await clients.progress(PROGRESS);
   await load.stop();
   await clients.verify();

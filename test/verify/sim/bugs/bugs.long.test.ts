@@ -14,8 +14,27 @@ const seeded = [...plantedBugs].filter(
   ([name]) => IS_CAMPAIGN || !VIOLATIONS[name]?.includes(BUG_SEEDS[name]?.invariant ?? ''),
 );
 
-it.each(seeded)('the planted bug %s shows at its seed', async (name, bug) => {
-  const plan = planOf(seedOf(name), parsePlanFlags({ bug: name }));
+const planFor = (name: string) => planOf(seedOf(name), parsePlanFlags({ bug: name }));
+
+/** Bugs of one kind are found by the same check in the same kind of run. */
+function kindOf(name: string): string {
+  const { engine, sharding } = planFor(name);
+  const { needsAdaptiveHeartbeat, needsLeases, workload } = plantedBugs.get(name)!;
+  return [
+    BUG_SEEDS[name]?.invariant,
+    engine,
+    Boolean(sharding),
+    workload,
+    needsLeases,
+    needsAdaptiveHeartbeat,
+  ].join();
+}
+
+// One bug of each kind shows that its check works, and that the seeds are still valid. The campaigns try all.
+const chosen = IS_CAMPAIGN ? seeded : [...new Map(seeded.map((entry) => [kindOf(entry[0]), entry])).values()];
+
+it.each(chosen)('the planted bug %s shows at its seed', async (name, bug) => {
+  const plan = planFor(name);
   const { violation } = await simulate(plan, { sabotage: bug });
   expect({ seed: plan.seed, invariant: violation?.invariant }, RENEW).toEqual(BUG_SEEDS[name]);
   // The bug is the cause if the run passes without it. `npm run seeds` has checked that, so only campaigns do it again.
