@@ -1,11 +1,11 @@
 /** The contract of a machine. The tests of lifecycles are worth as much as the machine in memory agrees here with the real one. */
 
-import { realpathSync } from 'node:fs';
+import { realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { launchNode } from '../../../src/cluster/local/launch/launch.js';
 import { explainEnd } from '../../../src/cluster/local/launch/node-exit.js';
-import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
+import { readNodeProcess, writeNodeConfiguration } from '../../../src/cluster/local/processes/node-files.js';
 import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
 import { nodeDataFolder } from '../../../src/cluster/local/registry/cluster-record.js';
 import {
@@ -204,4 +204,17 @@ describe.each(Object.entries(HOMES))('%s', (_, newHome) => {
     expect(await machine.isLocked(nodeDataFolder(home, record, 'n1'))).toBe(false);
     expect(machine.findServers(home.folder, 'here')).toEqual([]);
   });
+});
+
+test('on the real machine, only the owner may read the files that hold secrets', () => {
+  const home = realHome(temporaryFolder());
+  const record = clusterRecord([{ id: 'n1', host: LOOPBACK, clientPort: 7000 }]);
+  saveClusterRecord(home, record);
+  writeNodeConfiguration(home, record, 'n1');
+  const paths = [
+    home.recordFile('default'),
+    home.nodeConfigurationFile('default', 'n1'),
+    nodeDataFolder(home, record, 'n1'),
+  ];
+  expect(paths.map((path) => statSync(path).mode & 0o777)).toEqual([0o600, 0o600, 0o700]);
 });

@@ -58,6 +58,7 @@ export function collectingContext(clusters: Clusters): {
 }
 
 let config: Promise<Config> | null = null;
+let table: Promise<CommandTable> | null = null;
 
 /** Runs a command line; null if it needs its own process, like help and the REPL. */
 export async function runInProcess(
@@ -76,8 +77,9 @@ export async function runInProcess(
   return outcome();
 }
 
-export async function commandsInProcess(): Promise<CommandTable> {
-  return commandTableOf(await configInProcess());
+export function commandsInProcess(): Promise<CommandTable> {
+  table ??= configInProcess().then(commandTableOf);
+  return table;
 }
 
 /** Loaded once for all tests of a worker. */

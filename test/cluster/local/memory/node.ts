@@ -1,6 +1,6 @@
 /**
  * A node as a process in memory. Its replica is the shipped one, under Raft, Paxos or with shards, and keeps its log in the data folder
- * that the manager gives it. It answers only what the manager asks, and has no injected faults, no etcd and no `recover`.
+ * that the manager gives it. It answers only what the manager asks, and has no injected faults and no etcd.
  */
 
 import { dirname, join } from 'node:path';

@@ -2,6 +2,7 @@
 import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { recordOf } from '../../../../src/cluster/local/attached/attach.js';
 import { stopCluster } from '../../../../src/cluster/local/lifetime/down.js';
 import { Ports } from '../../../../src/cluster/local/ports/ports.js';
 import { saveReservation } from '../../../../src/cluster/local/ports/reservations.js';
@@ -18,6 +19,7 @@ import { removeCluster, saveClusterRecord } from '../../../../src/cluster/local/
 import { temporaryFolder } from '../../../temporary-folder.js';
 import { clusterRecord } from '../cluster-record.js';
 import { freePort } from '../free-ports.js';
+import { Computer } from '../memory/computer.js';
 
 const name = 'default';
 
@@ -132,4 +134,18 @@ test('a link in the place of the shared folder is not followed', () => {
   symlinkSync(target, link);
   new LinkedClaims(newHome().clusterFolder(name), link).add(7401);
   expect(readdirSync(target)).toEqual([]);
+});
+
+test('a port that the user chooses must not belong to a stopped cluster', async () => {
+  const { home } = new Computer();
+  saveRecord(home, 7000);
+  await expect(new Ports(home, 'other').require(7000)).rejects.toMatchObject({
+    code: 'PORT_TAKEN',
+    message: expect.stringContaining('your cluster "default"'),
+  });
+});
+
+test('a gateway gets the port that the user has chosen', async () => {
+  const request = { name, port: 7000, isGatewayKept: true, etcd: { endpoints: [] } };
+  expect((await recordOf(new Computer().home, request)).members).toMatchObject([{ clientPort: 7000 }]);
 });
