@@ -4,10 +4,11 @@ import { join, resolve } from 'node:path';
 import { execaNode } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
-import { type ClusterRecord, requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
+import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { otherVersionsOf } from '../../src/cluster/local/state/other-versions.js';
 import type { NodeReport } from '../../src/contracts/report/node-report.js';
 import { encodeCommand } from '../../src/server/store/codec/command-codec.js';
+import { clusterRecord } from '../cluster/local/cluster-record.js';
 import { Conclave } from '../commands/conclave.js';
 import { members, start, until } from '../server/node/peers/harness.js';
 
@@ -40,7 +41,7 @@ it('offers an upgrade only for nodes of an earlier version', () => {
     { id: 'n1', conclaveVersion: '0.1.0' },
     { id: 'n2', conclaveVersion: '0.100.0' },
   ] as NodeReport[];
-  expect(otherVersionsOf({ name: 'default' } as ClusterRecord, reports)).toMatchObject([
+  expect(otherVersionsOf(clusterRecord([]), reports)).toMatchObject([
     { nodes: ['n1'], command: 'conclave upgrade' },
     { nodes: ['n2'], command: null },
   ]);

@@ -143,6 +143,7 @@ export class ClusterInProcess implements Backend {
     steps: () => Promise.reject(new Error('These nodes exchange no messages.')),
     followIncidents: async () => () => undefined,
     followUnsupported: () => () => undefined,
+    longScripts: () => [],
     counters: () => ClusterCounters.open(this.nodes, null),
     recentEvents: (options: RecentEvents) => recentEvents({ ...options, ...this.membersOf(options.nodes) }),
     followEvents: async (options: FollowedEvents) =>
