@@ -8,6 +8,8 @@ import { entryMatcher } from '../../../../contracts/report/entry-text.js';
 import { listOf, readFields, text } from '../../../../contracts/report/fields.js';
 import { type HeldRegister, REGISTER_FIELDS } from '../../../../contracts/report/paxos-report.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
+import { describeConfiguration } from '../../../../contracts/trace/describe-event.js';
+import { decodeConfiguration } from '../../../../protocols/consensus/configuration.js';
 import type { EntryPosition, Inspection, RegisterInspection, SoughtWrite } from '../../../api/observation.js';
 import { answerTimeoutMs } from '../../../api/timeouts.js';
 import { connectToAny } from '../../../client/connect-to-any.js';
@@ -99,8 +101,15 @@ function parseEntry(reply: Reply): Inspection['entries'] {
   const fields = new Map(reply.entries);
   const [index, term, kind, command] = ['index', 'term', 'kind', 'command'].map((name) => fields.get(name));
   if (typeof index !== 'number' || typeof term !== 'number') return [];
-  const text = typeof command === 'string' && command !== '' ? command : `(${String(kind)})`;
-  return [{ index, term, text }];
+  const payload = typeof command === 'string' ? command : '';
+  const words = kind === 'configuration' ? describeMembers(payload) : payload;
+  return [{ index, term, text: words || `(${String(kind)})` }];
+}
+
+/** A node sends the configuration as it is stored. Empty if it cannot be read. */
+function describeMembers(payload: string): string {
+  const configuration = decodeConfiguration(Buffer.from(payload, 'latin1'));
+  return configuration === null ? '' : `members: ${describeConfiguration(configuration)}`;
 }
 
 function newestLines(home: Home, record: ClusterRecord, node: string): Inspection['lines'] {

@@ -52,6 +52,17 @@ it('returns the newest log entries and the last lines of the log file', async ()
 });
 
 it.for([
+  [{ learners: ['n2'] }, 'members: voters n1; learners n2'],
+  [{ voters: ['n1', 'n2'], votersOutgoing: ['n1'] }, 'members: old voters n1; new voters n1, n2'],
+  [{ voters: 'damaged' }, '(configuration)'],
+] as const)('shows the change of members %j as "%s"', async ([fields, text]) => {
+  const command = JSON.stringify({ voters: ['n1'], votersOutgoing: [], learners: [], ...fields });
+  const entry = new MapReply(Object.entries({ index: 4, term: 2, kind: 'configuration', command }));
+  const { entries } = await inspectNode(home, await cluster('raft', () => [entry]), 'n1');
+  expect(entries).toEqual([{ index: 4, term: 2, text }]);
+});
+
+it.for([
   ['set a 1', 1, 3],
   ['SET a 1', 4, null],
   ['SET a 2', 1, 305],
