@@ -11,6 +11,7 @@ import { Recording } from '../../../src/ui/dashboard/replay/recording.js';
 import type { Replay } from '../../../src/ui/dashboard/replay/replay.js';
 import type { CoordinationFeed, DashboardSource } from '../../../src/ui/dashboard/source.js';
 import { DashboardStore } from '../../../src/ui/dashboard/store.js';
+import type { Quoting } from '../../../src/ui/repl/session/parse-line.js';
 import { membership, NOON_MS } from './cluster.js';
 
 class HandFedSource implements DashboardSource {
@@ -136,6 +137,10 @@ class EchoingCommands implements CommandLine {
     return { start: 0, candidates };
   }
 
+  quoting(line: string): Quoting {
+    return line.split('"').length % 2 === 0 ? '"' : 'closed';
+  }
+
   hint(line: string): string | null {
     return line === 'put' ? ' KEY VALUE' : null;
   }
@@ -220,6 +225,7 @@ export class Desk {
     for (const key of keys) {
       press(this.controller, key);
       this.controller.letters?.settle();
+      this.controller.quitting.settle();
     }
   }
 }

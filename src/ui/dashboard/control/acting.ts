@@ -5,8 +5,9 @@ import type { Keys } from '../../../cluster/api/keys.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { DashboardActions, NodeAction, WriteListener } from '../actions.js';
-import type { NodeState } from '../model/cluster-state.js';
+import type { ClusterState, NodeState } from '../model/cluster-state.js';
 import type { DashboardStore } from '../store.js';
+import type { ActionQueue } from './action-queue.js';
 import { selectsShards, type ViewState } from './view-state.js';
 
 const NO_LEADERSHIP = 'Paxos has no leader: any node can propose.';
@@ -17,6 +18,25 @@ const UNDOING: Partial<Record<NodeAction, string>> = {
   pause: 'p resumes it',
   isolate: 'h heals it',
 };
+const RESULTING_PROCESS: Partial<Record<NodeAction, Process>> = {
+  kill: 'crashed',
+  stop: 'stopped',
+  pause: 'paused',
+  resume: 'running',
+  start: 'running',
+  restart: 'running',
+};
+/** How long the reports may take to show what an action has done to a process. */
+const REPORT_MS_MAX = 2000;
+
+type Process = NodeState['process'];
+
+/** What the actions so far make of a process. */
+interface Expectation {
+  readonly process: Process;
+  /** When the last of them ended, and what was reported then. */
+  ended?: { readonly timeMs: number; readonly reported: Process | undefined };
+}
 
 /** The state of the view, which shows questions and progress. */
 export interface ActingView {
@@ -35,18 +55,23 @@ export type WithKeys = <T>(work: (keys: Keys) => Promise<T>) => Promise<T>;
 export class Acting {
   /** What to do after a yes to the question on the screen. */
   private whenYes = (): void => undefined;
+  /** By node. A key that toggles must reverse the key before it, whose effect may not be reported yet. */
+  private readonly expected = new Map<string, Expectation>();
 
   constructor(
     private readonly actions: DashboardActions,
     private readonly store: DashboardStore,
     private readonly view: ActingView,
+    private readonly queue: ActionQueue,
   ) {}
 
   /** What `perform` would do, such as `pause n1`. */
   intentOf(action: KeyAction): string {
     const node = this.selectedNode();
     const isPossible = action !== 'transfer' || ENGINES[this.store.current().engine].hasLeader;
-    return node !== undefined && isPossible ? this.describe(actionFor(action, node), node.id) : 'do nothing';
+    return node !== undefined && isPossible
+      ? this.describe(actionFor(action, this.processOf(node)), node.id)
+      : 'do nothing';
   }
 
   /** Performs an action on the selected node. */
@@ -57,7 +82,7 @@ export class Acting {
       this.store.logAction(NO_LEADERSHIP, true);
       return;
     }
-    this.act(actionFor(action, node), node.id);
+    this.act(actionFor(action, this.processOf(node)), node.id);
   }
 
   /** Removes the selected node for good, after a question. */
@@ -71,9 +96,7 @@ export class Acting {
   keysOf(database: number): WithKeys {
     const { identity } = this.store.current();
     return (work) =>
-      this.store.current().identity === identity
-        ? this.actions.withKeys(database, work)
-        : Promise.reject(new UserError('PRECONDITION_FAILED', REPLACED));
+      this.inTurn('change keys', () => this.actions.withKeys(database, work), { identity, mayBlock: true });
   }
 
   /** Only y means yes. */
@@ -101,11 +124,12 @@ export class Acting {
   write(listener: { readonly sent: WriteListener; answered(): void }): void {
     const node = this.selectedNode();
     if (node === undefined) return;
-    this.attempt('write', () =>
+    const shard = this.selectedShard();
+    const work: Work = () =>
       this.actions
-        .write(node.id, this.selectedShard(), (command, key) => listener.sent(command, key))
-        .finally(() => listener.answered()),
-    );
+        .write(node.id, shard, (command, key) => listener.sent(command, key))
+        .finally(() => listener.answered());
+    this.enqueue('write', () => this.attempt('write', work), true);
   }
 
   toggleWrites(): void {
@@ -117,10 +141,12 @@ export class Acting {
     const shard = store.current().opened?.shard?.id;
     const place =
       store.current().shards === null ? '' : ` to ${shard === undefined ? 'every shard' : `shard ${shard}`}`;
-    store.logAction(
-      node === null ? 'continuous writes stopped' : `continuous writes${place} started through ${node}`,
-    );
-    actions.setSteadyWrites(node, (text, failed) => store.logAction(text, failed), shard);
+    this.enqueue(`${node === null ? 'stop' : 'start'} continuous writes`, async () => {
+      store.logAction(
+        node === null ? 'continuous writes stopped' : `continuous writes${place} started through ${node}`,
+      );
+      actions.setSteadyWrites(node, (text, failed) => store.logAction(text, failed), shard);
+    });
   }
 
   ask(question: string, whenYes: () => void): void {
@@ -134,6 +160,14 @@ export class Acting {
   private selectedNode(): NodeState | undefined {
     const { selected } = this.view.current();
     return this.store.current().nodes.find(({ id }) => id === selected);
+  }
+
+  private processOf({ id, process: reported }: NodeState): Process {
+    const { ended, process = reported } = this.expected.get(id) ?? {};
+    if (ended === undefined) return process;
+    return ended.reported === reported && performance.now() - ended.timeMs < REPORT_MS_MAX
+      ? process
+      : reported;
   }
 
   /** The opened shard, or the selected one while the user sees it. */
@@ -151,19 +185,53 @@ export class Acting {
   private act(action: NodeAction, node: string): void {
     const shard = this.selectedShard();
     const undoing = action in UNDOING ? `; ${UNDOING[action]}` : '';
-    this.begin(
-      this.describe(action, node),
-      async () => (await this.actions.perform(action, node, shard)) + undoing,
-    );
+    const process = RESULTING_PROCESS[action];
+    const expectation: Expectation | undefined = process && { process };
+    if (expectation !== undefined) this.expected.set(node, expectation);
+    this.begin(this.describe(action, node), async () => {
+      try {
+        return (await this.actions.perform(action, node, shard)) + undoing;
+      } catch (error) {
+        if (this.expected.get(node) === expectation) this.expected.delete(node);
+        throw error;
+      } finally {
+        const reported = this.store.current().nodes.find(({ id }) => id === node)?.process;
+        if (expectation !== undefined) expectation.ended = { timeMs: performance.now(), reported };
+      }
+    });
   }
 
   /** Logged when it begins and again when it is done, so that its effects appear below the first entry. */
   private begin(text: string, work: Work): void {
-    this.store.logAttempt(text);
-    this.attempt(text, work);
+    this.enqueue(text, () => {
+      this.store.logAttempt(text);
+      return this.attempt(text, work);
+    });
   }
 
-  attempt(busy: string, work: Work): void {
+  private enqueue(name: string, work: () => Promise<void>, mayBlock = false): void {
+    const { identity } = this.store.current();
+    this.inTurn(name, work, { identity, mayBlock }).catch((error: unknown) => {
+      this.expected.clear();
+      this.store.logAction(errorMessage(error), true);
+    });
+  }
+
+  /** Rejects if the cluster with this `identity` has been replaced by the time that the work has its turn. */
+  private inTurn<T>(
+    name: string,
+    work: () => Promise<T>,
+    { identity, mayBlock }: Pick<ClusterState, 'identity'> & { readonly mayBlock: boolean },
+  ): Promise<T> {
+    const checked = (): Promise<T> =>
+      this.store.current().identity === identity
+        ? work()
+        : Promise.reject(new UserError('PRECONDITION_FAILED', REPLACED));
+    return this.queue.run(name, checked, { mayBlock });
+  }
+
+  /** Shows that the work runs, and logs its result. Never rejects. */
+  attempt(busy: string, work: Work): Promise<void> {
     const { store, view } = this;
     let shown = busy;
     /** Does nothing while a later action is shown. */
@@ -172,7 +240,7 @@ export class Acting {
       shown = text ?? shown;
     };
     view.change({ busy });
-    work(show)
+    return work(show)
       .then(
         (text) => store.logAction(text),
         (error: unknown) => store.logAction(errorMessage(error), true),
@@ -182,7 +250,7 @@ export class Acting {
 }
 
 /** Resolves a toggle by the state of the process. */
-function actionFor(action: KeyAction, { process }: NodeState): NodeAction {
+function actionFor(action: KeyAction, process: Process): NodeAction {
   if (action === 'pause or resume') return process === 'paused' ? 'resume' : 'pause';
   if (action !== 'start or stop') return action;
   return process === 'running' || process === 'paused' ? 'stop' : 'start';

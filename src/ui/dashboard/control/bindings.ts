@@ -287,6 +287,6 @@ function leaveBinding({ endsCluster, leaving }: Abilities): Binding {
     group: 'other',
     help: `${leaving}. Ctrl-Z suspends, fg resumes`,
     ...(endsCluster && { intent: () => leaving }),
-    run: (controller) => controller.leave(),
+    run: (controller) => controller.quit(),
   };
 }

@@ -9,6 +9,7 @@ import { inputOf, pastedBy } from '../../terminal/key-input.js';
 import type { AnsweredLine, CommandLine } from '../command-line.js';
 import { type ConsoleLine, Scrollback } from '../model/scrollback.js';
 import { Observable } from '../observable.js';
+import type { ActionQueue } from './action-queue.js';
 
 export interface ConsoleState extends PromptState {
   readonly isOpen: boolean;
@@ -39,10 +40,13 @@ export class Console extends Observable {
   private onFinished = (): void => undefined;
   /** Output since the last line break. */
   private unfinished = '';
+  /** The latest answer is read from its end. */
+  private showsEnd = false;
   private timer: NodeJS.Timeout | undefined;
 
   constructor(
     private readonly commandLine: CommandLine,
+    private readonly queue: ActionQueue,
     private readonly listener: ConsoleListener,
   ) {
     super();
@@ -78,6 +82,9 @@ export class Console extends Observable {
         this.append('answer', typeof chunk === 'string' ? chunk : decoder.decode(chunk, { stream: true })),
       writeMessage: (message) => this.append('message', message),
       clear: () => this.press('ctrl-l'),
+      showEnd: () => {
+        this.showsEnd = true;
+      },
     };
     void runLines({ run: this.run }, this.editor, sink, () => this.nextLine()).then(listener.leave);
   }
@@ -138,11 +145,9 @@ export class Console extends Observable {
 
   /** If the line is one digit, which is no command, removes it, closes the panel and returns it. Otherwise returns null. */
   takeDigit(): string | null {
-    const { isOpen, line } = this.state;
-    if (!isOpen || !this.editor.isAtCommand || !/^[1-9]$/.test(line.text)) return null;
-    this.editor.dropUnfinished();
-    this.hide();
-    return line.text;
+    const digit = this.state.isOpen ? this.editor.takeLine(/^[1-9]$/) : null;
+    if (digit !== null) this.hide();
+    return digit;
   }
 
   close(): void {
@@ -178,13 +183,27 @@ export class Console extends Observable {
     };
     // What a stream has printed until Ctrl-C should not take the screen afterwards.
     options.signal.addEventListener('abort', () => this.scrollback.beginAnswer());
-    const answer = await this.commandLine.run(line, { ...options, terminal: { confirm, onKeyUse } });
+    this.showsEnd = false;
+    const answer = await this.runInTurn(line, { ...options, terminal: { confirm, onKeyUse } });
     if (this.unfinished !== '') this.append('answer', '\n');
     if (line === '') return answer;
     // Whoever has answered a question is reading the end.
-    if (!hasAsked) this.scrollback.showAnswer();
+    if (!hasAsked && !this.showsEnd) this.scrollback.showAnswer();
     this.listener.onAnswer?.({ line, ok: answer.ok === true, use });
     return answer;
+  };
+
+  /** A line must not overtake the keys that were pressed before it. */
+  private readonly runInTurn: CommandLine['run'] = (line, options) => {
+    const { commandLine, queue } = this;
+    if (line === '') return commandLine.run(line, options);
+    if (queue.last !== null) this.append('message', `Waiting for "${queue.last}".\n`);
+    return queue
+      .run('the command', () => commandLine.run(line, options), { mayBlock: true, signal: options.signal })
+      .catch(() => {
+        this.append('message', 'Interrupted; the command was not run.\n');
+        return { leaves: false, ok: false };
+      });
   };
 
   private nextLine(): Promise<string | null> {

@@ -13,6 +13,7 @@ import { Player } from '../replay/player.js';
 import type { Replay } from '../replay/replay.js';
 import type { DashboardStore } from '../store.js';
 import { Acting } from './acting.js';
+import { ActionQueue } from './action-queue.js';
 import { ChangeChoice } from './change-choice.js';
 import { CommandBrowser } from './commands/command-browser.js';
 import { Console } from './console.js';
@@ -22,6 +23,7 @@ import type { KeyTerminal } from './keys/key-actions.js';
 import { KeyBrowser } from './keys/key-browser.js';
 import { OwnWrite } from './own-write.js';
 import { Partitioning } from './partitioning.js';
+import { Quitting } from './quitting.js';
 import { ShardChoice, type ShardPlace } from './shard-choice.js';
 import { FIRST_STATE, subjectOf, takesSuggestions, type View, type ViewState } from './view-state.js';
 
@@ -81,6 +83,10 @@ export class Controller extends Observable {
   readonly shards: ShardChoice;
   /** Null without a command line, where every letter is a key. */
   readonly letters: FirstLetters | null;
+  readonly quitting = new Quitting(
+    () => this.leaveInTurn(),
+    (pending) => this.change({ pending }),
+  );
   readonly ownWrite: OwnWrite;
   readonly changes = new ChangeChoice(() => this.change({}));
   /** The view of keys; null if the source has none. */
@@ -90,6 +96,7 @@ export class Controller extends Observable {
   private state: ViewState;
   private identity: ClusterState['identity'];
   private readonly field: Field;
+  private readonly queue = new ActionQueue((queued) => this.change({ queued }));
   private readonly stopKeepingSelection: () => void;
 
   constructor(private readonly parts: ControllerParts) {
@@ -99,7 +106,7 @@ export class Controller extends Observable {
       current: this.current,
       change: (changes: Partial<ViewState>): void => this.change(changes),
     };
-    const acting = actions === null ? null : new Acting(actions, store, view);
+    const acting = actions === null ? null : new Acting(actions, store, view, this.queue);
     this.acting = acting;
     this.partitioning =
       acting === null ? null : new Partitioning(store, view, (group) => acting.partition(group));
@@ -159,7 +166,7 @@ export class Controller extends Observable {
     else if (this.state.question !== null) this.acting?.answer(key);
     else if (this.commands?.current().isOpen === true) this.commands.press(key);
     else if (this.state.typedLine !== null) this.field.press(key);
-    else if (key === 'ctrl-c') this.leave();
+    else if (key === 'ctrl-c') this.parts.leave();
     else if (pastedBy(key) !== null) this.openPrompt(key);
     else return false;
     return true;
@@ -168,6 +175,7 @@ export class Controller extends Observable {
   /** With a `key`, that text or paste begins a new line. The help closes, since it would scroll with the typed letters. */
   openPrompt(key?: string): void {
     if (this.commands !== null && this.state.overlay === 'help') this.toggle('help');
+    if (this.commands !== null && key !== undefined) this.takeBackSpace();
     this.commands?.open(key);
   }
 
@@ -178,7 +186,7 @@ export class Controller extends Observable {
       return false;
     if (suggestion !== null) {
       // This very Enter may have released a waiting key, such as K, which the suggestion does not yet know of.
-      if (state.busy !== null) return true;
+      if (state.busy !== null || this.queue.hasWaiting) return true;
       this.change({ overlay: null });
       void commands.enter(suggestion);
     } else if (otherwise === undefined) return false;
@@ -217,14 +225,18 @@ export class Controller extends Observable {
   close(): void {
     this.stopKeepingSelection();
     this.letters?.forget();
+    this.quitting.forget();
+    this.queue.close();
     this.ownWrite.close();
     this.application?.close();
     this.player?.close();
     this.commands?.close();
   }
 
-  leave(): void {
-    this.parts.leave();
+  /** For the key `q`. Where it ends the cluster, it has already waited for a second letter. */
+  quit(): void {
+    if (this.parts.endsCluster === true && this.letters !== null) this.leaveInTurn();
+    else this.quitting.begin();
   }
 
   remark(remark: string | null): void {
@@ -342,13 +354,27 @@ export class Controller extends Observable {
     this.field.open(filtered ?? ofView);
   }
 
+  /** Keys that were pressed earlier still act, so that no fault stays whose heal was asked for. */
+  private leaveInTurn(): void {
+    const { leave } = this.parts;
+    if (this.queue.hasWaiting) this.queue.run('quit', async () => leave()).catch(() => undefined);
+    else leave();
+  }
+
+  /** A space before a command has frozen the screen, which would hide the effect. Whoever has moved since then meant to freeze it. */
+  private takeBackSpace(): void {
+    const { application, state } = this;
+    if (state.frozen !== null && state.frozen.position === state.frozen.frames.length - 1) this.freeze();
+    if (state.view === 'application') application?.takeBackFreeze();
+  }
+
   private showKey(key: string): void {
     this.change({ key, ...this.shards.ofKey(key) });
   }
 
   private consoleFor(commandLine: CommandLine): Console {
-    return new Console(commandLine, {
-      leave: this.parts.leave,
+    return new Console(commandLine, this.queue, {
+      leave: () => this.leaveInTurn(),
       onKeyUse: (use) => this.mark(use),
       onAnswer: (answered) => {
         if (this.commands?.hasBacklog !== true) this.ownWrite.answered();

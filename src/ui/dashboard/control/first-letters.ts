@@ -23,6 +23,8 @@ export interface Meaning {
 export interface PendingKeys {
   readonly letters: string;
   readonly intent: string;
+  /** More letters cannot make them text. */
+  readonly isFinal?: true;
 }
 
 interface Prompt {

@@ -84,6 +84,8 @@ export interface ViewState extends Selection {
   readonly writingThrough: string | null;
   /** The action in progress, such as `restart n1`. */
   readonly busy: string | null;
+  /** The actions that wait for their turn. */
+  readonly queued: readonly string[];
 }
 
 export const FIRST_STATE: Omit<ViewState, 'selected' | 'view'> = {
@@ -106,6 +108,7 @@ export const FIRST_STATE: Omit<ViewState, 'selected' | 'view'> = {
   whatIf: null,
   writingThrough: null,
   busy: null,
+  queued: [],
 };
 
 /** Whether Enter is free for the line that a tour suggests. Fields, questions and the views with rows of their own need it themselves. */

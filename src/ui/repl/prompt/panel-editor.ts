@@ -1,6 +1,7 @@
 /** The prompt in a panel of a full screen, which hands it keys and draws its state. */
 import { formatCount } from '../../../base/text/count.js';
 import { type Input, inputsOf } from '../../terminal/key-input.js';
+import { ContinuedLine } from './continued-line.js';
 import { Editor, type EditorAids } from './editor.js';
 
 export interface PromptState {
@@ -29,7 +30,7 @@ export class PanelEditor extends Editor {
   private held: string | null = null;
 
   constructor(
-    aids: EditorAids,
+    private readonly aids: EditorAids,
     private readonly panel: Panel,
   ) {
     super(aids);
@@ -60,7 +61,7 @@ export class PanelEditor extends Editor {
   }
 
   /** Whether Enter would run the line by itself, as a whole command. */
-  get isAtCommand(): boolean {
+  private get isAtCommand(): boolean {
     return this.isReading && !this.continued.isOpen && !this.held && (this.search ?? this.question) === null;
   }
 
@@ -89,6 +90,24 @@ export class PanelEditor extends Editor {
     if (end >= 0) return;
     if (this.isReading) this.press({ ctrl: true, name: 'c' });
     else this.setLine('');
+  }
+
+  /** If the line that Enter would end is a whole command and matches, removes and returns it. It may be typed ahead. */
+  takeLine(pattern: RegExp): string | null {
+    const line = this.isAtCommand ? this.editor.line : this.lineAhead;
+    if (line === null || !pattern.test(line)) return null;
+    this.dropUnfinished();
+    return line;
+  }
+
+  /** The last line that is typed ahead; null if none is, if it was edited, or if it continues another. */
+  private get lineAhead(): string | null {
+    if (this.isReading || this.held || this.editor.line !== '') return null;
+    const lines = this.keys.lines;
+    const last = lines.pop() ?? null;
+    const continued = new ContinuedLine(this.aids.quoting);
+    for (const line of lines) continued.add(line ?? '');
+    return continued.isOpen ? null : (last?.replace(/^[:：]+/, '') ?? null);
   }
 
   dropHeld(): void {

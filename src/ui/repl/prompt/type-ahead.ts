@@ -22,6 +22,21 @@ export class TypeAhead {
     ).length;
   }
 
+  /** The last one is unfinished. Null stands for a line with keys that edit it, whose text is not known yet. */
+  get lines(): (string | null)[] {
+    const lines: (string | null)[] = [];
+    let line: string | null = '';
+    for (const input of this.waiting) {
+      if (typeof input === 'string') line = line === null ? null : line + input;
+      else if (input.name !== 'return') line = null;
+      else {
+        lines.push(line);
+        line = '';
+      }
+    }
+    return [...lines, line];
+  }
+
   add(input: Input): void {
     const isJoined = typeof input === 'string' && this.lastText !== '';
     this.waiting.push(isJoined ? this.waiting.pop() + input : input);

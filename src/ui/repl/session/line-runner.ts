@@ -34,6 +34,8 @@ import type { Verbs } from './verbs.js';
 
 /** These can be interrupted, but they end by themselves. */
 const FINITE_VERBS = ['scan', 'get', 'diff', 'revisions'];
+/** These print their newest line last, and that is what people look for. */
+const CHRONOLOGICAL_VERBS = ['logs', 'events'];
 
 export interface RunOptions {
   /** Receives the output as it is written; without a sink, the answer contains it. */
@@ -85,6 +87,7 @@ export class LineRunner {
       const request = interpret(words, this.verbs, this.redis.inTransaction, { isScript, namesProgram });
       leaves = request.kind === 'leave';
       if (request.kind === 'clear') sink?.clear?.();
+      if (request.kind === 'verb' && CHRONOLOGICAL_VERBS.includes(request.entry.name)) sink?.showEnd?.();
       if (
         terminal !== undefined &&
         settings.pager === 'on' &&

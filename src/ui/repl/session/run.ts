@@ -24,6 +24,8 @@ export interface Sink {
   writeMessage(text: string): void;
   /** Clears the screen. Left out where there is none. */
   clear?(): void;
+  /** The answer that follows is read from its end. Left out where the end of every answer is in sight. */
+  showEnd?(): void;
 }
 
 /** The terminal on which a person has typed the line. */

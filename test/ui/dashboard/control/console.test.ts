@@ -128,6 +128,28 @@ it.each([
   });
 });
 
+it.for([
+  ['5', 'ring', []],
+  ['get a\n:5', 'ring', ['typed get a']],
+  ['get 5', 'overview', ['typed get 5']],
+  ['set a "1\n5', 'overview', ['typed set a "1', 'typed 5']],
+] as const)('while a command runs, entering %j shows the view %s', async ([text, view, later]) => {
+  const { desk, type, said } = open();
+  let end = (_: { leaves: boolean }): void => {};
+  vi.spyOn(desk.commandLine, 'run').mockReturnValueOnce(
+    new Promise((resolve) => {
+      end = resolve;
+    }),
+  );
+  type('blpop a 0\n');
+  await nextTurn();
+  type(`${text}\n`);
+  expect(desk.controller.current().view).toBe(view);
+  end({ leaves: false });
+  await nextTurn();
+  expect(said().filter((line) => line.startsWith('typed'))).toEqual(['typed blpop a 0', ...later]);
+});
+
 it('a long paste does not cost a frame for each line', async () => {
   const { desk, said } = open();
   const draw = vi.fn();

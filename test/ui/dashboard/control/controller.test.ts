@@ -113,19 +113,21 @@ describe('actions', () => {
     const desk = new Desk();
     await desk.feed(...HEALTHY, reported('n3', null, 'paused'));
     desk.press('K', 'down', 'p', 's', 'R', 'L', 'x', 'h', 'down', 'p', 'w', 'W', 'W');
-    expect(desk.actions.asked).toEqual([
-      'kill n1',
-      'pause n2',
-      'stop n2',
-      'restart n2',
-      'transfer n2',
-      'isolate n2',
-      'heal n2',
-      'resume n3',
-      'write n3',
-      'steady writes n3',
-      'steady writes off',
-    ]);
+    await expect
+      .poll(() => desk.actions.asked)
+      .toEqual([
+        'kill n1',
+        'pause n2',
+        'stop n2',
+        'restart n2',
+        'transfer n2',
+        'isolate n2',
+        'heal n2',
+        'resume n3',
+        'write n3',
+        'steady writes n3',
+        'steady writes off',
+      ]);
     await desk.feed(reported('n3', null, 'stopped'));
     desk.press('s');
     expect(desk.actions.asked.at(-1)).toBe('start n3');

@@ -2,7 +2,8 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { SECOND_LETTER_MS } from '../../../../src/ui/dashboard/control/first-letters.js';
 import { NO_CAPTION } from '../../../../src/ui/dashboard/source.js';
-import { membership, NOON_MS } from '../cluster.js';
+import { pasteKey } from '../../../../src/ui/terminal/key-input.js';
+import { event, membership, NOON_MS } from '../cluster.js';
 import { open } from './typing-desk.js';
 
 afterEach(() => void vi.useRealTimers());
@@ -53,6 +54,7 @@ it.for([
 ] as const)('the quick keys %j do %j, and type %s', async ([keys, asked, text]) => {
   const { desk, line, type } = await open();
   type(keys);
+  await vi.advanceTimersByTimeAsync(0);
   expect([desk.actions.asked, line()]).toEqual([asked, text]);
 });
 
@@ -101,6 +103,22 @@ it('the number of a view, entered at the prompt, shows that view', async () => {
   const { controller, line, type } = await open();
   type([':', '5', 'return']);
   expect([controller.current().view, line()]).toEqual(['ring', null]);
+});
+
+it.for([
+  ['overview', [' ', ...'put a 1'], false],
+  ['overview', [' ', pasteKey('put a 1')], false],
+  ['overview', [' ', '<', ...'put a 1'], true],
+  ['overview', [' ', ':', ...'put a 1'], true],
+  ['application', [' ', ...'put a 1'], false],
+  ['application', [' ', 'up', ...'put a 1'], true],
+] as const)('in the view %s, the keys %j leave the screen frozen: %s', async ([view, keys, isFrozen]) => {
+  const { controller, desk, line, type } = await open(view);
+  desk.source.feed(event({ type: 'commitAdvanced', node: 'n1', term: 3, commitIndex: 18 }, 5000));
+  type(keys);
+  const frozen =
+    view === 'application' ? controller.application?.isFrozen : controller.current().frozen !== null;
+  expect([line(), frozen]).toEqual(['put a 1', isFrozen]);
 });
 
 it('Ctrl-C leaves a filter, and only then the dashboard', async () => {

@@ -21,6 +21,10 @@ export async function open(view = VIEW_NAMES[0]!, caption = NO_CAPTION) {
     const shown = await Shown.open(desk);
     await expect.poll(() => shown.text).toMatch(/▸ +greeting +string/);
   }
+  if (view === 'application') {
+    const shown = await Shown.open(desk);
+    await expect.poll(() => shown.text).toContain('greeting');
+  }
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setImmediate'] });
   const send = (...keys: string[]) => pressAll(controller, keys, caption);
   const type = (keys: Iterable<string>, pauseMs = () => 100) => {

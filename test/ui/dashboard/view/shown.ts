@@ -79,6 +79,7 @@ export class Shown {
     // Timers of one length fire in order, so this one follows that of the decoder.
     if (keys === '\u001b') await sleep(ESCAPE_MS);
     this.desk.controller.letters?.settle();
+    this.desk.controller.quitting.settle();
     await nextTurn();
   }
 }

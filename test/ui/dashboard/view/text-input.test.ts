@@ -3,6 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
 import type { CommandLine } from '../../../../src/ui/dashboard/command-line.js';
+import { ActionQueue } from '../../../../src/ui/dashboard/control/action-queue.js';
 import { Console } from '../../../../src/ui/dashboard/control/console.js';
 import { withTextJoined } from '../../../../src/ui/dashboard/control/key-names.js';
 import { History } from '../../../../src/ui/repl/prompt/history.js';
@@ -64,7 +65,7 @@ it('both prompts run the same lines for random keys and pastes, once each and in
     send((piece) => terminal.type(piece)),
   ]);
   await new Promise<void>((leave) => {
-    const panel = new Console(slowCommands(inPanel, random), { leave });
+    const panel = new Console(slowCommands(inPanel, random), new ActionQueue(() => {}), { leave });
     panel.open();
     const decoder = new KeyDecoder((names) => {
       for (const name of withTextJoined(names, () => true)) panel.press(name);
@@ -108,7 +109,9 @@ it.for([
   ['an open quote', [pasteKey('put b "one\ntwo')]],
 ] as const)('a paste that opens the prompt replaces %s that Esc has hidden', async ([, keys]) => {
   const ran: string[] = [];
-  const panel = new Console(slowCommands(ran, new Random(TEST_SEED, 'hidden')), { leave: () => undefined });
+  const panel = new Console(slowCommands(ran, new Random(TEST_SEED, 'hidden')), new ActionQueue(() => {}), {
+    leave: () => undefined,
+  });
   onTestFinished(() => panel.close());
   panel.open();
   for (const key of [...keys, 'escape']) panel.press(key);
@@ -119,7 +122,9 @@ it.for([
 
 it('a paste that opens the prompt replaces only the unfinished line of what was typed ahead', async () => {
   const ran: string[] = [];
-  const panel = new Console(slowCommands(ran, new Random(TEST_SEED, 'ahead')), { leave: () => undefined });
+  const panel = new Console(slowCommands(ran, new Random(TEST_SEED, 'ahead')), new ActionQueue(() => {}), {
+    leave: () => undefined,
+  });
   onTestFinished(() => panel.close());
   panel.open();
   for (const key of [pasteKey('get a\nget b\nget c'), 'escape']) panel.press(key);

@@ -177,6 +177,11 @@ export class CommandBrowser {
     else this.move(0, 'row');
   }
 
+  /** Lets the list move again, unless the user has selected another row since it was frozen. */
+  takeBackFreeze(): void {
+    if (this.isFrozen && this.selected === this.firstSelection()) this.resume();
+  }
+
   /** The first move only freezes the list, and selects the newest command or the top row. */
   move(step: number, unit: 'row' | 'screen' | 'end'): void {
     this.frozen ??= {

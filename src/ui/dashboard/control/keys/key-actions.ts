@@ -213,7 +213,7 @@ export class KeyActions {
       throw new Error(failureText(error), { cause: error });
     });
     this.report(() => result);
-    this.context.acting?.attempt(busy, () => result);
+    void this.context.acting?.attempt(busy, () => result);
   }
 
   private report(work: () => Promise<string>): void {

@@ -105,11 +105,12 @@ function offerLine({ example, hidesView, suggestion }: Offer, isOpen: boolean, w
 }
 
 /** A key that waits, in place of the prompt. */
-export function pendingLine({ intent, letters }: PendingKeys, width: number): Line {
+export function pendingLine({ intent, isFinal, letters }: PendingKeys, width: number): Line {
   const line: Line = [
     ...editedLine(':', letters, letters.length, width),
     { text: ` will ${intent}`, bold: true, colour: 'yellow' },
   ];
+  if (isFinal) return line;
   return firstThatFits(width, [...line, { text: ', unless you keep typing', dim: true }], line);
 }
 

@@ -107,9 +107,10 @@ function frozenNote({ frozen, playback }: ViewState): Line {
 
 const FILTER_COLUMNS_MAX = 40;
 
-function notes({ busy, writingThrough, filter }: ViewState, { glyphs }: Theme): Line {
+function notes({ busy, queued, writingThrough, filter }: ViewState, { glyphs }: Theme): Line {
   const texts = [
     ...(busy === null ? [] : [`${busy} ${glyphs.ellipsis}`]),
+    ...(queued.length === 0 ? [] : [`then ${queued.join(', ')}`]),
     ...(writingThrough === null ? [] : [`writing through ${writingThrough}`]),
     ...(filter === '' ? [] : [`filter "${cut(filter, FILTER_COLUMNS_MAX, glyphs.ellipsis)}"`]),
   ];
