@@ -39,6 +39,7 @@ export const COMMANDS_BY_PAGE: Readonly<Record<string, readonly string[]>> = {
   'docs/operating/repair.md': ['doctor', 'recover', 'node rebuild', 'node replace'],
   'docs/operating/etcd.md': ['attach', 'detach'],
   'docs/operating/upgrading.md': ['upgrade'],
+  'docs/operating/upgrading-gateways.md': ['upgrade'],
   'docs/learning/play.md': ['play'],
   'docs/learning/lab.md': ['lab'],
   'docs/learning/raft.md': ['trace', 'events'],
