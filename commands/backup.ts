@@ -18,10 +18,11 @@ export default class Backup extends BaseCommand {
 
 Under Raft and on etcd, the file shows all keys at one moment, with every write that was acknowledged before the command began. With shards, that holds for each shard by itself; if one cannot be read, the backup fails. Under Paxos, which has no common log, that holds for each key by itself: keys that change during the backup may be from different moments.
 
-The file appears under its name only once it is complete, and replaces an older one, whose permissions it keeps.`;
+The file appears under its name only once it is complete, and replaces an older one, whose permissions it keeps. If its name ends in .gz, it is compressed.`;
   static override examples = [
     '<%= config.bin %> backup monday.backup',
-    '<%= config.bin %> backup - | gzip > monday.backup.gz',
+    '<%= config.bin %> backup monday.backup.gz',
+    '<%= config.bin %> backup - | zstd > monday.backup.zst',
     '<%= config.bin %> backup monday.backup --at n2',
     '<%= config.bin %> backup monday.backup --cluster big --json',
   ];

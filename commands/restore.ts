@@ -34,7 +34,7 @@ If the backup lacks the content of some keys, it names them, restores the others
     file: fileArgument({
       required: true,
       ignoreStdin: true,
-      description: 'File that "conclave backup" wrote; "-" is standard input.',
+      description: 'File that "conclave backup" wrote, plain or gzipped; "-" is standard input.',
     }),
   };
 
@@ -48,7 +48,7 @@ If the backup lacks the content of some keys, it names them, restores the others
       throw usageError(
         'NO_STANDARD_INPUT',
         'Standard input must be a pipe or a file that holds only the backup.',
-        'For example: gunzip < FILE | conclave restore -',
+        'For example: conclave restore - < FILE',
       );
     }
     const wanted = await this.wanted(flags, raw);

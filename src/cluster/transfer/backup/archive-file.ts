@@ -3,14 +3,16 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { crc32 } from 'node:zlib';
-import { UserError, usageError } from '../../../base/errors/user-error.js';
+import { hasCode, UserError, usageError } from '../../../base/errors/user-error.js';
 import { readFailure } from '../../../base/input/read-failure.js';
 import { writeFailure } from '../../../base/input/user-file.js';
 import { isAbort } from '../../../base/system/interruption.js';
 import { ArchiveError } from '../../../contracts/archive/archive-error.js';
 import { ArchiveReader } from '../../../contracts/archive/archive-reader.js';
 import type { ArchiveDescription } from '../../../contracts/archive/description.js';
+import { isBeginning } from '../../../contracts/archive/format.js';
 import type { ArchivedKey } from '../../../contracts/archive/record.js';
+import { DataInput } from '../data/data-input.js';
 import { isBareHead } from './bare-heads.js';
 import { openUnnamedFile } from './new-file.js';
 import type { KeyName } from './refused-keys.js';
@@ -36,17 +38,16 @@ export class ArchiveFile {
   private constructor(
     readonly name: string,
     private readonly file: FileHandle,
-    /** The size of the file, in bytes. */
+    /** The size of the uncompressed file, in bytes. */
     readonly length: number,
   ) {}
 
   /** Throws a usage error if the file cannot be read. */
-  static async open(name: string): Promise<ArchiveFile> {
+  static async open(name: string, signal?: AbortSignal): Promise<ArchiveFile> {
     const file = await open(name, 'r').catch((error: unknown) => {
       throw readFailure(error, name, 'FILE_FAILED');
     });
-    const stats = await file.stat();
-    if (stats.isFile()) return new ArchiveFile(name, file, stats.size);
+    if ((await file.stat()).isFile()) return ArchiveFile.uncompressed(name, file, signal);
     await file.close();
     // It is read twice, which a pipe does not allow.
     throw usageError(
@@ -58,17 +59,25 @@ export class ArchiveFile {
 
   /** Copies a stream to a temporary file. */
   static async receive(name: string, stream: AsyncIterable<Buffer>): Promise<ArchiveFile> {
-    const file = await openUnnamedFile();
+    return ArchiveFile.uncompressed(name, await temporaryCopy(stream));
+  }
+
+  /** The content decides, and not the name, because earlier releases wrote FILE.gz without compressing it. */
+  private static async uncompressed(
+    name: string,
+    file: FileHandle,
+    signal?: AbortSignal,
+  ): Promise<ArchiveFile> {
+    const input = DataInput.of(name, file);
+    let plain: FileHandle | undefined;
     try {
-      for await (const chunk of stream) {
-        await file.writeFile(chunk);
-      }
-      return new ArchiveFile(name, file, (await file.stat()).size);
+      plain = (await input.isPlainFile()) ? file : await temporaryCopy(backupChunks(input, signal));
+      return new ArchiveFile(name, plain, (await plain.stat()).size);
     } catch (error) {
-      await file.close();
-      throw error instanceof UserError || isAbort(error)
-        ? error
-        : writeFailure(error, `a temporary file in ${tmpdir()}`);
+      if (!(error instanceof UserError && hasCode(error, 'BAD_DATA'))) throw error;
+      throw usageError('BACKUP_DAMAGED', error.message, error.hint);
+    } finally {
+      if (plain !== file) await input.close();
     }
   }
 
@@ -123,5 +132,31 @@ export class ArchiveFile {
       const [code, hint] = FAULTS[error.fault];
       throw usageError(code, `${this.name} cannot be restored: ${error.reason}.`, hint);
     }
+  }
+}
+
+/** Of another kind of file, it yields only the start. That is enough to refuse the file, and cannot fill the disk. */
+async function* backupChunks(input: DataInput, signal?: AbortSignal): AsyncGenerator<Buffer> {
+  const start = Buffer.from(await input.start(), 'latin1');
+  if (!isBeginning(start)) {
+    yield start;
+    return;
+  }
+  for await (const chunk of input.chunks()) {
+    signal?.throwIfAborted();
+    yield chunk;
+  }
+}
+
+async function temporaryCopy(stream: AsyncIterable<Buffer>): Promise<FileHandle> {
+  const file = await openUnnamedFile();
+  try {
+    for await (const chunk of stream) await file.writeFile(chunk);
+    return file;
+  } catch (error) {
+    await file.close();
+    throw error instanceof UserError || isAbort(error)
+      ? error
+      : writeFailure(error, `a temporary file in ${tmpdir()}`);
   }
 }

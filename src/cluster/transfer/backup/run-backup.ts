@@ -6,6 +6,7 @@ import type { Backend } from '../../api/backend.js';
 import { requireRestored } from '../../api/operation.js';
 import { copyCheck } from './bare-heads.js';
 import { clusterClocks } from './clocks.js';
+import { CompressedFile } from './compressed-file.js';
 import { NewFile } from './new-file.js';
 import { withOwnKeys } from './own-keys.js';
 import { type BackupSink, type SavedKeys, saveKeys } from './save-keys.js';
@@ -27,7 +28,7 @@ export async function runBackup(
   progress: Progress,
 ): Promise<SavedKeys> {
   requireRestored(backend);
-  const file = typeof name === 'string' ? await NewFile.create(name) : name;
+  const file = typeof name === 'string' ? await createBackupFile(name) : name;
   const nodes = node === null ? null : [node];
   try {
     return await withOwnKeys(backend, { nodes, timeoutMs }, signal, (keys) =>
@@ -47,4 +48,10 @@ export async function runBackup(
     progress.clear();
     await file.discard();
   }
+}
+
+/** As for an export, the name decides whether the file is compressed. */
+export async function createBackupFile(name: string): Promise<BackupSink> {
+  const file = await NewFile.create(name);
+  return name.endsWith('.gz') ? new CompressedFile(file) : file;
 }

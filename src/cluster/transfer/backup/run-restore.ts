@@ -60,7 +60,7 @@ export async function runRestore(
 ): Promise<Restored> {
   const { name } = request.cluster;
   const existing = clusters.find(name);
-  const file = request.received ?? (await ArchiveFile.open(request.file));
+  const file = request.received ?? (await ArchiveFile.open(request.file, signal));
   try {
     // Checked again when the cluster is created; this saves reading a long file for nothing.
     if (existing !== null && operationOf(existing, 'restore') === undefined)

@@ -34,6 +34,11 @@ export class DataInput {
     return new DataInput(inputName(path), await openUnnamedFile(), inputChunks(path, signal));
   }
 
+  /** Takes over an open file. */
+  static of(name: string, file: FileHandle): DataInput {
+    return new DataInput(name, file, null);
+  }
+
   /** Whether another reader finds the same bytes under `name`. */
   async isPlainFile(): Promise<boolean> {
     return this.pipe === null && !(await this.isCompressed());
