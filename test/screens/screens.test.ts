@@ -49,6 +49,13 @@ const STATUS = {
   })),
 } as unknown as ClusterStatus;
 
+test('a bare conclave fits 80x24, also between two prompts of two lines', async () => {
+  const text = await printed([]);
+  expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(20);
+  expect(text).not.toMatch(/.{81}/);
+  await expectScreen('bare', text);
+});
+
 test('the help', async () => expectScreen('help', await printed(['--help'])));
 
 test('the help of a command', async () => expectScreen('help-rewind', await printed(['rewind', '--help'])));

@@ -12,7 +12,7 @@ import { EXIT_USAGE } from './error-report.js';
 import { FittingHelp } from './fitting-help.js';
 import { splitGlobalFlags } from './flags/global-flags.js';
 import { FIRST_PAGES, pagesOf } from './manual-pages.js';
-import { formatRootHelp } from './root-help.js';
+import { formatRootHelp, SHORT_PAGE, WHOLE_PAGE } from './root-help.js';
 
 export default class ConclaveHelp extends FittingHelp {
   override async showHelp(argv: string[]): Promise<void> {
@@ -63,8 +63,10 @@ export default class ConclaveHelp extends FittingHelp {
       ),
     ];
     const paint = painterFor(process.stdout, process.env);
-    this.log(formatRootHelp(pjson.description ?? '', listed, paint, this.opts.maxWidth));
-    this.log(`\n${this.formatManual(FIRST_PAGES)}`);
+    const isBare = splitGlobalFlags(process.argv.slice(2)).others.length === 0;
+    const page = isBare ? SHORT_PAGE : WHOLE_PAGE;
+    this.log(formatRootHelp(pjson.description ?? '', listed, paint, this.opts.maxWidth, page));
+    if (!isBare) this.log(`\n${this.formatManual(FIRST_PAGES)}`);
   }
 
   override async showCommandHelp(command: Command.Loadable): Promise<void> {

@@ -1,8 +1,8 @@
-/** The page that `conclave --help` shows: every command, by task. */
+/** The pages for no particular command: `conclave --help` lists all commands by task, and a bare `conclave` only the first ones. */
 import { type DescribedRow, formatDescribedRows, widestName } from '../../base/text/described-rows.js';
 import type { Paint } from '../../base/text/paint.js';
 import { indent, wrapWords } from '../../base/text/text-width.js';
-import { COMMAND_GROUPS, EXAMPLES } from './command-groups.js';
+import { COMMAND_GROUPS, type CommandGroup, EXAMPLES } from './command-groups.js';
 
 /** A command or a topic. */
 interface Listed {
@@ -11,7 +11,21 @@ interface Listed {
   readonly summary: string;
 }
 
+export interface RootPage {
+  readonly groups: readonly CommandGroup[];
+  /** The closing lines, which say where to read more. */
+  readonly hints: readonly string[];
+}
+
 const MORE_HELP = 'For the flags, examples or subcommands of a command: conclave NAME --help';
+
+export const WHOLE_PAGE: RootPage = { groups: COMMAND_GROUPS, hints: [MORE_HELP] };
+
+/** It fits a terminal of 80x24, between two prompts of the shell. */
+export const SHORT_PAGE: RootPage = {
+  groups: COMMAND_GROUPS.slice(0, 1),
+  hints: ['For all commands: conclave --help', MORE_HELP],
+};
 
 /** Without a final line break. */
 export function formatRootHelp(
@@ -19,8 +33,9 @@ export function formatRootHelp(
   listed: readonly Listed[],
   paint: Paint,
   columns: number,
+  page: RootPage = WHOLE_PAGE,
 ): string {
-  const groups = COMMAND_GROUPS.map(({ names, title }) => ({
+  const groups = page.groups.map(({ names, title }) => ({
     title,
     rows: names.flatMap((name) => rowsOf(name, listed)),
   }));
@@ -33,7 +48,7 @@ export function formatRootHelp(
     wrapWords(description, columns),
     ...groups.map(({ rows, title }) => section(title, formatDescribedRows(rows, columns, nameColumns))),
     section('Examples', EXAMPLES.map(indent)),
-    wrapWords(MORE_HELP, columns),
+    page.hints.flatMap((hint) => wrapWords(hint, columns)),
   ];
   return paragraphs.map((lines) => lines.join('\n')).join('\n\n');
 }
