@@ -41,7 +41,8 @@ export abstract class NodeActionCommand extends BaseCommand {
     const control = controlOf(backend);
     const timeoutMs = this.timeoutMs(flags);
     const progress = this.progress(START_PROGRESS_LINE_MS);
-    const onProgress = (status: ClusterStatus): void => showStart(progress, status);
+    const action = `${this.action === 'restart' ? 'Restarting' : 'Starting'} ${selector}`;
+    const onProgress = (status: ClusterStatus): void => showStart(progress, action, status);
     const nodes = await this.context
       .interruptible((signal) =>
         control.act(this.action, selector, { timeoutMs, signal, onProgress, untilApplied: true }),

@@ -8,9 +8,10 @@ import { isServing } from './shards-text.js';
 /** Without a terminal, a line is written this often, and only while nodes apply their logs. */
 export const START_PROGRESS_LINE_MS = 3000;
 
-export function showStart(progress: Progress, status: ClusterStatus): void {
+/** `action` opens the line, as in `Restarting n2`. */
+export function showStart(progress: Progress, action: string, status: ClusterStatus): void {
   const isApplying = status.nodes.some(({ applying }) => applying !== undefined);
-  if (isApplying || progress.isOnTerminal) progress.update(describeStart(status));
+  if (isApplying || progress.isOnTerminal) progress.update(`${action}: ${describeStart(status)}`);
 }
 
 function describeStart(status: ClusterStatus): string {
@@ -23,11 +24,11 @@ function describeStart(status: ClusterStatus): string {
       applying.length === 1
         ? '1 node is applying its log'
         : `${applying.length} nodes are applying their logs`;
-    return `Starting "${status.cluster}": ${who}, ${percent} % …`;
+    return `${who}, ${percent} % …`;
   }
   const nodes = settledNodesOf(status);
   const answering = nodes.filter((node) => node.reachable).length;
-  const start = `Starting "${status.cluster}": ${answering} of ${nodes.length} nodes answer`;
+  const start = `${answering} of ${nodes.length} nodes answer`;
   if (!ENGINES[status.engine].hasLeader) return `${start} …`;
   const { sharding, shards } = status;
   if (sharding !== undefined)

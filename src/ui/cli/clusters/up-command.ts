@@ -44,7 +44,7 @@ export abstract class StartCommand extends BaseCommand {
         timeoutMs: this.timeoutMs(flags),
         isPatient: flags.timeout === undefined,
         signal,
-        onProgress: (status) => showStart(progress, status),
+        onProgress: (status) => showStart(progress, `Starting "${status.cluster}"`, status),
         onData: (text) => progress.update(text),
         onDataWarning: (text) => progress.warn(text),
         onWait: (operation, pid) => progress.update(`Waiting for "${operation}" (process ${pid}) …`),
