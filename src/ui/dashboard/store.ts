@@ -1,5 +1,6 @@
 /** Holds the state to show, and notifies the view of changes at a limited rate. */
 import type { ShardId } from '../../contracts/shards/slots.js';
+import type { ClusterChange } from '../repl/session/cluster-change.js';
 import { type ClusterState, emptyState } from './model/cluster-state.js';
 import { hasSlowTimer } from './model/election-timer.js';
 import { History, type Past } from './model/history.js';
@@ -89,6 +90,13 @@ export class DashboardStore extends Observable {
   /** Adds the result of an action to the timeline. */
   logAction(text: string, failed = false): void {
     this.observe({ type: 'action', timeMs: this.source.nowMs(), text, failed });
+  }
+
+  /** Adds a command of the prompt to the timeline, unless it is for another cluster. */
+  logCommand({ cluster, hasFailed, text }: ClusterChange): void {
+    if (cluster !== this.newest.cluster) return;
+    const sentence = hasFailed ? `${text} did not succeed` : text;
+    this.observe({ type: 'command', timeMs: this.source.nowMs(), text: sentence, failed: hasFailed });
   }
 
   /** The history that is kept, oldest first. */

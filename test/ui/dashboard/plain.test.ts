@@ -15,6 +15,7 @@ import {
   leaderReport,
   NOON_MS,
   paxosStateAfter,
+  report,
   reported,
   stateAfter,
 } from './cluster.js';
@@ -155,4 +156,33 @@ it('names a long script in the status line, the banner and once in the timeline,
     statusLine(stateAfter(...HEALTHY)),
     bannerOf(stateAfter(...HEALTHY)),
   ]);
+});
+
+it('holds back effects until the processes have been looked at, but not for ever', () => {
+  const lines = new PlainLines();
+  const printed = (afterMs: number): readonly string[] =>
+    lines
+      .take(lines.settledMs(NOON_MS + afterMs))
+      .flatMap(({ text, value }) => (value.type === 'event' ? text : []));
+  const lost = stateAfter(...HEALTHY, event({ type: 'peerDown', node: 'n2', term: 3, peer: 'n1' }, 100));
+  lines.add(lost);
+  expect(printed(800)).toEqual([]);
+  const looks = ['n2', 'n3'].map((id) => reported(id, report(), 'running', NOON_MS + 900));
+  const crashed = { ...reported('n1', null, 'crashed', NOON_MS + 900), pid: null };
+  const seen = [...looks, crashed].reduce(observe, lost);
+  lines.add(seen);
+  expect(printed(950)).toEqual(['n1 crashed: its process is gone', 'n2 lost its connection to n1']);
+  lines.add(observe(seen, event({ type: 'nodeStopping', node: 'n2', term: 3 }, 1000)));
+  expect(printed(5000)).toEqual(['n2 is stopping']);
+});
+
+it('does not print a follower above its leader', () => {
+  const lines = new PlainLines();
+  const follows = event({ type: 'leaderChanged', node: 'n1', term: 4, leader: 'n2' }, 100);
+  const leads = event(
+    { type: 'roleChanged', node: 'n2', term: 4, from: 'candidate', to: 'leader', reason: 'won' },
+    104,
+  );
+  lines.add(stateAfter(follows, leads));
+  expect(lines.take(NOON_MS + 102).map(({ text }) => text)).toEqual(['n2 leads in term 4; n1 follows']);
 });

@@ -4,7 +4,7 @@ import type { KeyUse } from '../../../cluster/api/key-use.js';
 import { History } from '../../repl/prompt/history.js';
 import { runLines } from '../../repl/prompt/loop.js';
 import { PanelEditor, type PromptState } from '../../repl/prompt/panel-editor.js';
-import type { Sink } from '../../repl/session/run.js';
+import type { Sink, UserTerminal } from '../../repl/session/run.js';
 import { inputOf, pastedBy } from '../../terminal/key-input.js';
 import type { AnsweredLine, CommandLine } from '../command-line.js';
 import { type ConsoleLine, Scrollback } from '../model/scrollback.js';
@@ -20,6 +20,7 @@ interface ConsoleListener {
   readonly leave: () => void;
   /** Called before each write of a line, and for its first other use of a key. */
   onKeyUse?(use: KeyUse): void;
+  readonly onClusterChange?: UserTerminal['onClusterChange'];
   onAnswer?(answered: AnsweredLine): void;
 }
 
@@ -184,7 +185,8 @@ export class Console extends Observable {
     // What a stream has printed until Ctrl-C should not take the screen afterwards.
     options.signal.addEventListener('abort', () => this.scrollback.beginAnswer());
     this.showsEnd = false;
-    const answer = await this.runInTurn(line, { ...options, terminal: { confirm, onKeyUse } });
+    const terminal = { confirm, onKeyUse, onClusterChange: this.listener.onClusterChange };
+    const answer = await this.runInTurn(line, { ...options, terminal });
     if (this.unfinished !== '') this.append('answer', '\n');
     if (line === '') return answer;
     // Whoever has answered a question is reading the end.

@@ -376,6 +376,7 @@ export class Controller extends Observable {
     return new Console(commandLine, this.queue, {
       leave: () => this.leaveInTurn(),
       onKeyUse: (use) => this.mark(use),
+      onClusterChange: (change) => this.parts.store.logCommand(change),
       onAnswer: (answered) => {
         if (this.commands?.hasBacklog !== true) this.ownWrite.answered();
         this.parts.onAnswer?.(answered);

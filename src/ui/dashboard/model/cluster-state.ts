@@ -70,6 +70,8 @@ export interface NodeState {
   readonly asked: NodeReport | null;
   /** When the last report arrived. */
   readonly reportMs: number;
+  /** When its process was last looked at, whether or not it answered. */
+  readonly lookedMs: number;
   /** Its injected faults while it does not answer; otherwise they are in the report. */
   readonly savedFaults: readonly string[];
   /** It is a member of etcd that the gateway has no address for. */
@@ -162,6 +164,7 @@ export function unknownNode(id: string, port: number | null): NodeState {
     report: null,
     asked: null,
     reportMs: 0,
+    lookedMs: 0,
     savedFaults: [],
     discarded: null,
     run: null,

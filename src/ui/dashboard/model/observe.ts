@@ -15,7 +15,8 @@ import { isAnotherRun, restarted, restartNews } from './restart.js';
 import { eventOfReplicas, openShard, withReplicas } from './shards/opened-shard.js';
 import { heldBy, totalCommit } from './shards/shard-rows.js';
 import { shardStoryOf } from './shards/shard-story.js';
-import { noted, processChange } from './timeline/notes.js';
+import { noted } from './timeline/notes.js';
+import { processChange } from './timeline/process-change.js';
 import { addAccount, addEvent } from './timeline/timeline.js';
 import type { Timeline } from './timeline/timeline-entry.js';
 import { isRepetition, trafficAfterEvent, trafficAfterMessage } from './traffic.js';
@@ -86,9 +87,10 @@ function take(state: ClusterState, observation: Observation): ClusterState {
         opened: state.opened && observe(state.opened, observation),
       };
     }
-    case 'action': {
-      const { timeMs, text, failed } = observation;
-      const account = noted('action', null, timeMs, failed ? 'trouble' : 'action', text);
+    case 'action':
+    case 'command': {
+      const { timeMs, text, failed, type } = observation;
+      const account = noted(type, null, timeMs, failed ? 'trouble' : 'action', text);
       return {
         ...state,
         timeline: addAccount(state.timeline, account),
@@ -163,7 +165,7 @@ function takeReport(
   // The first report after a restart may arrive before the event that the node has started.
   const isRestartReported = node.isReachable && node.skippedFrom === before.skippedFrom;
   const news = [
-    processChange(before.id, before.process, observation.process, observation.timeMs),
+    processChange(before, node),
     ...(isRestartReported ? restartNews(node, observation.timeMs) : []),
   ].filter((account) => account !== null);
   const timeline = news.reduce(addAccount, state.timeline);
@@ -183,7 +185,16 @@ function reportTaken(
     obstacle,
   }: Extract<Observation, { type: 'report' }>,
 ): NodeState {
-  const seen = { ...before, process, pid, isReachable: report !== null, savedFaults, isHidden, obstacle };
+  const seen = {
+    ...before,
+    lookedMs: timeMs,
+    process,
+    pid,
+    isReachable: report !== null,
+    savedFaults,
+    isHidden,
+    obstacle,
+  };
   if (report === null) return seen;
   const run = { pid, uptimeMs: report.uptimeMs };
   const isAnother = isAnotherRun(before.run, run);

@@ -3,12 +3,15 @@
  * waits a moment for earlier events that arrive late.
  */
 import type { ClusterState } from '../model/cluster-state.js';
+import { unchangedUntilMs } from '../model/timeline/process-change.js';
 import { entryOf, sentenceOf } from '../model/timeline/timeline.js';
 import type { Account, TimelineEntry } from '../model/timeline/timeline-entry.js';
 import { statusLine, toJson } from './status-line.js';
 
 /** How late an event may arrive. */
-export const SETTLE_MS = 250;
+const SETTLE_MS = 250;
+/** How long lines wait for the next look at a node that is slow to answer. */
+const HOLD_MS_MAX = 3000;
 
 export interface PlainLine {
   readonly timeMs: number;
@@ -21,16 +24,23 @@ export class PlainLines {
   private waiting: PlainLine[] = [];
   private lastStatus = '';
   private entries: readonly TimelineEntry[] = [];
+  private checkedMs = Number.POSITIVE_INFINITY;
 
   /** Takes the newest state of the cluster. */
   add(state: ClusterState): void {
     this.entries = state.timeline.entries;
+    this.checkedMs = Math.min(...state.nodes.flatMap((node) => unchangedUntilMs(node) ?? []));
     // Until every node has been checked once, some would be shown as missing.
     if (state.nodes.some(({ process }) => process === 'unknown')) return;
     const text = statusLine(state);
     if (text === this.lastStatus) return;
     this.lastStatus = text;
     this.waiting.push({ timeMs: state.nowMs, value: { type: 'status', ...toJson(state) }, text });
+  }
+
+  /** Lines up to this time keep their order. Later ones may be the effects of a crash or a pause that nobody has noticed yet. */
+  settledMs(nowMs: number): number {
+    return Math.min(nowMs - SETTLE_MS, Math.max(this.checkedMs, nowMs - HOLD_MS_MAX));
   }
 
   /** All new lines up to `untilMs`, oldest first. Late reports of a printed event get a line of their own. */
@@ -42,10 +52,11 @@ export class PlainLines {
   }
 
   private takeNew(entry: TimelineEntry, untilMs: number): readonly PlainLine[] {
-    const news = entry.accounts.filter((one) => one.orderMs <= untilMs && !this.printed.has(one));
-    if (news.length === 0) return [];
+    const news = entry.accounts.filter((one) => !this.printed.has(one));
+    // A sentence is not split, because a follower may report its leader a moment before the leader itself does.
+    if (!news.some(({ orderMs }) => orderMs <= untilMs)) return [];
     for (const account of news) this.printed.add(account);
-    const sentence = { ...entryOf(news, []), leaderlessMs: entry.leaderlessMs };
+    const sentence = { ...entryOf(news, []), leaderless: entry.leaderless };
     const { timeMs } = sentence;
     const text = sentenceOf(sentence);
     return [{ timeMs, value: { type: 'event', time: timeMs, text }, text }];

@@ -5,7 +5,7 @@ import { formatJson } from '../../../base/text/printable.js';
 import { plainText } from '../../../base/text/span.js';
 import type { DashboardSource } from '../source.js';
 import { DashboardStore } from '../store.js';
-import { PlainLines, SETTLE_MS } from './plain-lines.js';
+import { PlainLines } from './plain-lines.js';
 
 const WRITE_MS = 50;
 
@@ -40,7 +40,7 @@ export async function printDashboard(
     }
   };
   store.subscribe(() => lines.add(store.current()));
-  const timer = setInterval(() => write(source.nowMs() - SETTLE_MS), WRITE_MS);
+  const timer = setInterval(() => write(lines.settledMs(source.nowMs())), WRITE_MS);
   const stop = store.start();
   await new Promise<void>((resolve) => {
     if (signal.aborted) resolve();

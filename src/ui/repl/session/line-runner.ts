@@ -18,6 +18,7 @@ import { lookForLeader } from '../prompt/leader-watch.js';
 import { answerFileBefore } from './answer-file.js';
 import { Capture } from './capture.js';
 import { changeSetting } from './change-setting.js';
+import { type ClusterChange, clusterChangeOf } from './cluster-change.js';
 import { describeHelp } from './help.js';
 import { interpret, type Request } from './interpret.js';
 import { OpenKeys } from './open-keys.js';
@@ -78,6 +79,7 @@ export class LineRunner {
     const run = this.begin(paged, signal ?? new AbortController().signal, terminal);
     run.isConfirmed = line === this.unconfirmed;
     let leaves = false;
+    let change: ClusterChange | null = null;
     try {
       const { namesProgram, repetitions, words } = parseLine(
         line,
@@ -99,12 +101,17 @@ export class LineRunner {
       // What goes on until Ctrl-C must be seen as it comes.
       if (request.kind !== 'verb' || !FINITE_VERBS.includes(request.entry.name))
         run.onLongWork = () => paged.release();
+      if (request.kind === 'verb')
+        change = clusterChangeOf(request.entry.name, request.argv, settings.cluster);
+      if (change !== null) terminal?.onClusterChange?.(change);
       for (let left = repetitions; left > 0 && run.exitCode === 0 && !run.signal.aborted; left -= 1) {
         await this.timed(run, request);
       }
     } catch (error) {
       run.fail(error);
     }
+    if (change !== null && run.exitCode !== 0 && !run.signal.aborted)
+      terminal?.onClusterChange?.({ ...change, hasFailed: true });
     const notice = this.redis.takeLossNotice();
     if (notice !== null) run.remark(notice);
     run.end();

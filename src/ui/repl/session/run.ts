@@ -13,6 +13,7 @@ import type { CommandContext, LastDiffs } from '../../cli/command-context.js';
 import { describeError, formatReport, reportToJson } from '../../cli/error-report.js';
 import { valueFormat } from '../../cli/value-format.js';
 import type { LendTerminal } from '../../terminal/user-program.js';
+import type { ClusterChange } from './cluster-change.js';
 import { flushQuestion } from './flush-question.js';
 import { type SeenLeader, withLeaderNews } from './leader-news.js';
 import type { OpenKeys } from './open-keys.js';
@@ -36,6 +37,8 @@ export interface UserTerminal {
   confirm(prompt: string): Promise<boolean>;
   /** The dashboard marks what a line does with keys. */
   readonly onKeyUse?: (use: KeyUse) => void;
+  /** The dashboard notes in its timeline what a line does to a cluster. */
+  readonly onClusterChange?: ((change: ClusterChange) => void) | undefined;
   /** Null if no pager should start now. */
   pageSize?(): { readonly columns: number; readonly rows: number } | null;
 }

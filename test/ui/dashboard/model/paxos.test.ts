@@ -101,6 +101,7 @@ describe('a restart', () => {
     const started = event({ type: 'nodeStarted', node: 'n1', term: null, lastLogIndex: 9 }, 4000);
     const state = paxosStateAfter(...LEADERLESS, started, again(0, 4100, 99), again(1, 4200, 99));
     expect(state.timeline.entries.map(sentenceOf)).toEqual([
+      'n1 went down: its process has ended',
       'n1 started',
       'n1 restarted its counters at 0; totals keep the 100 operations chosen before',
       'n1 skipped the ballots it had reserved, from 9 to 100001',
@@ -110,8 +111,8 @@ describe('a restart', () => {
   it('is explained below the start, even if the first report arrives earlier', () => {
     const started = event({ type: 'nodeStarted', node: 'n1', term: null, lastLogIndex: 9 }, 4002);
     const state = paxosStateAfter(...LEADERLESS, again(0, 4000, 99), started, again(0, 4100, 99));
-    expect(state.timeline.entries.map(sentenceOf)[0]).toBe('n1 started');
-    expect(state.timeline.entries).toHaveLength(3);
+    expect(state.timeline.entries.map(sentenceOf)[1]).toBe('n1 started');
+    expect(state.timeline.entries).toHaveLength(4);
   });
 
   it('is detected by the event alone in a simulation, which has no processes', () => {

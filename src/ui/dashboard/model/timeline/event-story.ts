@@ -13,7 +13,10 @@ import { registerText } from '../../../../contracts/trace/register-text.js';
 import type { Account, SentenceParts, Tone } from './timeline-entry.js';
 
 type Draft = Pick<Account, 'kind' | 'key' | 'tone' | 'toText'> &
-  Partial<Pick<Account, 'names' | 'refusals' | 'isMain' | 'lost' | 'found'>>;
+  Partial<Pick<Account, 'names' | 'refusals' | 'isMain' | 'lost' | 'found' | 'noticed'>>;
+
+/** How long a node may accept connections before it reports its start. */
+const STARTING_MS_MAX = 2000;
 
 export function storyOf(event: ClusterEvent): Account | null {
   const draft = draftOf(event);
@@ -56,6 +59,11 @@ function draftOf(event: ClusterEvent): Draft | null {
       return conflict(event);
     case 'faultsChanged':
       return faultChange(event);
+    case 'nodeStarted':
+      return {
+        ...plain(event, 'good'),
+        noticed: { afterMs: event.time - STARTING_MS_MAX, mayHaveLed: false },
+      };
     case 'nodeStopping':
       return { ...plain(event, 'trouble'), lost: event.node };
     default:
@@ -110,9 +118,10 @@ function leadership(
   more: Pick<Draft, 'isMain' | 'names'>,
 ): Draft {
   const { leader, node, term } = event;
-  const toText = ({ hasMain, leaderlessMs, names }: SentenceParts): string => {
+  const toText = ({ hasMain, leaderless, names }: SentenceParts): string => {
     if (!hasMain) return describeEvent(event, names);
-    const gap = leaderlessMs === null ? '' : ` (${Math.round(leaderlessMs)} ms without a leader)`;
+    const bound = leaderless?.isLowerBound ? 'at least ' : '';
+    const gap = leaderless === null ? '' : ` (${bound}${Math.round(leaderless.ms)} ms without a leader)`;
     const followers = `; ${listed(names)} ${names.length === 1 ? 'follows' : 'follow'}`;
     return `${describeEvent({ ...event, node: leader ?? node })}${gap}${names.length === 0 ? '' : followers}`;
   };

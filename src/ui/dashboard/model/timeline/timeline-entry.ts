@@ -26,8 +26,18 @@ export interface Account {
   readonly lost: string | null;
   /** The node that became reachable again; null if it was no node. */
   readonly found: string | null;
+  /** Only for a change of a process, which becomes known some time after it has happened. */
+  readonly noticed?: Noticed;
   /** Builds the sentence from all accounts of the event. */
   readonly toText: (parts: SentenceParts) => string;
+}
+
+/** What is known of a change of a process, apart from the time at which it was noticed. */
+interface Noticed {
+  /** The change happened after this time. */
+  readonly afterMs: number;
+  /** Whether the loss of the node makes the others elect a leader. */
+  readonly mayHaveLed: boolean;
 }
 
 /** The variable parts of a sentence. */
@@ -37,7 +47,13 @@ export interface SentenceParts {
   /** Whether the event itself was reported, and not just a node's part in it. */
   readonly hasMain: boolean;
   /** How long the cluster had no leader; null if unknown or irrelevant. */
-  readonly leaderlessMs: number | null;
+  readonly leaderless: Leaderless | null;
+}
+
+export interface Leaderless {
+  readonly ms: number;
+  /** The leader was paused, and nothing shows how long before that was noticed. */
+  readonly isLowerBound: boolean;
 }
 
 /** One event as a sentence, which grows as more nodes report it. */

@@ -5,7 +5,8 @@
  */
 import type { ClusterEvent } from '../../../../contracts/trace/events.js';
 import { storyOf } from './event-story.js';
-import type { Account, Timeline, TimelineEntry } from './timeline-entry.js';
+import { beforeItsEffects } from './process-change.js';
+import type { Account, Leaderless, Timeline, TimelineEntry } from './timeline-entry.js';
 
 const ENTRIES_MAX = 600;
 /** Matching reports within this time are about the same event. */
@@ -14,8 +15,6 @@ const SAME_MS = 3000;
 const SAME_MOMENT_MS = 500;
 /** How many entries back to look for the same event. */
 const SAME_ENTRIES = 40;
-/** How often processes are checked: a crash or resume may be noticed this much later. */
-const LOOK_MS = 200;
 /** Kinds that happen only once per key: a late report of one adds nothing new. */
 const ONCE: ReadonlySet<string> = new Set(['election', 'pre-vote', 'leader', 'group members']);
 
@@ -62,7 +61,7 @@ export function entryOf(accounts: readonly Account[], before: readonly TimelineE
     names: [...new Set(accounts.flatMap(({ names }) => names))],
     refusals: [...new Set(accounts.flatMap(({ refusals }) => refusals))],
     hasMain: main !== undefined,
-    leaderlessMs: main?.kind === 'leader' ? leaderlessUntil(main, before) : null,
+    leaderless: main?.kind === 'leader' ? leaderlessUntil(main, before) : null,
   };
 }
 
@@ -78,9 +77,9 @@ function lastReportMs(entries: readonly TimelineEntry[], { reporter }: Account):
 }
 
 /** The index of the first entry with an account later than this one. */
-function firstAfter(entries: readonly TimelineEntry[], { kind, orderMs }: Account): number {
+function firstAfter(entries: readonly TimelineEntry[], { noticed, orderMs }: Account): number {
   // Other nodes may have reported the effect before the process change was noticed.
-  const sinceMs = kind === 'exited' || kind === 'resumed' ? orderMs - LOOK_MS : orderMs;
+  const sinceMs = Math.min(noticed?.afterMs ?? orderMs, orderMs);
   let from = entries.length;
   for (let at = entries.length - 1; at >= 0 && from - at <= SAME_ENTRIES; at -= 1) {
     if ((entries[at] as TimelineEntry).accounts.some((one) => one.orderMs > sinceMs)) from = at;
@@ -90,36 +89,14 @@ function firstAfter(entries: readonly TimelineEntry[], { kind, orderMs }: Accoun
 
 function inOrder(accounts: readonly Account[]): readonly Account[] {
   return accounts
-    .map((account) => withEarliestSign(account, accounts))
+    .map((account) => beforeItsEffects(account, accounts))
     .sort((left, right) => left.orderMs - right.orderMs || rankOf(left) - rankOf(right));
 }
 
-/** Other nodes see the effect of a crash or resume at once, the check of processes only a little later. */
-function withEarliestSign(seen: Account, accounts: readonly Account[]): Account {
-  const noticed = signsOf(seen, accounts)
-    .map(({ orderMs }) => orderMs)
-    .filter((orderMs) => orderMs < seen.orderMs && seen.timeMs - orderMs <= LOOK_MS);
-  return noticed.length === 0 ? seen : { ...seen, orderMs: Math.min(...noticed) };
-}
-
-/**
- * Accounts that show when a process changed. Peers lose contact with a crashed process. A resumed process
- * reports events again, and actions that waited for it complete.
- */
-function signsOf({ kind, node, orderMs }: Account, accounts: readonly Account[]): readonly Account[] {
-  if (kind === 'exited') return accounts.filter((one) => one.kind === 'down' && one.lost === node);
-  if (kind !== 'resumed') return [];
-  const causes = accounts.filter(
-    (one) =>
-      one.orderMs <= orderMs && (one.kind === 'attempt' || (one.kind === 'paused' && one.node === node)),
-  );
-  const causeMs = Math.max(...causes.map((cause) => cause.orderMs));
-  return accounts.filter((one) => one.orderMs > causeMs && (one.reporter === node || one.kind === 'action'));
-}
-
-/** At the same moment, process changes sort first. */
-function rankOf({ kind }: Account): number {
-  return kind === 'exited' || kind === 'resumed' ? 0 : 1;
+/** At the same moment, changes of processes sort first, and the end of one before the start of the next. */
+function rankOf({ kind, noticed }: Account): number {
+  if (noticed === undefined) return 2;
+  return kind === 'nodeStarted' ? 1 : 0;
 }
 
 /** Merges the account into the entry about the same event, unless a later entry may be its cause. */
@@ -173,12 +150,15 @@ function mayLeadTo({ accounts }: TimelineEntry, next: Account): boolean {
 }
 
 /** The time since the last leader was lost; null if no loss was reported. */
-function leaderlessUntil({ orderMs }: Account, before: readonly TimelineEntry[]): number | null {
+function leaderlessUntil({ orderMs }: Account, before: readonly TimelineEntry[]): Leaderless | null {
   const led = before.findLastIndex(({ kind, hasMain }) => kind === 'leader' && hasMain);
   const leader = before[led]?.accounts.find(({ isMain }) => isMain)?.node ?? null;
   if (leader === null) return null;
   const since = before.slice(led + 1).flatMap(({ accounts }) => accounts);
   const found = since.findLastIndex((account) => account.found === leader);
   const losses = since.slice(found + 1).filter(({ lost }) => lost === leader);
-  return losses.length === 0 ? null : Math.max(0, orderMs - Math.min(...losses.map((loss) => loss.orderMs)));
+  const [first] = losses.toSorted((left, right) => left.orderMs - right.orderMs);
+  if (first === undefined) return null;
+  const isLowerBound = first.kind === 'paused' && first.noticed?.afterMs !== first.timeMs;
+  return { ms: Math.max(0, orderMs - first.orderMs), isLowerBound };
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { Observation } from '../../../../../src/ui/dashboard/model/observation.js';
+import type { Observation, ProcessState } from '../../../../../src/ui/dashboard/model/observation.js';
 import { sentenceOf } from '../../../../../src/ui/dashboard/model/timeline/timeline.js';
-import { event, HEALTHY, NOON_MS, reported, stateAfter } from '../../cluster.js';
+import { event, HEALTHY, leaderReport, NOON_MS, report, reported, stateAfter } from '../../cluster.js';
 
 function story(...observations: readonly Observation[]): string[] {
   return stateAfter(...observations).timeline.entries.map(sentenceOf);
@@ -218,6 +218,94 @@ describe('the order of cause and effect', () => {
       resumes,
       ...effects,
     ]);
+  });
+
+  describe('a change of a process that is noticed late', () => {
+    const CRASHED = 'n1 crashed: its process is gone';
+    const PAUSED = 'n1 is paused: its process is frozen';
+    const LOST = 'n2 lost its connection to n1';
+    const ASKED = 'n2 started a pre-vote for term 4';
+    const asks = (afterMs: number) =>
+      event({ type: 'electionStarted', node: 'n2', term: 3, preVote: true }, afterMs);
+    const seen = (process: ProcessState, afterMs: number, node = 'n1') =>
+      reported(node, null, process, NOON_MS + afterMs);
+    const typed = (text: string, afterMs: number) =>
+      ({ type: 'command', timeMs: NOON_MS + afterMs, text, failed: false }) as const;
+
+    it('stands between its command and its effects, at the time of the first effect', () => {
+      const effects = [lost('n2', 'n1', 100), seen('running', 350), asks(400)];
+      const { entries } = stateAfter(
+        ...HEALTHY,
+        typed('node kill leader', 50),
+        ...effects,
+        seen('crashed', 900),
+      ).timeline;
+      expect(entries.map((entry) => [entry.timeMs - NOON_MS, sentenceOf(entry)])).toEqual([
+        [50, 'node kill leader'],
+        [100, CRASHED],
+        [100, LOST],
+        [400, ASKED],
+      ]);
+    });
+
+    it('stands above the election if the leader was paused, but not if a follower was', () => {
+      expect(story(...HEALTHY, asks(300), seen('paused', 600))).toEqual([PAUSED, ASKED]);
+      expect(story(...HEALTHY, asks(300), seen('paused', 600, 'n3'))[0]).toBe(ASKED);
+    });
+
+    it('stays below an election that began before its command', () => {
+      expect(story(...HEALTHY, asks(300), typed('node pause n1', 400), seen('paused', 600))).toEqual([
+        ASKED,
+        'node pause n1',
+        PAUSED,
+      ]);
+    });
+
+    it('stays below what happened while the node still answered, reported, or was paused', () => {
+      const answered = reported('n1', leaderReport(), 'running', NOON_MS + 150);
+      expect(story(...HEALTHY, lost('n2', 'n1', 100), answered, seen('crashed', 200))).toEqual([
+        LOST,
+        CRASHED,
+      ]);
+      expect(
+        story(...HEALTHY, lost('n2', 'n1', 100), lost('n1', 'n3', 150), seen('crashed', 200)).at(-1),
+      ).toBe(CRASHED);
+      expect(
+        story(
+          ...HEALTHY,
+          seen('paused', 10),
+          lost('n2', 'n1', 300),
+          seen('paused', 400),
+          seen('crashed', 450),
+        ),
+      ).toEqual([PAUSED, LOST, CRASHED]);
+    });
+
+    it('gives only a lower bound for the time without a leader after a pause', () => {
+      expect(
+        story(...HEALTHY, leads('n1', 3, 0), asks(300), leads('n2', 4, 320), seen('paused', 600)).at(-1),
+      ).toBe('n2 leads in term 4 (at least 20 ms without a leader)');
+    });
+
+    it('stands above the connections to a node that starts, but not above those to its previous process', () => {
+      const [CONNECTED, STARTED] = ['n2 connected to n1', 'n1 started in term 1; its log ends at entry 4'];
+      const before = [found('n2', 'n1', 0), lost('n2', 'n1', 100)];
+      expect(story(...before, found('n2', 'n1', 500), started('n1', 510))).toEqual([
+        CONNECTED,
+        LOST,
+        STARTED,
+        CONNECTED,
+      ]);
+    });
+
+    it('is told even if the next process already runs', () => {
+      const next = { ...reported('n1', report(), 'running', NOON_MS + 900), pid: 4243 };
+      expect(story(...HEALTHY, lost('n2', 'n1', 100), started('n1', 700), next)).toEqual([
+        'n1 went down: its process has ended',
+        LOST,
+        'n1 started in term 1; its log ends at entry 4',
+      ]);
+    });
   });
 
   it('a connection that was lost long before a crash stays above it', () => {
