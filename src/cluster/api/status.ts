@@ -43,6 +43,8 @@ export interface NodeStatus extends Reported {
   readonly process: NodeProcessState;
   /** The node answered, and it is the right node of the right cluster. */
   readonly reachable: boolean;
+  /** Present if its role is `candidate`, but it only asks for pre-votes and has not raised its term. */
+  readonly isPreCandidate?: true;
   /** Entries that are known to be committed but not yet applied by this node. */
   readonly lag: number | null;
   /** Only under Paxos, where nodes have no role, term or commit index. */

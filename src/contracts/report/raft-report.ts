@@ -83,6 +83,8 @@ export const RAFT_FIELDS = {
   /** Since the last message of the leader; on a leader, since the last CheckQuorum. An announced interval does not count. */
   electionElapsedMs: number,
   electionTimeoutMs: number,
+  /** Whether a candidate only asks for pre-votes. Null in other roles, and from nodes of earlier releases. */
+  isPreCandidate: optional(flag),
   /** The votes in the current election. */
   votesGranted: listOf(text),
   votesRefused: listOf(text),

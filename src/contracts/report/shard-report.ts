@@ -8,6 +8,7 @@ import {
   mapOf,
   number,
   oneOf,
+  optional,
   optionalNumber,
   text,
   textOrNull,
@@ -23,6 +24,7 @@ export const fraction: Field<number> = {
 const REPLICA_FIELDS = {
   shard: number,
   role: oneOf(ROLES),
+  isPreCandidate: optional(flag),
   term: number,
   leader: textOrNull,
   commitIndex: number,

@@ -3,6 +3,7 @@
 import { formatCount, listed } from '../../base/text/count.js';
 import type { LogEnd } from '../../protocols/consensus/events.js';
 import type { Configuration } from '../../protocols/consensus/types.js';
+import { newRoleName } from '../report/role-name.js';
 import type { ClusterEvent } from './events.js';
 import { registerText } from './register-text.js';
 
@@ -25,7 +26,7 @@ export function describeEvent(event: ClusterEvent, nodes: readonly string[] = [e
 export function eventPredicate(event: ClusterEvent, isPlural = false): string {
   switch (event.type) {
     case 'roleChanged':
-      return `became ${event.to} in term ${event.term}: ${REWORDED_REASONS.get(event.reason) ?? event.reason}`;
+      return `became ${newRoleName(event)} in term ${event.term}: ${REWORDED_REASONS.get(event.reason) ?? event.reason}`;
     case 'termAdvanced':
       return `advanced from term ${event.from} to term ${event.term}`;
     case 'leaderChanged':

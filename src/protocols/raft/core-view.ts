@@ -164,6 +164,11 @@ export class CoreView {
     return timeoutTicksOf(this.state);
   }
 
+  /** Whether this node is a candidate that only asks for pre-votes, and so has not raised its term. */
+  get isPreCandidate(): boolean {
+    return this.state.campaign?.preVote === true;
+  }
+
   /** The answers to this node's current campaign, its own vote included; empty if it is not campaigning. */
   votes(): readonly { readonly voter: NodeId; readonly granted: boolean }[] {
     const votes = this.state.campaign?.votesGranted ?? [];

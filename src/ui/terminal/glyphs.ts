@@ -29,6 +29,8 @@ export interface Glyphs {
   /** A key on the ring. */
   readonly key: string;
   readonly pointer: string;
+  /** A replica that asks for pre-votes. That of a candidate is `pointer`. */
+  readonly preCandidate: string;
   /** Stands above the log entry of the user's write. */
   readonly ownEntry: string;
   readonly ellipsis: string;
@@ -72,6 +74,7 @@ export const UNICODE: Glyphs = {
   recovering: 'r',
   key: '◆',
   pointer: '▲',
+  preCandidate: '△',
   ownEntry: '▼',
   ellipsis: '…',
   separator: '·',
@@ -110,6 +113,7 @@ export const ASCII: Glyphs = {
   recovering: 'r',
   key: '@',
   pointer: '^',
+  preCandidate: 'q',
   ownEntry: 'v',
   ellipsis: '...',
   separator: '|',

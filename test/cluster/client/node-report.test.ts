@@ -59,6 +59,7 @@ it('parses every field with its type', async () => {
     electionElapsedMs: 20,
     electionTimeoutMs: 400,
     votesGranted: ['n1'],
+    isPreCandidate: null,
     votesRefused: [],
     pid: 4242,
     uptimeMs: 90_210,

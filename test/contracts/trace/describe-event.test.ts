@@ -10,6 +10,14 @@ const EXAMPLES: {
 } = {
   roleChanged: [
     [
+      { type: 'roleChanged', term: 3, from: 'follower', to: 'candidate', reason: 'election timeout' },
+      'n3 became pre-candidate in term 3: election timeout',
+    ],
+    [
+      { type: 'roleChanged', term: 4, from: 'follower', to: 'candidate', reason: 'leadership transfer' },
+      'n3 became candidate in term 4: leadership transfer',
+    ],
+    [
       { type: 'roleChanged', term: 4, from: 'candidate', to: 'leader', reason: 'won the election' },
       'n3 became leader in term 4: won the election',
     ],

@@ -52,6 +52,7 @@ export function report(changes: Partial<RaftReport> = {}): RaftReport {
     electionElapsedMs: 20,
     electionTimeoutMs: 400,
     votesGranted: [],
+    isPreCandidate: null,
     votesRefused: [],
     followers: [],
     peers: ['n1', 'n2', 'n3'].map((id) => ({

@@ -55,6 +55,7 @@ function replicaReport(shard: number, voters: readonly string[], node: string): 
     isCommitted: true,
     placementVersion: 1,
     dataBytes: 0,
+    isPreCandidate: null,
     snapshotBytesSent: 0,
   };
 }

@@ -23,6 +23,7 @@ import {
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { figuresOf, sumOfFigures } from '../../../contracts/report/paxos-report.js';
 import type { RaftReport } from '../../../contracts/report/raft-report.js';
+import { roleName } from '../../../contracts/report/role-name.js';
 import { newestSharding } from '../../../contracts/report/shard-state.js';
 import { gatewaysAmong } from '../../api/gateways.js';
 import { type ClusterStatus, modeOf, type NodeProcessState, type NodeStatus } from '../../api/status.js';
@@ -334,6 +335,7 @@ function describeNode(engine: EngineName, node: ObservedNode, commitIndex: numbe
     reachable: report !== null,
     ...(node.health && { health: node.health }),
     role: led?.role ?? null,
+    ...(led !== null && roleName(led) === 'pre-candidate' && { isPreCandidate: true }),
     term: led?.term ?? null,
     leader: led?.leader ?? null,
     commitIndex: indexes?.commitIndex ?? null,

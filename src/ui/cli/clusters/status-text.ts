@@ -28,6 +28,7 @@ import type { EngineName } from '../../../contracts/report/engines.js';
 import { describeLongScript } from '../../../contracts/report/long-script.js';
 import { roundsPerOperation } from '../../../contracts/report/paxos-report.js';
 import { isLongPause } from '../../../contracts/report/process-report.js';
+import { roleName } from '../../../contracts/report/role-name.js';
 import { describeServing, formatShards, isServing, shardProblems } from './shards-text.js';
 
 /** A column with a value that only one engine has. */
@@ -44,8 +45,10 @@ interface EngineText {
 const LED_COLUMNS: readonly EngineColumn[] = [
   {
     title: 'ROLE',
-    text: ({ membership, role }, paint) =>
-      role === 'leader' ? paint('bold', 'leader') : membership === 'none' ? '-' : (role ?? '-'),
+    text: ({ isPreCandidate, membership, role }, paint) => {
+      if (role === 'leader') return paint('bold', 'leader');
+      return membership === 'none' || role === null ? '-' : roleName({ role, isPreCandidate });
+    },
   },
   number('TERM', (node) => node.term),
   number('COMMIT', (node) => node.commitIndex),

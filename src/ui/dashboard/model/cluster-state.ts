@@ -25,6 +25,7 @@ import {
   type PaxosFigures,
   sumOfFigures,
 } from '../../../contracts/report/paxos-report.js';
+import { type RoleName, roleName } from '../../../contracts/report/role-name.js';
 import type { ShardId, SlotRange } from '../../../contracts/shards/slots.js';
 import type { RingMembers } from '../../ring/what-if.js';
 import { type Application, NO_APPLICATION } from './application.js';
@@ -89,7 +90,7 @@ export interface NodeState {
   readonly skippedFrom: number | null;
   /** Paxos only: the results of its proposals, per second. */
   readonly proposals: ProposalHistory;
-  /** Its newest campaign is a PreVote. Reports call such a node a candidate, too. */
+  /** Whether its newest campaign is a PreVote, by its events. The reports of earlier releases do not tell. */
   readonly isPreCandidate?: boolean;
   /** Set in a scenario for a node without a vote, whose own report may not say so. */
   readonly standing?: 'learner' | 'removed' | undefined;
@@ -329,4 +330,11 @@ export function paxosFigures(state: ClusterState): PaxosFigures | null {
 /** The nodes that run and answer are on the ring. */
 export function ringMembersOf({ nodes }: ClusterState): RingMembers {
   return { all: nodes.map(({ id }) => id), running: nodes.filter(isPresent).map(({ id }) => id) };
+}
+
+/** The role as text names it; undefined without a report, and under Paxos. */
+export function roleOf(node: NodeState): RoleName | undefined {
+  const report = ledReport(node);
+  if (report === null) return undefined;
+  return roleName({ ...report, isPreCandidate: raftReport(node)?.isPreCandidate ?? node.isPreCandidate });
 }

@@ -2,6 +2,7 @@
 
 import { ENGINES, isLedReport } from '../../../contracts/report/engines.js';
 import { nameScript } from '../../../contracts/report/long-script.js';
+import { roleName } from '../../../contracts/report/role-name.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import { applicationAfter } from './application.js';
 import { clusterAbsent, endpointChanged, membershipChanged } from './change-of-cluster.js';
@@ -143,7 +144,7 @@ function takeEvent(state: ClusterState, event: ClusterEvent): ClusterState {
         ? { fromIndex: event.fromIndex, toIndex: event.fromIndex + event.count - 1, timeMs: event.time }
         : node.discarded;
     const campaign = event.type === 'electionStarted' && { isPreCandidate: event.preVote };
-    // The report already includes earlier events, but does not tell a PreVote from an election.
+    // The report already includes earlier events, but may not tell a PreVote from an election.
     if (node.report === null || event.time < node.reportMs) return { ...node, ...campaign, discarded };
     // For real processes, the pid in the next report shows the restart reliably.
     const isStart = event.type === 'nodeStarted' && node.run?.pid === null;
@@ -249,7 +250,7 @@ function isWorthAStep(before: readonly NodeState[], after: readonly NodeState[])
 
 function lookOfShards(node: NodeState): string {
   return heldBy(node)
-    .map(({ shard, role, term, commitIndex, isRecovering }) => [shard, role, term, commitIndex, isRecovering])
+    .map((held) => [held.shard, roleName(held), held.term, held.commitIndex, held.isRecovering])
     .join();
 }
 
@@ -270,9 +271,9 @@ function lookOf(report: NodeReport): string {
 }
 
 function lookOfLed(report: Exclude<NodeReport, PaxosReport>): readonly unknown[] {
-  const { role, term, leader, commitIndex, lastApplied, lastLogIndex } = report;
+  const { term, leader, commitIndex, lastApplied, lastLogIndex } = report;
   const firstLogIndex = report.engine === 'raft' ? report.firstLogIndex : null;
-  return [role, term, leader, commitIndex, lastApplied, lastLogIndex, firstLogIndex];
+  return [roleName(report), term, leader, commitIndex, lastApplied, lastLogIndex, firstLogIndex];
 }
 
 function lookOfPaxos(report: PaxosReport): readonly unknown[] {

@@ -1,5 +1,6 @@
 /** Applies an event to the last report of its node, until the next report arrives. */
 import type { TermRun } from '../../../contracts/report/raft-report.js';
+import { newRoleName } from '../../../contracts/report/role-name.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import type { NodeReport, PaxosReport, RaftReport } from './observation.js';
 import { NOTHING_COUNTED } from './paxos-totals.js';
@@ -45,7 +46,12 @@ function raftAfter(report: RaftReport, event: ClusterEvent): RaftReport {
   const known = { ...report, term: Math.max(report.term, term) };
   switch (event.type) {
     case 'roleChanged':
-      return { ...known, role: event.to, followers: event.to === 'leader' ? report.followers : [] };
+      return {
+        ...known,
+        role: event.to,
+        isPreCandidate: newRoleName(event) === 'pre-candidate',
+        followers: event.to === 'leader' ? report.followers : [],
+      };
     case 'termAdvanced':
       return { ...known, votedFor: null, votesGranted: [], votesRefused: [] };
     case 'leaderChanged':
@@ -53,7 +59,13 @@ function raftAfter(report: RaftReport, event: ClusterEvent): RaftReport {
     case 'voteAnswered':
       return event.granted && !event.preVote ? { ...known, votedFor: event.candidate } : known;
     case 'electionStarted':
-      return { ...known, votesGranted: [], votesRefused: [], electionElapsedMs: 0 };
+      return {
+        ...known,
+        isPreCandidate: event.preVote,
+        votesGranted: [],
+        votesRefused: [],
+        electionElapsedMs: 0,
+      };
     case 'voteReceived':
       return event.granted
         ? { ...known, votesGranted: withName(report.votesGranted, event.voter) }

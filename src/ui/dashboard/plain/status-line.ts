@@ -21,6 +21,7 @@ import {
   newestTerm,
   ownFaults,
   paxosFigures,
+  roleOf,
   votesIn,
   votesMissing,
 } from '../model/cluster-state.js';
@@ -140,11 +141,7 @@ function nodeToJson(node: NodeState, hasSharedLog: boolean): Readonly<Record<str
   };
 }
 
-function nodeText(
-  node: NodeState,
-  cluster: ClusterState,
-  part: string | undefined = ledReport(node)?.role,
-): string {
+function nodeText(node: NodeState, cluster: ClusterState, part: string | undefined = roleOf(node)): string {
   if (isUnknownMember(node, cluster)) return `${node.id} unknown`;
   const state = node.process === 'running' && !isPresent(node) ? 'does not answer' : node.process;
   const role = isPresent(node) && !(part === 'follower' && hidesLeader(cluster)) ? part : undefined;

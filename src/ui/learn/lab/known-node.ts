@@ -17,6 +17,7 @@ const UNTOLD = {
   usesLeases: false,
   usesAdaptiveHeartbeat: false,
   idleHeartbeatMs: 0,
+  isPreCandidate: null,
   recovering: null,
   sharding: null,
   learners: [],

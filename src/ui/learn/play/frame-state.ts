@@ -24,7 +24,6 @@ export function stateOf(frame: Frame, engine: OwnEngineName, selectedMessage: nu
       process: isUp ? 'running' : 'crashed',
       isReachable: isUp,
       showsRole: true,
-      isPreCandidate: raft?.role === 'pre-candidate',
       standing: membership === 'voter' || raft?.role === 'leader' ? undefined : membership,
       report,
     }),

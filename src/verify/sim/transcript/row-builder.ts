@@ -7,6 +7,7 @@ import { seconds } from '../../../base/text/figures.js';
 import type { SequenceRow } from '../../../base/text/sequence-diagram.js';
 import type { Tone } from '../../../base/text/tones.js';
 import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
+import { newRoleName } from '../../../contracts/report/role-name.js';
 import { eventPredicate } from '../../../contracts/trace/describe-event.js';
 import { eventTone } from '../../../contracts/trace/event-tone.js';
 import type { Role } from '../../../protocols/consensus/events.js';
@@ -159,5 +160,5 @@ export class RowBuilder {
 
 function roleAfter(event: StepOf<'event'>['event'], before: NodeState['role']): NodeState['role'] {
   if (event.type === 'electionStarted') return event.preVote ? 'pre-candidate' : 'candidate';
-  return event.type === 'roleChanged' ? event.to : before;
+  return event.type === 'roleChanged' ? newRoleName(event) : before;
 }

@@ -180,6 +180,7 @@ describe('RAFT', () => {
     const client = await host.connect();
     host.engine.statusChanges = {
       votesGranted: ['n2'],
+      isPreCandidate: null,
       votesRefused: ['n3'],
       followers: [
         {

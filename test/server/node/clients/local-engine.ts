@@ -162,6 +162,7 @@ export class LocalEngine implements RaftNodeEngine {
       electionElapsedMs: 20,
       electionTimeoutMs: 400,
       votesGranted: [],
+      isPreCandidate: null,
       votesRefused: [],
       followers: [],
       ...this.statusChanges,

@@ -40,6 +40,7 @@ const RAFT: RaftStatus = {
   electionElapsedMs: 20,
   electionTimeoutMs: 400,
   votesGranted: ['n2'],
+  isPreCandidate: null,
   votesRefused: ['n3'],
   followers: [
     {

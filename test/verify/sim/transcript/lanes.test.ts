@@ -64,13 +64,13 @@ const shortRun: readonly Step[] = [
       event: { type: 'nodeStarted', term: 0, lastLogIndex: 0 },
     }),
   ),
-  { type: 'event', timeMs: 150, node: 'n1', event: { type: 'electionStarted', term: 1, preVote: false } },
   {
     type: 'event',
     timeMs: 150,
     node: 'n1',
-    event: { type: 'roleChanged', term: 1, from: 'follower', to: 'candidate', reason: 'election timeout' },
+    event: { type: 'roleChanged', term: 0, from: 'follower', to: 'candidate', reason: 'election timeout' },
   },
+  { type: 'event', timeMs: 150, node: 'n1', event: { type: 'electionStarted', term: 1, preVote: false } },
   {
     type: 'arrived',
     timeMs: 153,
@@ -185,7 +185,7 @@ describe('a run in lanes', () => {
     const text = reportSteps(shortRun, nodes, unicode, true);
     expect(text.match(/heartbeat/g)).toHaveLength(2);
     expect(text.match(/append 1-3 t1 \(the link is cut\)/g)).toHaveLength(2);
-    expect(text).toContain('became candidate in term 1: election timeout');
+    expect(text).toContain('Q0 became pre-candidate in term 0: election timeout');
     const sent: Step = { type: 'sent', timeMs: 1, transmission: appendEntries('n1', 'n3', [7]) };
     expect(reportSteps([sent], nodes, unicode)).not.toContain('append');
     expect(reportSteps([sent], nodes, unicode, true)).toContain('to n3: append 7 t1');

@@ -42,6 +42,7 @@ export function raftStatus(core: RaftCore, lastApplied: LogIndex, settings: Stat
     idleHeartbeatMs: core.idleTicks * tickMs,
     electionElapsedMs: core.electionElapsedTicks * tickMs,
     electionTimeoutMs: core.electionTimeoutTicks * tickMs,
+    isPreCandidate: core.role === 'candidate' ? core.isPreCandidate : null,
     votesGranted: votersWho(true),
     votesRefused: votersWho(false),
     followers: core.followers(),

@@ -171,6 +171,7 @@ function replicaReport(shard: ShardId, { core, engine }: RaftReplica): ReplicaRe
   return {
     shard,
     role,
+    isPreCandidate: core.role === 'candidate' ? core.isPreCandidate : null,
     term,
     leader,
     commitIndex,

@@ -1,5 +1,6 @@
 /** The shards of a cluster and their replicas, as the grid and the ring show them. */
 
+import { roleName } from '../../../../contracts/report/role-name.js';
 import type { ReplicaReport } from '../../../../contracts/report/shard-report.js';
 import { type ShardState, shardStates } from '../../../../contracts/report/shard-state.js';
 import {
@@ -25,6 +26,7 @@ export type ReplicaCondition =
   | 'none'
   | 'leader'
   | 'follower'
+  | 'pre-candidate'
   | 'candidate'
   | 'arriving'
   | 'leaving'
@@ -93,7 +95,8 @@ export function replicaCondition(row: ShardRow, node: NodeState, isCutOff: boole
   if (row.leaving.includes(id)) return 'leaving';
   const report = row.reports.get(id);
   if (report?.isRecovering !== false) return 'recovering';
-  return report.role === 'candidate' ? 'candidate' : 'follower';
+  const role = roleName(report);
+  return role === 'candidate' || role === 'pre-candidate' ? role : 'follower';
 }
 
 /** The replicas that the node has reported last. */

@@ -8,7 +8,8 @@ import { type FixedColumn, rowLine, titleLine } from '../../../../base/text/tabl
 import type { Inspection } from '../../../../cluster/api/observation.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import type { FollowerProgress } from '../../../../contracts/report/raft-report.js';
-import { type ClusterState, faultsOf, isPresent, type NodeState } from '../../model/cluster-state.js';
+import type { RoleName } from '../../../../contracts/report/role-name.js';
+import { type ClusterState, faultsOf, isPresent, type NodeState, roleOf } from '../../model/cluster-state.js';
 import type { EtcdReport, PaxosReport, RaftReport } from '../../model/observation.js';
 import type { PaxosCounters } from '../../model/paxos-totals.js';
 import type { Theme } from '../theme.js';
@@ -93,9 +94,10 @@ function pauseOf({ asked }: NodeState): Line {
 }
 
 /** Uses a single report and no later events, so that its numbers are consistent. */
-function reportLines({ asked: report, earlier }: NodeState, theme: Theme): readonly Line[] {
+function reportLines(node: NodeState, theme: Theme): readonly Line[] {
+  const { asked: report, earlier } = node;
   if (report === null) return [[{ text: 'No report yet.', dim: true }]];
-  if (report.engine === 'raft') return raftLines(report, theme);
+  if (report.engine === 'raft') return raftLines(report, roleOf({ ...node, report }) ?? report.role, theme);
   if (report.engine === 'etcd') return etcdLines(report);
   return earlier === null ? paxosLines(report) : [...paxosLines(report), earlierLine(earlier)];
 }
@@ -132,8 +134,8 @@ function etcdLines({ commitIndex, endpoint, lastApplied, role, term, version }: 
   ];
 }
 
-function raftLines(report: RaftReport, theme: Theme): readonly Line[] {
-  const { role, term, votedFor, leader, votesGranted, votesRefused } = report;
+function raftLines(report: RaftReport, role: RoleName, theme: Theme): readonly Line[] {
+  const { term, votedFor, leader, votesGranted, votesRefused } = report;
   if (report.unknown?.includes('role'))
     return [[{ text: 'Its messages have not told its state yet.', dim: true }]];
   const isInferred = report.unknown !== undefined;
@@ -150,7 +152,9 @@ function raftLines(report: RaftReport, theme: Theme): readonly Line[] {
       { text: `${role} in term ${term}`, bold: true },
       { text: `  ${vote}${role === 'leader' ? '' : following}` },
     ],
-    ...(campaign.length === 0 ? [] : [[{ text: `election votes: ${campaign.join(', ')}` }]]),
+    ...(campaign.length === 0
+      ? []
+      : [[{ text: `${role === 'pre-candidate' ? 'pre-votes' : 'election votes'}: ${campaign.join(', ')}` }]]),
     [{ text: last }],
     ...followerLines(report.followers, theme),
   ];

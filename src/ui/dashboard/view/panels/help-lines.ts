@@ -72,7 +72,7 @@ function legend(texts: readonly string[]): readonly Line[] {
 
 function gridSigns({ glyphs }: Theme): readonly string[] {
   return [
-    signsText(['leader', 'follower', 'candidate', 'recovering', 'none'], glyphs),
+    signsText(['leader', 'follower', 'pre-candidate', 'candidate', 'recovering', 'none'], glyphs),
     `${signsText(['arriving', 'leaving'], glyphs)}: the ring moves the replica; it arrives as a learner`,
     `${signsText(['down', 'paused', 'silent', 'cut off'], glyphs)} from a majority of the shard`,
   ];

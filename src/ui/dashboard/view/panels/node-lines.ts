@@ -21,6 +21,7 @@ import {
   type NodeState,
   ownFaults,
   raftReport,
+  roleOf,
 } from '../../model/cluster-state.js';
 import { timeoutLeft } from '../../model/election-timer.js';
 import { lagOf } from '../../model/lag.js';
@@ -132,10 +133,21 @@ export function nodeLines(
   const blank = ' '.repeat(markOf('').length);
   const columns = columnsFor(COLUMNS[state.engine], width - blank.length);
   const rows = state.nodes.map((node): Line => {
-    const line = rowLine(columns, { state, node, glyphs }, glyphs.ellipsis);
+    const line = rowLine(columnsOfRow(columns, node), { state, node, glyphs }, glyphs.ellipsis);
     return [{ text: markOf(node.id), bold: true, colour: 'cyan' }, ...line];
   });
   return [[{ text: blank }, ...titleLine(columns)], ...rows];
+}
+
+/** `pre-candidate` borrows a blank from the term beside it. A wider column of roles would cost the ports their place at 80 columns. */
+function columnsOfRow(columns: readonly RankedColumn[], node: NodeState): readonly RankedColumn[] {
+  const term = columns.find(({ title }) => title === 'TERM');
+  if (term === undefined || roleOf(node) !== 'pre-candidate') return columns;
+  if (formatNumber(ledReport(node)?.term ?? 0).length >= term.width) return columns;
+  return columns.map((column) => {
+    if (column === term) return { ...column, width: column.width - 1 };
+    return column.title === 'ROLE' ? { ...column, width: column.width + 1 } : column;
+  });
 }
 
 function columnsFor(all: readonly RankedColumn[], width: number): readonly RankedColumn[] {
@@ -179,8 +191,8 @@ function roleCell({ node, state, glyphs }: Row): Span {
   if (!isMember(node, state)) return { text: 'not a member', dim: true };
   if (isUnknown(node, 'role') || (report?.role === 'follower' && hidesLeader(state)))
     return { text: `  ${UNKNOWN}`, dim: true };
-  if (report === null || !isPresent(node))
-    return ofReport(node, report, ({ role }) => `was ${role}`.slice(0, ROLE_COLUMNS));
+  if (report === null || !isPresent(node)) return ofReport(node, report, () => `was ${roleOf(node)}`);
+  if (roleOf(node) === 'pre-candidate') return { text: 'pre-candidate', colour: ROLE_COLOURS.candidate };
   if (report.role === 'leader')
     return { text: `${glyphs.leader} leader`, bold: true, colour: ROLE_COLOURS.leader };
   if (report.role === 'candidate')

@@ -18,6 +18,7 @@ import {
   type NodeState,
   paxosReport,
   raftReport,
+  roleOf,
   votesIn,
 } from '../../model/cluster-state.js';
 import { timeoutLeft } from '../../model/election-timer.js';
@@ -104,8 +105,10 @@ function roleLines(node: NodeState, state: ClusterState, glyphs: Glyphs, isSmall
   const { votesGranted = [], votesRefused = [] } = raftReport(node) ?? {};
   const isCounting = role !== 'leader' && votesGranted.length > 0;
   const colour = role === 'leader' || role === 'candidate' ? ROLE_COLOURS[role] : undefined;
+  const name = roleOf(node) ?? role;
   const what: Span = {
-    text: node.standing ?? (role === 'candidate' && node.isPreCandidate ? 'pre-vote' : role),
+    // A small circle has room for nine letters.
+    text: node.standing ?? (isSmall && name === 'pre-candidate' ? 'pre-cand.' : name),
     colour,
     bold: colour !== undefined,
   };

@@ -14,6 +14,8 @@ export function signOf(condition: ReplicaCondition, glyphs: Glyphs): Span {
       return { text: glyphs.leader, bold: true, colour: ROLE_COLOURS.leader };
     case 'follower':
       return { text: glyphs.running };
+    case 'pre-candidate':
+      return { text: glyphs.preCandidate, colour: ROLE_COLOURS.candidate };
     case 'candidate':
       return { text: glyphs.pointer, bold: true, colour: ROLE_COLOURS.candidate };
     case 'arriving':

@@ -1,6 +1,8 @@
 /** Reads from the nodes of a scenario what its frames show of them. */
+
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { toPrintable } from '../../../../base/text/printable.js';
+import { roleName } from '../../../../contracts/report/role-name.js';
 import { decodeConfiguration } from '../../../../protocols/consensus/configuration.js';
 import { isVoter, votersOf } from '../../../../protocols/consensus/quorum.js';
 import { EntryKind, type LogEntry, type NodeId } from '../../../../protocols/consensus/types.js';
@@ -33,7 +35,6 @@ export class NodeViews {
   constructor(
     private readonly cluster: ViewedCluster,
     private readonly decisions: Decisions,
-    private readonly preVoting: ReadonlySet<NodeId>,
   ) {}
 
   current(): readonly NodeView[] {
@@ -88,7 +89,7 @@ export class NodeViews {
 
   private raftViewOf({ core, engine }: RaftReplica): RaftView {
     const { commitIndex, id, snapshotIndex, term, votedFor } = core;
-    const role = core.role === 'candidate' && this.preVoting.has(id) ? 'pre-candidate' : core.role;
+    const role = roleName(core);
     const values: [BinaryString, BinaryString][] = [];
     for (const key of this.cluster.clients.keys) {
       engine.read({ kind: 'single', database: 0, arguments: ['GET', key] }, 'stale', (reply) => {

@@ -58,8 +58,7 @@ export class ScenarioCluster extends ScriptedCluster {
   private readonly ticks = new Map<NodeId, () => void>();
   private readonly frontEnds = new Map<NodeId, FrontEnd>();
   /** The nodes whose newest campaign is a PreVote. */
-  private readonly preVoting = new Set<NodeId>();
-  private readonly views: NodeViews = new NodeViews(this, this.decisions, this.preVoting);
+  private readonly views: NodeViews = new NodeViews(this, this.decisions);
   /** The message that a node is handling. */
   private arriving: RaftMessage | null = null;
 
@@ -198,8 +197,6 @@ export class ScenarioCluster extends ScriptedCluster {
   }
 
   protected override recorded(node: NodeId, event: ReplicaEvent): void {
-    if (event.type === 'electionStarted' && event.preVote) this.preVoting.add(node);
-    else if (event.type === 'electionStarted') this.preVoting.delete(node);
     const { raft } = this.node(node);
     const predicate = this.arriving && raft && causedPredicate(event, this.arriving, raft.core);
     if (predicate === null) this.notes.event(node, event);

@@ -15,6 +15,7 @@ import { StepFeed } from '../../../../../src/server/replica/contract/step-feed.j
 import { LogClock } from '../../../../../src/server/replica/engines/raft/log-clock.js';
 import { RaftEngine } from '../../../../../src/server/replica/engines/raft/raft-engine.js';
 import { soleShares } from '../../../../../src/server/replica/engines/raft/raft-parts.js';
+import { raftStatus } from '../../../../../src/server/replica/engines/raft/raft-status.js';
 import { SharedMachine } from '../../../../../src/server/replica/engines/raft/shared-machine.js';
 import { decodeCommand, encodeCommand } from '../../../../../src/server/store/codec/command-codec.js';
 import type { SingleCommand, WriteCommand } from '../../../../../src/server/store/command.js';
@@ -1152,6 +1153,17 @@ describe('the number of replicas that have the writes', () => {
     rig.engine.replicaCounts.asked('n3', term, 10);
     expect(rig.progress).toEqual([{ node: 'n3', commitIndex: 3, matchIndexes: [0, 3] }]);
   });
+});
+
+it('the status tells a pre-candidate from a candidate', () => {
+  const rig = new Rig(['n1', 'n2', 'n3']);
+  const status = () => raftStatus(rig.core, 0, { tickMs: 1, heartbeatMs: 1, lossReason: null });
+  expect(status()).toMatchObject({ role: 'follower', isPreCandidate: null });
+  for (let tick = 0; tick < 10; tick += 1) rig.core.tick();
+  expect(status()).toMatchObject({ role: 'candidate', isPreCandidate: true, term: 0 });
+  const vote = { type: 'requestVoteResponse', groupId: 1, from: 'n2', to: 'n1', preVote: true } as const;
+  rig.core.step({ ...vote, term: 1, granted: true, recovering: 0 });
+  expect(status()).toMatchObject({ role: 'candidate', isPreCandidate: false, term: 1 });
 });
 
 it('without a leader, writes and reads time out with CLUSTERDOWN', () => {

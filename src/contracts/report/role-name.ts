@@ -1,0 +1,31 @@
+/**
+ * The role of a node, as text names it. In the Raft paper, a candidate has raised its term and voted for itself. A node that only asks for
+ * pre-votes has done neither, so text calls it a pre-candidate. For programs, its role is `candidate`.
+ */
+import type { RaftEvent, Role } from '../../protocols/consensus/events.js';
+
+export type RoleName = Role | 'pre-candidate';
+
+interface ReportedRole {
+  readonly role: Role;
+  readonly isPreCandidate?: boolean | null | undefined;
+  readonly id?: string;
+  readonly votedFor?: string | null;
+  readonly term?: number;
+  readonly lastLogTerm?: number | null;
+}
+
+export function roleName(report: ReportedRole): RoleName {
+  const { isPreCandidate, role } = report;
+  return role === 'candidate' && (isPreCandidate ?? cannotBeStanding(report)) ? 'pre-candidate' : role;
+}
+
+/** Nodes of earlier releases do not say which they are. But a real candidate has its own vote, and no entry of its new term. */
+function cannotBeStanding({ id, lastLogTerm, term, votedFor }: ReportedRole): boolean {
+  return (votedFor !== undefined && votedFor !== id) || (term !== undefined && lastLogTerm === term);
+}
+
+/** Every campaign begins with a pre-vote, unless the leader has asked for it. The election that may follow has an event of its own. */
+export function newRoleName({ reason, to }: Extract<RaftEvent, { type: 'roleChanged' }>): RoleName {
+  return roleName({ role: to, isPreCandidate: reason !== 'leadership transfer' });
+}
