@@ -12,7 +12,7 @@ import type { Backend } from '../../src/cluster/api/backend.js';
 import { LocalClusters } from '../../src/cluster/local/local-clusters.js';
 import type { RaftReport } from '../../src/contracts/report/raft-report.js';
 import { type ShardState, shardStates } from '../../src/contracts/report/shard-state.js';
-import { movesBetween } from '../../src/contracts/shards/placement.js';
+import { movesBetween } from '../../src/contracts/shards/moves.js';
 import { shardOfKey } from '../../src/contracts/shards/slots.js';
 import { withClusterSystem } from '../../src/ui/cli/bench/cluster-system.js';
 import { measureSystems } from '../../src/verify/bench/measurement/measure-systems.js';

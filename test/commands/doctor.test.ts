@@ -149,6 +149,18 @@ test.for([
   },
 );
 
+test('a record without the first placement of its shards is damaged, and gets it back from the nodes', async () => {
+  const desk = await deskAfter('up --nodes 1 --shards 2');
+  const { firstPlacementAlgorithm, ...rest } = desk.record();
+  expect({ firstPlacementAlgorithm, version: rest.version }).toEqual({
+    firstPlacementAlgorithm: 2,
+    version: 5,
+  });
+  desk.files.save(desk.home.recordFile('default'), JSON.stringify(rest));
+  await expectRepaired(desk, 'damaged file');
+  expect(desk.record()).toMatchObject({ firstPlacementAlgorithm, version: 5 });
+});
+
 test('a restored record still shows lost data and ephemeral clusters', async () => {
   const desk = await deskAfter('up', 'down', 'up --nodes 1 --ephemeral -c brief');
   desk.lose('n3');

@@ -98,7 +98,7 @@ test('wait gives the endpoint of its --cluster up to --timeout, and reports it w
 test('leader show names the leader of each --shard of its --cluster, as text and with --json', async () => {
   const desk = new Desk();
   const { shards } = await desk.json('up --nodes 2 --shards 2 --replicas 1 -c other');
-  expect(shards[0]?.leader).toBe('n2');
+  expect(shards.map(({ leader }) => leader)).toEqual(['n1', 'n2']);
   for (const { id, leader, term } of shards)
     expect(await desk.output(`leader show --cluster other --shard ${id}`)).toBe(
       `${leader} leads shard ${id} in term ${term}\n`,

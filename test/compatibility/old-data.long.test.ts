@@ -4,6 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { endpointFile } from '../../src/cluster/local/registry/endpoint-file.js';
 import { JournalSegment } from '../../src/contracts/journal/journal-segment.js';
 import { Ring } from '../../src/protocols/ring/index.js';
@@ -84,6 +85,17 @@ async function expectFaultContinues(conclave: Conclave, name: string): Promise<v
     const sha = String(await client.script('LOAD', 'return 1'));
     await expect(client.evalsha(sha, 1, 'forgetful')).rejects.toThrow('NOSCRIPT');
   });
+}
+
+/** The start has kept the earlier placement, and a new node brings the even one, as `ring diff` predicts. */
+async function expectEvenAfterAddition(conclave: Conclave): Promise<void> {
+  const before: ClusterStatus = await conclave.json('status');
+  expect(before.placementAlgorithm).toBe(1);
+  for (const { planned, replicas } of before.shards) expect(replicas.toSorted()).toEqual(planned.toSorted());
+  const { moves } = await conclave.json('ring', 'diff', '--add', 'added');
+  expect(await conclave.json('node', 'add', '--name', 'added', '--timeout', '60s')).toMatchObject({ moves });
+  expect(await conclave.json('status')).toMatchObject({ placementAlgorithm: 2 });
+  expect(await readAllKeys(conclave.home.folder)).toEqual(expect.arrayContaining([...SAMPLE_KEYS]));
 }
 
 async function expectStandalone({ home }: Conclave): Promise<void> {
@@ -183,6 +195,7 @@ test.for(CLUSTERS)('the cluster %s starts with all its keys, and works', async (
   child.stdout?.on('data', (chunk: Buffer) => chunk.includes('"quorum":true') && child.kill());
   expect((await outcome).stdout).toContain('"quorum":true');
   if (isEtcd) await conclave.output('down');
+  if (name === 'c14345d1-shards') await expectEvenAfterAddition(conclave);
 });
 
 test.each(CLUSTERS.filter((name) => hasParts(name) || (isLater(name) && /raft|shards/.test(name))))(

@@ -2,7 +2,7 @@
 
 import { UserError } from '../../base/errors/user-error.js';
 import type { RecordingChoice } from '../../contracts/recording/recording.js';
-import type { ShardMove } from '../../contracts/shards/placement.js';
+import type { ShardMove } from '../../contracts/shards/moves.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { FaultControl } from './faults/fault-control.js';
 import type { Recorder } from './recorder.js';

@@ -83,6 +83,8 @@ export interface NodeConfiguration extends StoredSettings {
   readonly pastBeginning?: PastBeginning | undefined;
   /** Only under Raft. Left out: every node has every key. */
   readonly sharding?: Sharding | undefined;
+  /** The algorithm by which the founders place the shards; 1 if left out. */
+  readonly firstPlacementAlgorithm?: number | undefined;
   /** Only for the engine `etcd`: how to reach the cluster that has the data. */
   readonly etcd?: EtcdAccess;
   /** The prefix is known to have parts, or the cluster is new. Only then may the gateway give parts to an empty prefix. */

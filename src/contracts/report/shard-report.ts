@@ -10,6 +10,7 @@ import {
   oneOf,
   optional,
   optionalNumber,
+  orElse,
   text,
   textOrNull,
 } from './fields.js';
@@ -49,8 +50,9 @@ export const SHARDING_FIELDS = {
   shards: number,
   replicas: number,
   redirects: flag,
-  /** The newest placement that this node knows to be committed, and the nodes that it is made of. */
+  /** The newest placement that this node knows to be committed, with its algorithm and the nodes that it is made of. */
   placementVersion: number,
+  placementAlgorithm: orElse(number, 1),
   holders: listOf(mapOf({ name: text, weight: fraction })),
   /** In the order of the shards. */
   held: listOf(mapOf(REPLICA_FIELDS)),

@@ -52,14 +52,16 @@ export function shardStates(nodes: readonly SeenNode[]): readonly ShardState[] {
   });
 }
 
+/** All that a placement depends on. */
+export type PlacementBasis = Pick<ShardingReport, 'holders' | 'placementAlgorithm' | 'replicas' | 'shards'>;
+
 let cached: { readonly key: string; readonly placement: ShardPlacement } | null = null;
 
 /** Tools ask many times a second, and the answer rarely changes. */
-export function placementOf(
-  sharding: Pick<ShardingReport, 'holders' | 'replicas' | 'shards'>,
-): ShardPlacement {
-  const key = JSON.stringify([sharding.holders, sharding.shards, sharding.replicas]);
-  if (cached?.key !== key) cached = { key, placement: placeShards(sharding.holders, sharding) };
+export function placementOf(basis: PlacementBasis): ShardPlacement {
+  const { holders, placementAlgorithm, replicas, shards } = basis;
+  const key = JSON.stringify([holders, shards, replicas, placementAlgorithm]);
+  if (cached?.key !== key) cached = { key, placement: placeShards(holders, basis, placementAlgorithm) };
   return cached.placement;
 }
 

@@ -1,14 +1,23 @@
 /**
- * Shard to nodes: consistent hashing with bounded loads. A placement depends only on the nodes and their weights, so every node
- * and tool computes the same one. It is a stored format: the nodes of a cluster derive their first replicas from it.
+ * Shard to nodes: consistent hashing with bounded loads. A placement depends only on the nodes, their weights and the number of the
+ * algorithm, so every node and tool computes the same one. It is a stored format, so the results of an algorithm never change.
+ *
+ * Algorithm 1 has only an upper bound on the replicas of a node, and may leave one empty. Algorithm 2 has a lower bound too.
  */
-import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
+import type { Configuration, NodeId, PlacementNote } from '../../protocols/consensus/types.js';
 import { BoundedLoads } from '../../protocols/ring/bounded-loads.js';
 import type { WeightedNode } from '../../protocols/ring/placement.js';
-import { Ring } from '../../protocols/ring/ring.js';
+import { RING_SIZE, Ring } from '../../protocols/ring/ring.js';
+import { FORMATS } from '../versions/formats.js';
+import { type Distances, evenHolders, fairBounds } from './even-holders.js';
 import { type ShardId, type Sharding, shardIds } from './slots.js';
 
-/** A node has at most this much more than its fair share of the replicas, rounded up. */
+/** That of a new cluster. */
+export const PLACEMENT_ALGORITHM = FORMATS.placement.version;
+/** From this cluster version on, all nodes know algorithm 2. */
+export const EVEN_PLACEMENT_VERSION = 11;
+
+/** Under algorithm 1, a node has at most this much more than its fair share of the replicas, rounded up. */
 const EXCESS = 0.1;
 
 /** The ring of a cluster has tokens in proportion to the weights, and every node builds it. */
@@ -17,13 +26,6 @@ const WEIGHT_MAX = 10;
 
 /** The nodes of each shard. The first one should lead it. */
 export type ShardPlacement = readonly (readonly NodeId[])[];
-
-/** What differs for one shard between two placements. */
-export interface ShardMove {
-  readonly shard: ShardId;
-  readonly from: readonly NodeId[];
-  readonly to: readonly NodeId[];
-}
 
 /** The key whose place on the ring is that of the shard. */
 export function ringKeyOf(shard: ShardId): string {
@@ -46,34 +48,63 @@ export function holdersOf({
   return voters.map((name) => ({ name, weight: weights.get(name) ?? 1 }));
 }
 
+/** The placement that a configuration of the metadata group stands for. */
+export function placementIn(
+  configuration: Pick<Configuration, 'placement' | 'voters'>,
+  sharding: Pick<Sharding, 'replicas' | 'shards'>,
+): ShardPlacement {
+  return placeShards(holdersOf(configuration), sharding, algorithmIn(configuration));
+}
+
+export function algorithmIn({ placement }: Pick<Configuration, 'placement'>): number {
+  return placement?.algorithm ?? 1;
+}
+
+/** Algorithm 1 is left out, so that the bytes are those that earlier releases write for the same configuration. */
+export function placementNote(note: PlacementNote, algorithm: number): PlacementNote {
+  return algorithm === 1 ? note : { ...note, algorithm };
+}
+
+/** A cluster takes a newer algorithm only when its voters change, so an upgrade alone moves no data. */
+export function algorithmForNewVoters(present: number, clusterVersion: number): number {
+  return clusterVersion >= EVEN_PLACEMENT_VERSION ? PLACEMENT_ALGORITHM : present;
+}
+
 /** `nodes` must not be empty; their order does not matter. Throws `RingError` for a bad name or weight. */
 export function placeShards(
   nodes: readonly WeightedNode[],
   { shards, replicas }: Pick<Sharding, 'replicas' | 'shards'>,
+  algorithm: number,
 ): ShardPlacement {
-  const ring = Ring.of(nodes);
-  const loads = new BoundedLoads(ring, EXCESS);
   const count = Math.min(replicas, nodes.length);
-  const preferences = shardIds(shards).map((shard) => ring.preferenceList(ringKeyOf(shard), nodes.length));
-  const holders = assign(preferences, count, (node) => loads.capacityOf(node, shards * count));
+  const holders =
+    algorithm === 1
+      ? cappedHolders(Ring.of(nodes), shards, count)
+      : evenHolders(distancesOf(nodes, shards), count, fairBounds(nodes, shards, count));
   const leaders = assign(holders, 1, () => 1);
   return holders.map((held, shard) => [...new Set([...(leaders[shard] ?? []), ...held])]);
 }
 
-/** Only the shards whose nodes differ. */
-export function movesBetween(before: ShardPlacement, after: ShardPlacement): readonly ShardMove[] {
-  return after
-    .map((nodes, shard) => {
-      const former = before[shard] ?? [];
-      const from = former.filter((node) => !nodes.includes(node));
-      return { shard, from, to: nodes.filter((node) => !former.includes(node)) };
-    })
-    .filter(({ from, to }) => from.length + to.length > 0);
+function cappedHolders(ring: Ring, shards: number, count: number): ShardPlacement {
+  const loads = new BoundedLoads(ring, EXCESS);
+  const preferences = shardIds(shards).map((shard) =>
+    ring.preferenceList(ringKeyOf(shard), ring.nodes.length),
+  );
+  return assign(preferences, count, (node) => loads.capacityOf(node, shards * count));
 }
 
-/** A replica that is only added or only given up counts, too. */
-export function replicasMoved(moves: readonly ShardMove[]): number {
-  return moves.reduce((count, { from, to }) => count + Math.max(from.length, to.length), 0);
+/** A node has the same tokens on a ring of its own, so its distance from a shard does not depend on the other nodes. A tie goes to the smaller name. */
+export function distancesOf(nodes: readonly WeightedNode[], shards: number): readonly Distances[] {
+  const rings = nodes
+    .toSorted((one, other) => (one.name < other.name ? -1 : 1))
+    .map((node) => Ring.of([node]));
+  return shardIds(shards).map((shard) => {
+    const distances = rings.map((ring): [NodeId, number] => {
+      const { hash, owner, token } = ring.locate(ringKeyOf(shard));
+      return [owner, (token - hash + RING_SIZE) % RING_SIZE];
+    });
+    return new Map(distances.sort(([, one], [, other]) => one - other));
+  });
 }
 
 /**

@@ -24,18 +24,21 @@ export const FORMATS = {
   store: { version: 4, title: 'Raft store', code: 'DATA_TOO_NEW', magic: 'conclave machine ' },
   /** Only in a cluster with shards. */
   sharedLog: { version: 2, title: 'log of shards', code: 'DATA_TOO_NEW', magic: 'CONCGRP' },
+  /** The algorithm that places the shards. A newer one needs a newer `clusterVersion`, `cluster` and `node`. */
+  placement: { version: 2, title: 'placement of shards', code: 'DATA_TOO_NEW' },
   registers: { version: 1, title: 'Paxos registers', code: 'DATA_TOO_NEW', magic: 'CONCPAX' },
   /**
    * Saved before a node starts. Version 2 keeps out releases before 0.2.0, which do not check the cluster version. Only a cluster
-   * with shards has version 3, and version 2 of `node`. Only an attachment with a standalone gateway has version 4.
+   * with shards has version 3, and version 2 of `node`. Only an attachment with a standalone gateway has version 4, and only a cluster
+   * whose first placement is even has version 5, and version 4 of `node`.
    */
-  cluster: { version: 4, title: 'cluster record', code: 'HOME_TOO_NEW' },
+  cluster: { version: 5, title: 'cluster record', code: 'HOME_TOO_NEW' },
   /** The version is in the name of the file. */
   moveJournal: { version: 1, title: 'move journal', code: 'HOME_TOO_NEW' },
   /** The version is in the name of the folder. A release ignores a pin that it does not know. */
   pin: { version: 1, title: 'pinned history', code: 'DATA_TOO_NEW' },
   /** Only the nodes of a cluster with parts on etcd have version 3. */
-  node: { version: 3, title: 'node configuration', code: 'HOME_TOO_NEW' },
+  node: { version: 4, title: 'node configuration', code: 'HOME_TOO_NEW' },
   /** Only an endpoint with an address to bind has version 3. Otherwise, only a standalone one has version 2. */
   endpoint: { version: 3, title: 'endpoint', code: 'HOME_TOO_NEW' },
   /** A fault is written in the oldest version that has it: see `formatOf`. */
@@ -61,11 +64,11 @@ export const FORMATS = {
   /** Version 3 adds `sentFrom` and `undecided`. A release that ignored them would accept too much. Only a file with the harm `half done` has version 4. */
   accepted: { version: 4, title: 'accepted findings', code: 'ACCEPTED_TOO_NEW' },
   ring: { version: 1, title: 'ring', code: 'RING_TOO_NEW' },
-  /** Version 7 adds bursts, and gives each source of chance its own random stream. Version 8 adds read leases, version 9 the adaptive heartbeat, version 10 hash fields that expire, and version 11 the workload `failover`, proofs of a leader's death and the turns of Paxos. */
-  plan: { version: 11, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
+  /** Version 7 adds bursts, and gives each source of chance its own random stream. Version 8 adds read leases, version 9 the adaptive heartbeat, version 10 hash fields that expire, version 11 the workload `failover`, proofs of a leader's death and the turns of Paxos, and version 12 the even placement of shards. */
+  plan: { version: 12, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
   run: { version: 1, title: 'torture run', code: 'RUN_TOO_NEW' },
   // Raise it for every new kind of entry or register state: see `server/node/peers/cluster-version.ts`.
-  clusterVersion: { version: 10, title: 'cluster version', code: 'DATA_TOO_NEW' },
+  clusterVersion: { version: 11, title: 'cluster version', code: 'DATA_TOO_NEW' },
   /** Version 4 carries runs, version 5 the order of forwarded writes, version 6 the adaptive heartbeat, and version 7 the identity of the sender's process. Each connection uses the newest version that both ends know. */
   peerProtocol: { version: 7, title: 'peer protocol', code: 'PEER_TOO_NEW' },
 } as const satisfies Record<string, Format>;
@@ -75,12 +78,17 @@ export type BinaryFormat = 'log' | 'durableMark' | 'snapshot' | 'store' | 'share
 
 interface Versioned {
   readonly attached?: { readonly isStandalone?: true | undefined } | undefined;
+  readonly firstPlacementAlgorithm?: unknown;
   readonly hasParts?: unknown;
   readonly sharding?: unknown;
 }
 
 /** The oldest version that keeps out the releases that would misread the shards of a cluster, its parts on etcd, or its standalone gateway. */
-export function versionFor(format: 'cluster' | 'node', { attached, hasParts, sharding }: Versioned): number {
+export function versionFor(
+  format: 'cluster' | 'node',
+  { attached, firstPlacementAlgorithm, hasParts, sharding }: Versioned,
+): number {
+  if (firstPlacementAlgorithm !== undefined) return format === 'cluster' ? 5 : 4;
   if (format === 'cluster' && attached?.isStandalone) return 4;
   if (format === 'cluster') return sharding === undefined ? 2 : 3;
   if (hasParts) return 3;

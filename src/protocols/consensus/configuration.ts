@@ -66,8 +66,9 @@ function isText(value: unknown): value is string {
 
 function isPlacement(value: unknown): value is PlacementNote {
   if (typeof value !== 'object' || value === null) return false;
-  const { version, weights = {} } = value as Partial<Record<string, unknown>>;
-  if (!Number.isInteger(version) || typeof weights !== 'object' || weights === null) return false;
+  const { algorithm = 1, version, weights = {} } = value as Partial<Record<string, unknown>>;
+  if (!Number.isInteger(version) || !Number.isInteger(algorithm)) return false;
+  if (typeof weights !== 'object' || weights === null) return false;
   return Object.values(weights).every((weight) => typeof weight === 'number' && weight > 0);
 }
 

@@ -118,6 +118,8 @@ export interface Configuration {
 export interface PlacementNote {
   /** Counts up from 1. */
   readonly version: number;
+  /** The number of the algorithm that places the shards; 1 if left out. */
+  readonly algorithm?: number;
   /** By node; 1 if left out. */
   readonly weights?: Readonly<Record<NodeId, number>>;
 }

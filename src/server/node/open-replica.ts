@@ -59,12 +59,13 @@ async function openEngine(
   isSoleSurvivor: boolean,
   host: Host,
 ): Promise<NodeReplica> {
-  const { engine, sharding } = configuration;
+  const { engine, firstPlacementAlgorithm = 1, sharding } = configuration;
   const survivor = { isSoleSurvivor, intactFolders: isSoleSurvivor ? intactFolders(configuration) : [] };
   if (engine === 'paxos') return PaxosReplica.open({ ...paxosSettings(configuration), ...survivor }, host);
   if (engine === 'raft') {
     const settings = { ...raftSettings(configuration), ...survivor };
-    if (sharding !== undefined) return ShardedReplica.open({ ...settings, sharding }, host);
+    if (sharding !== undefined)
+      return ShardedReplica.open({ ...settings, firstPlacementAlgorithm, sharding }, host);
     const leaseMs = configuration.leaseReads ? LEASE_SHARE * configuration.electionTimeoutMs : undefined;
     const fileSystem = await fileSystemWithPast(configuration, host);
     const idleHeartbeatMs = configuration.adaptiveHeartbeat ? IDLE_HEARTBEAT_MS : undefined;

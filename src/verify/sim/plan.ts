@@ -33,6 +33,8 @@ export interface Plan {
   readonly sharesStreams?: true | undefined;
   /** As in plan files up to version 10: the cluster keeps no receipts. */
   readonly lacksReceipts?: true | undefined;
+  /** As in plan files up to version 11: shards are placed by algorithm 1. */
+  readonly lacksEvenPlacement?: true | undefined;
   readonly engine: OwnEngineName;
   readonly sharding?: PlannedSharding | undefined;
   /** How long faults and clients are active. After that, the cluster is left undisturbed. */

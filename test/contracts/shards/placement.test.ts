@@ -1,13 +1,31 @@
+import { hash } from 'node:crypto';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { movesBetween, placeShards } from '../../../src/contracts/shards/placement.js';
+import { fairBounds } from '../../../src/contracts/shards/even-holders.js';
+import { movesBetween, replicasMoved } from '../../../src/contracts/shards/moves.js';
+import { placeShards, type ShardPlacement } from '../../../src/contracts/shards/placement.js';
 import { SHARDS_MAX, shardIds, shardOfSlot, slotsOf } from '../../../src/contracts/shards/slots.js';
+import { IS_CAMPAIGN } from '../../seed.js';
 
 const nodesOf = (weights: readonly number[]) => weights.map((weight, at) => ({ name: `n${at + 1}`, weight }));
 const equal = (count: number) => nodesOf(Array(count).fill(1));
-const SIXTEEN = { shards: 16, replicas: 3 };
+const SOME_SHARDS = [1, 8, 19];
 const loadOf = (placement: readonly (readonly string[])[], node: string) =>
   placement.filter((nodes) => nodes.includes(node)).length;
+
+/** Every count of nodes and replicas. The campaigns also try every count of shards. */
+const SHAPES = equal(9).flatMap((_, at) =>
+  (IS_CAMPAIGN ? shardIds(SHARDS_MAX).map((id) => id + 1) : SOME_SHARDS).flatMap((shards) =>
+    equal(at + 1).map((__, fewer) => ({ count: at + 1, shards, replicas: fewer + 1 })),
+  ),
+);
+const placements = new Map<string, ShardPlacement>();
+
+function placed(nodes: ReturnType<typeof equal>, sharding: { shards: number; replicas: number }) {
+  const key = JSON.stringify([nodes.length, sharding]);
+  if (!placements.has(key)) placements.set(key, placeShards(nodes, sharding, 2));
+  return placements.get(key) as ShardPlacement;
+}
 
 it('the ranges of the shards cover every slot once', () => {
   for (let shards = 1; shards <= SHARDS_MAX; shards += 1) {
@@ -21,8 +39,8 @@ it('the ranges of the shards cover every slot once', () => {
 });
 
 // The nodes of a cluster derive their first replicas from it.
-it('the placement never changes between versions', () => {
-  expect(placeShards(nodesOf([1, 1, 2, 1, 0.5]), { shards: 8, replicas: 3 }).map(String)).toEqual([
+it('algorithm 1 never changes between versions', () => {
+  expect(placeShards(nodesOf([1, 1, 2, 1, 0.5]), { shards: 8, replicas: 3 }, 1).map(String)).toEqual([
     'n3,n2,n1',
     'n2,n3,n1',
     'n4,n2,n3',
@@ -34,42 +52,75 @@ it('the placement never changes between versions', () => {
   ]);
 });
 
-it.each([3, 4, 5, 6, 7, 8, 9])(
-  '%i nodes have at most 1.1 times their share of the replicas, and share the leaders',
-  (count) => {
-    const placement = placeShards(equal(count), SIXTEEN);
-    const leaders = placement.map((nodes) => nodes.slice(0, 1));
-    for (const { name } of equal(count)) {
-      expect(loadOf(placement, name)).toBeLessThanOrEqual(Math.ceil((1.1 * 48) / count));
-      expect([Math.floor(16 / count), Math.ceil(16 / count)]).toContain(loadOf(leaders, name));
-    }
+it('algorithm 2 never changes between versions', () => {
+  const pinned = SHAPES.filter(({ shards }) => SOME_SHARDS.includes(shards)).map(({ count, ...sharding }) =>
+    placed(equal(count), sharding),
+  );
+  const weighted = placeShards(nodesOf([1, 1, 2, 1, 0.5]), { shards: 8, replicas: 3 }, 2);
+  expect(weighted.map(String)).toEqual([
+    'n3,n2,n1',
+    'n2,n3,n4',
+    'n4,n2,n3',
+    'n5,n2,n3',
+    'n1,n3,n4',
+    'n4,n3,n5',
+    'n3,n4,n1',
+    'n2,n1,n3',
+  ]);
+  expect(hash('sha1', JSON.stringify(pinned))).toBe('44a111ef1bdd8710a06f5854699496f6c205c652');
+});
+
+it('the replicas on equal nodes differ by at most one, and so do the leaders', () => {
+  const uneven = SHAPES.filter(({ count, ...sharding }) => {
+    const placement = placed(equal(count), sharding);
+    return [placement, placement.map((nodes) => nodes.slice(0, 1))].some((counted) => {
+      const loads = equal(count).map(({ name }) => loadOf(counted, name));
+      return Math.max(...loads) - Math.min(...loads) > 1;
+    });
+  });
+  expect(uneven).toEqual([]);
+});
+
+it('adding or removing a node moves at most 1.2 times the replicas that it gains or loses, on average', () => {
+  let [moved, needed] = [0, 0];
+  for (const { count, ...sharding } of SHAPES.filter(({ count, replicas }) => replicas < count)) {
+    const [fewer, more] = [placed(equal(count - 1), sharding), placed(equal(count), sharding)];
+    moved += replicasMoved(movesBetween(fewer, more));
+    needed += loadOf(more, `n${count}`);
+  }
+  expect(moved / needed).toBeLessThanOrEqual(1.2);
+});
+
+it.each([
+  [[1, 1, 1, 1, 1, 3], 64, 2, [16, 16, 16, 16, 16, 48]],
+  // A node has at most one replica of each shard, and the others divide the rest.
+  [[10, 1, 1, 2], 16, 2, [16, 4, 4, 8]],
+  [[10, 5, 0.1, 0.1], 10, 3, [10, 10, 5, 5]],
+])('nodes of weights %j divide %i shards of %i replicas as %j', (weights, shards, replicas, loads) => {
+  const placement = placeShards(nodesOf(weights), { shards, replicas }, 2);
+  expect(nodesOf(weights).map(({ name }) => loadOf(placement, name))).toEqual(loads);
+});
+
+it.each([1, 2])(
+  `algorithm %i gives each shard distinct nodes, whatever their weights and order`,
+  (algorithm) => {
+    const weights = fc.array(fc.constantFrom(0.1, 0.3, 0.5, 1, 2, 10), { minLength: 1, maxLength: 9 });
+    const property = fc.property(
+      weights,
+      fc.integer({ min: 1, max: 64 }),
+      fc.integer({ min: 1, max: 9 }),
+      (given, shards, replicas) => {
+        const count = Math.min(replicas, given.length);
+        const placement = placeShards(nodesOf(given), { shards, replicas }, algorithm);
+        expect(placement.map((nodes) => new Set(nodes).size)).toEqual(Array(shards).fill(count));
+        expect(placeShards(nodesOf(given).reverse(), { shards, replicas }, algorithm)).toEqual(placement);
+        if (algorithm === 1) return;
+        const outside = [...fairBounds(nodesOf(given), shards, count)].filter(
+          ([name, { max, min }]) => loadOf(placement, name) < min || loadOf(placement, name) > max,
+        );
+        expect(outside).toEqual([]);
+      },
+    );
+    fc.assert(property, { numRuns: 25 });
   },
 );
-
-it('a sixth node moves few replicas', () => {
-  const moves = movesBetween(placeShards(equal(5), SIXTEEN), placeShards(equal(6), SIXTEEN));
-  expect(moves.flatMap(({ to }) => to).length).toBeLessThanOrEqual(10);
-  expect(moves.every(({ from, to }) => from.length === to.length)).toBe(true);
-});
-
-it('a heavier node gets more', () => {
-  const placement = placeShards(nodesOf([1, 1, 1, 1, 1, 3]), { shards: 64, replicas: 2 });
-  expect(loadOf(placement, 'n6')).toBeGreaterThan(2 * loadOf(placement, 'n1'));
-});
-
-it('each shard gets distinct nodes, whatever their weights and order', () => {
-  const weights = fc.array(fc.constantFrom(0.01, 0.5, 1, 2, 20), { minLength: 1, maxLength: 9 });
-  const property = fc.property(
-    weights,
-    fc.integer({ min: 1, max: 64 }),
-    fc.integer({ min: 1, max: 9 }),
-    (given, shards, replicas) => {
-      const placement = placeShards(nodesOf(given), { shards, replicas });
-      expect(placement.map((nodes) => new Set(nodes).size)).toEqual(
-        Array(shards).fill(Math.min(replicas, given.length)),
-      );
-      expect(placeShards(nodesOf(given).reverse(), { shards, replicas })).toEqual(placement);
-    },
-  );
-  fc.assert(property, { numRuns: 25 });
-});

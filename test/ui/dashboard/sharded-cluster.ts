@@ -11,6 +11,7 @@ export interface ShardedScene {
   /** Where the replicas are, if not yet where the ring of all nodes places them. */
   readonly actual?: ShardPlacement;
   /** Changes the report of a replica. */
+  readonly placementVersion?: number;
   readonly change?: (shard: number, node: string) => Partial<ReplicaReport>;
 }
 
@@ -19,7 +20,7 @@ function holdersOf(nodes: number): readonly { readonly name: string; readonly we
 }
 
 export function placed(nodes: number, shards: number): ShardPlacement {
-  return placeShards(holdersOf(nodes), { shards, replicas: 3 });
+  return placeShards(holdersOf(nodes), { shards, replicas: 3 }, 1);
 }
 
 /** The first replica of each shard leads it in term 2, with the commit index 10. The metadata group is in term 3. */
@@ -32,7 +33,15 @@ export function shardedReports(scene: ShardedScene): readonly Observation[] {
     const held = actual.flatMap((replicas, shard) =>
       replicas.includes(id) ? { ...replicaReport(shard, replicas, id), ...change?.(shard, id) } : [],
     );
-    const sharding = { shards, replicas: 3, redirects: false, placementVersion: 1, holders, held };
+    const sharding = {
+      shards,
+      replicas: 3,
+      redirects: false,
+      placementVersion: scene.placementVersion ?? 1,
+      placementAlgorithm: 1,
+      holders,
+      held,
+    };
     return reported(id, report({ voters, sharding, role: id === 'n1' ? 'leader' : 'follower' }));
   });
 }

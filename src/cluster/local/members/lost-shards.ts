@@ -38,7 +38,11 @@ export async function findLostShards(
     for (const copy of await copiesOn(home, record, node))
       copies.push({ ...copy, id, isWhole: losses.get(groupOf(copy.shard))?.of !== 'disk' });
   }
-  const founders = placeShards(holdersOf({ voters: foundersOf(record) }), sharding);
+  const founders = placeShards(
+    holdersOf({ voters: foundersOf(record) }),
+    sharding,
+    record.firstPlacementAlgorithm ?? 1,
+  );
   const empty: ShardId[] = [];
   const withoutMajority: ShardId[] = [];
   for (const { id: shard } of observeShards(record, nodes).filter(({ quorum }) => !quorum)) {

@@ -6,7 +6,9 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import { durationText } from '../../../base/text/duration.js';
 import { newestSharding, type ShardState } from '../../../contracts/report/shard-state.js';
-import { movesBetween, replicasMoved, type ShardMove } from '../../../contracts/shards/placement.js';
+import { explainedMoves, movesBetween, replicasMoved } from '../../../contracts/shards/moves.js';
+import type { ShardPlacement } from '../../../contracts/shards/placement.js';
+import type { WeightedNode } from '../../../protocols/ring/placement.js';
 import type { OnCatchingUp } from '../../api/control.js';
 import { describeStuck, isBlocked, isStopped, noteProgress } from '../nodes/stuck-shards.js';
 import { type ObservedNode, reportsOf } from '../state/observed-node.js';
@@ -72,11 +74,13 @@ export async function awaitMoves(
       record,
       nodes.filter((node) => !isIsolated(node, nodes)),
     );
-    const pending = knowsPlacement(nodes) ? shards.filter(({ isSettled }) => !isSettled) : null;
-    if (pending !== null) {
-      const moves = movesTo(before, shards);
+    const holders = committedHolders(nodes);
+    const pending = holders && shards.filter(({ isSettled }) => !isSettled);
+    if (holders !== null && pending !== null) {
+      const planned = shards.map((shard) => shard.planned);
+      const moves = explainedMoves(replicasOf(before), planned, { holders, changed: ids });
       const all = replicasMoved(moves);
-      const done = Math.max(all - replicasMoved(movesTo(shards, shards)), 0);
+      const done = Math.max(all - replicasMoved(movesBetween(replicasOf(shards), planned)), 0);
       onProgress([{ id: ids.join(), done, all, unit: 'replicas', moves }]);
       if (pending.length === 0) return true;
       deadline.advance('replicas', done + shards.length - pending.length);
@@ -91,20 +95,17 @@ export async function awaitMoves(
   });
 }
 
-function movesTo(from: readonly ShardState[], to: readonly ShardState[]): readonly ShardMove[] {
-  return movesBetween(
-    from.map(({ replicas }) => replicas),
-    to.map(({ planned }) => planned),
-  );
+function replicasOf(shards: readonly ShardState[]): ShardPlacement {
+  return shards.map(({ replicas }) => replicas);
 }
 
-/** If the leader is lost right after a change, the others may not know yet that it is committed. */
-function knowsPlacement(nodes: readonly ObservedNode[]): boolean {
-  const sharding = newestSharding(reportsOf(nodes));
+/** Null until they are the present voters. If the leader is lost right after a change, the others may not know yet that it is committed. */
+function committedHolders(nodes: readonly ObservedNode[]): readonly WeightedNode[] | null {
+  const holders = newestSharding(reportsOf(nodes))?.holders;
   const [voters] = electoratesAmong(nodes);
-  return (
-    sharding?.holders.length === voters.length && sharding.holders.every(({ name }) => voters.includes(name))
-  );
+  return holders?.length === voters.length && holders.every(({ name }) => voters.includes(name))
+    ? holders
+    : null;
 }
 
 function stalledError(

@@ -25,6 +25,7 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
     nodeId: node,
     engine: record.engine,
     sharding: record.sharding,
+    firstPlacementAlgorithm: record.firstPlacementAlgorithm,
     members: record.members,
     founders: foundersOf(record),
     dataFolder: nodeDataFolder(home, record, node),

@@ -83,6 +83,8 @@ export interface CommonRecord extends NamedCluster, StoredSettings {
   readonly members: readonly MemberAddress[];
   /** The names of the members when the cluster was created; left out until they change. */
   readonly founders?: readonly string[];
+  /** The algorithm by which the founders placed the shards; left out for algorithm 1, and without shards. */
+  readonly firstPlacementAlgorithm?: number | undefined;
   /** Members that do not vote. */
   readonly learners?: readonly string[];
   readonly heartbeatMs: number;
@@ -301,7 +303,7 @@ const sharding = v.object({
   redirects: v.boolean(),
 });
 const RECORD = v.object({
-  version: v.picklist([1, 2, 3, FORMATS.cluster.version]),
+  version: v.picklist([1, 2, 3, 4, FORMATS.cluster.version]),
   engine: v.picklist(ENGINE_NAMES),
   ...v.entriesFromList(['name', 'clusterId', 'clusterSecret'], v.string()),
   ...v.entriesFromList(['heartbeatMs', 'electionTimeoutMs', 'createdMs'], v.number()),
@@ -313,6 +315,7 @@ const RECORD = v.object({
   ),
   messageDelayMs: v.optional(v.number()),
   sharding: v.optional(sharding),
+  firstPlacementAlgorithm: v.optional(count),
   members: v.pipe(v.array(member), v.nonEmpty()),
   operations: v.optional(v.array(operation)),
   runs: v.optional(
@@ -344,10 +347,10 @@ const RECORD = v.object({
 export function isRecord(value: unknown): value is ClusterRecord {
   if (!v.is(RECORD, value) || (value.engine === 'etcd') !== Boolean(value.etcdProgram ?? value.attached))
     return false;
-  // Without its shards, the nodes of a cluster would take their data for damaged.
-  return value.sharding === undefined
-    ? value.version <= versionFor('cluster', value)
-    : canShard(value.engine);
+  if (value.sharding === undefined ? value.firstPlacementAlgorithm !== undefined : !canShard(value.engine))
+    return false;
+  // Without its shards or their first placement, the nodes of a cluster would misread their data.
+  return value.version <= versionFor('cluster', value);
 }
 
 /** Every cluster whose file can be read; damaged files are reported separately. */

@@ -55,7 +55,8 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
     return null;
   const { clusterId, clusterSecret, engine, members, heartbeatMs, electionTimeoutMs, password } =
     configuration;
-  const { etcd, etcdProgram, founders, idleMsMax, isStandalone, messageDelayMs } = configuration;
+  const { etcd, etcdProgram, firstPlacementAlgorithm, founders, idleMsMax, isStandalone, messageDelayMs } =
+    configuration;
   const record: unknown = {
     version: versionFor('cluster', configuration),
     ...home.named(name),
@@ -63,6 +64,7 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
     clusterSecret,
     engine,
     ...(configuration.sharding === undefined ? {} : { sharding: configuration.sharding }),
+    ...(firstPlacementAlgorithm === undefined ? {} : { firstPlacementAlgorithm }),
     members,
     heartbeatMs,
     electionTimeoutMs,

@@ -3,6 +3,7 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { usageError } from '../../../base/errors/user-error.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
+import { PLACEMENT_ALGORITHM } from '../../../contracts/shards/placement.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
 import type { UpRequest } from '../../api/clusters.js';
 import { Ports } from '../ports/ports.js';
@@ -34,13 +35,15 @@ export async function newRecord(home: Home, request: UpRequest, plan: StartPlan)
       'Choose another --port, or leave out --base-port.',
     );
   }
+  const placement = sharding && { firstPlacementAlgorithm: PLACEMENT_ALGORITHM };
   return {
-    version: versionFor('cluster', plan.shape),
+    version: versionFor('cluster', { ...plan.shape, ...placement }),
     ...home.named(name),
     clusterId: randomUUID(),
     clusterSecret: randomBytes(32).toString('hex'),
     ...shape,
     ...kind,
+    ...placement,
     members,
     // etcd makes no promise about its data without syncs, so it keeps them.
     ...(request.skipsSync && hasOwnData && { skipsSync: true }),

@@ -44,7 +44,8 @@ export function describeShards(
 
 function unseenShards(record: ClusterRecord, sharding: Sharding): readonly ShardState[] {
   const holders = votingMembersOf(record).map((name) => ({ name, weight: 1 }));
-  return placementOf({ ...sharding, holders }).map((planned, id) => ({
+  const placementAlgorithm = record.firstPlacementAlgorithm ?? 1;
+  return placementOf({ ...sharding, holders, placementAlgorithm }).map((planned, id) => ({
     id,
     slots: slotsOf(id, sharding.shards),
     leader: null,

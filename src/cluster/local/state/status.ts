@@ -266,7 +266,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
     ...(gateways.length > 0 && gatewaysAmong(gateways)),
     nodes: described,
     ...(record.sharding === undefined ? {} : { sharding: record.sharding }),
-    ...(ring ? { holders: ring.holders } : {}),
+    ...(ring ? { holders: ring.holders, placementAlgorithm: ring.placementAlgorithm } : {}),
   };
   return { ...status, shards: describeShards(record, nodes, status) };
 }

@@ -40,6 +40,7 @@ const NODE = v.object({
       redirects: v.boolean(),
     }),
   ),
+  firstPlacementAlgorithm: v.optional(whole(1)),
   limits: v.object(
     v.entriesFromList(
       [

@@ -1,11 +1,10 @@
 /** The base of commands that change the members of a cluster, such as `node add`. */
-import { formatCount } from '../../../base/text/count.js';
 import { controlOf } from '../../../cluster/api/backend.js';
 import type { Control, NodeActionResult, OnCatchingUp, Patience } from '../../../cluster/api/control.js';
-import { replicasMoved, type ShardMove } from '../../../contracts/shards/placement.js';
+import type { ShardMove } from '../../../contracts/shards/moves.js';
 import { BaseCommand, type GlobalFlags } from '../base-command.js';
 import { catchingUpText } from './catching-up-text.js';
-import { movesTable } from './moves-text.js';
+import { keysMovedText, movesTable, replicasMovedText } from './moves-text.js';
 import type { NodeActionOutput } from './node-action-command.js';
 
 export abstract class MemberCommand extends BaseCommand {
@@ -37,8 +36,10 @@ export abstract class MemberCommand extends BaseCommand {
         if (setAside !== undefined) this.remark(`Its data was set aside in ${setAside}\n`);
       }
       if (backend.sharding === null) return { cluster: backend.name, nodes };
-      if (moves.length > 0)
-        this.print(`\n${formatCount(replicasMoved(moves), 'replica')} moved\n${movesTable(moves)}`);
+      if (moves.length > 0) {
+        this.print(`\n${replicasMovedText(moves)}\n${movesTable(moves)}`);
+        this.print(`\n${keysMovedText(moves, backend.sharding.shards)}\n`);
+      }
       return { cluster: backend.name, nodes, moves };
     } finally {
       progress.clear();

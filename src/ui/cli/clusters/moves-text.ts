@@ -1,13 +1,27 @@
 /** Which replicas of shards move, as `ring diff` predicts it and changes of the members report it. */
+
+import { formatCount } from '../../../base/text/count.js';
+import { percent } from '../../../base/text/figures.js';
 import { formatTable } from '../../../base/text/table.js';
-import type { ShardMove } from '../../../contracts/shards/placement.js';
+import { keysMoved, replicasMoved, type ShardMove } from '../../../contracts/shards/moves.js';
 
 /** Empty if nothing moves. */
 export function movesTable(moves: readonly ShardMove[]): string {
   if (moves.length === 0) return '';
-  const columns = [{ title: 'SHARD', alignRight: true }, { title: 'FROM' }, { title: 'TO' }];
-  return formatTable(
-    columns,
-    moves.map(({ from, shard, to }) => [String(shard), from.join() || '-', to.join() || '-']),
+  const why = moves.some(({ reasons }) => reasons !== undefined) ? [{ title: 'WHY' }] : [];
+  const columns = [{ title: 'SHARD', alignRight: true }, { title: 'FROM' }, { title: 'TO' }, ...why];
+  const rows = moves.map(({ from, reasons = [], shard, to }) =>
+    [String(shard), from.join() || '-', to.join() || '-', reasons.join('; ')].slice(0, columns.length),
   );
+  return formatTable(columns, rows);
+}
+
+/** Such as `8 replicas moved`. */
+export function replicasMovedText(moves: readonly ShardMove[]): string {
+  return `${formatCount(replicasMoved(moves), 'replica')} moved`;
+}
+
+export function keysMovedText(moves: readonly ShardMove[], shards: number): string {
+  const share = keysMoved(moves, shards);
+  return share === 0 ? 'No key has a new replica.' : `${percent(share)} of the keys have a new replica.`;
 }

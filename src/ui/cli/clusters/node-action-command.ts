@@ -4,7 +4,7 @@ import { controlOf } from '../../../cluster/api/backend.js';
 import type { NodeAction, NodeActionResult } from '../../../cluster/api/control.js';
 import type { ClusterStatus } from '../../../cluster/api/status.js';
 import { SELECTOR_WORDS } from '../../../contracts/report/node-names.js';
-import type { ShardMove } from '../../../contracts/shards/placement.js';
+import type { ShardMove } from '../../../contracts/shards/moves.js';
 import { BaseCommand, type GlobalFlags } from '../base-command.js';
 import { formatFailures } from './failures-text.js';
 import { START_PROGRESS_LINE_MS, showStart } from './start-progress.js';

@@ -5,12 +5,11 @@ import { percent } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { clusterOption } from '../../../cluster/api/clusters.js';
 import type { ClusterStatus } from '../../../cluster/api/status.js';
+import { explainedMoves, replicasMoved, type ShardMove } from '../../../contracts/shards/moves.js';
 import {
-  movesBetween,
+  algorithmForNewVoters,
   placeShards,
   reasonAgainstWeight,
-  replicasMoved,
-  type ShardMove,
 } from '../../../contracts/shards/placement.js';
 import { Ring } from '../../../protocols/ring/index.js';
 import { movesTable } from '../clusters/moves-text.js';
@@ -28,7 +27,7 @@ export interface ShardChange {
 
 /** Moves that are under way already count, too, as they will for the command that makes the change. Throws a `UserError`. */
 export function shardChange(
-  { cluster, holders: present, nodes, sharding, shards }: ClusterStatus,
+  { cluster, holders: present, nodes, placementAlgorithm = 1, sharding, shards }: ClusterStatus,
   added: readonly NamedNode[],
   removed: readonly string[],
   option: string = clusterOption({ name: cluster }),
@@ -57,8 +56,12 @@ export function shardChange(
   if (holders.length === 0)
     throw usageError('NO_NODES', 'No node would be left for the shards.', 'Remove fewer nodes.');
   const before = shards.map(({ replicas }) => replicas);
-  const after = placeShards(holders, sharding);
-  const moves = movesBetween(before, after);
+  const changed = [...added.map(({ name }) => name), ...removed.filter((name) => !isLearner(name))];
+  const clusterVersion = Math.max(...nodes.map(({ versions }) => versions?.cluster ?? 1));
+  const algorithm =
+    changed.length === 0 ? placementAlgorithm : algorithmForNewVoters(placementAlgorithm, clusterVersion);
+  const after = placeShards(holders, sharding, algorithm);
+  const moves = explainedMoves(before, after, { holders, changed });
   const replicas = Math.max(before.flat().length, after.flat().length);
   return { replicas, replicasMoved: replicasMoved(moves), moved: replicasMoved(moves) / replicas, moves };
 }

@@ -13,6 +13,7 @@ import { planSchema } from './plan-schema.js';
 const VERSION = FORMATS.plan.version;
 const OWN_STREAMS_VERSION = 7;
 const RECEIPTS_VERSION = 11;
+const EVEN_PLACEMENT_VERSION = 12;
 const FILE = fields({
   version: v.picklist(Array.from({ length: VERSION }, (_, at) => at + 1)),
   plan: planSchema,
@@ -50,6 +51,7 @@ export function readPlanFile(file: string): PlanInFile {
       ...plan,
       ...(version < OWN_STREAMS_VERSION && { sharesStreams: true }),
       ...(version < RECEIPTS_VERSION && { lacksReceipts: true }),
+      ...(version < EVEN_PLACEMENT_VERSION && plan.sharding && { lacksEvenPlacement: true }),
     },
     bug: bug === null ? null : findBug(bug).name,
     invariant,

@@ -96,6 +96,7 @@ const anyPlan: v.GenericSchema<unknown, Plan> = fields({
   inquirers: v.optional(whole(1, 1000)),
   keepsMajority: v.optional(v.literal(true)),
   lacksReceipts: v.optional(v.literal(true)),
+  lacksEvenPlacement: v.optional(v.literal(true)),
   caches: v.optional(whole(1, 1000)),
   faults: v.array(v.lazy((fault) => ('words' in Object(fault) ? scheduledFault : drawnFault))),
   lasting: v.optional(fields({ delayMs: number(0, LASTING_MS_MAX), diskMs: number(0, LASTING_MS_MAX) })),

@@ -36,7 +36,11 @@ interface SimulatedProcess extends Pick<Host, 'failed' | 'fileSystem' | 'record'
 
 /** The same host in the last cluster version without receipts, in which what older releases saved takes the same steps as then. */
 export function withoutReceipts(host: Host): Host {
-  return { ...host, clusterVersion: () => WRITE_IDS_VERSION - 1 };
+  return atMostVersion(host, WRITE_IDS_VERSION - 1);
+}
+
+export function atMostVersion(host: Host, clusterVersion: number): Host {
+  return { ...host, clusterVersion: () => Math.min(host.clusterVersion(), clusterVersion) };
 }
 
 export function simulatedHost({

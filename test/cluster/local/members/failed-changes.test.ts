@@ -52,7 +52,7 @@ test('a node is removed only once its replicas have moved', async () => {
   const desk = await deskAfter('up --nodes 2 --shards 2 --replicas 1');
   for (const key of ['a', 'b']) await desk.ask('n1', 'SET', key, 'kept');
   expect(await desk.json('node remove n2')).toMatchObject({
-    moves: [0, 1].map((shard) => ({ shard, from: ['n2'], to: ['n1'] })),
+    moves: [{ shard: 1, from: ['n2'], to: ['n1'] }],
   });
   await desk.output('node restart n1');
   expect((await desk.json('status')).shards).toMatchObject([{ leader: 'n1' }, { leader: 'n1' }]);

@@ -124,7 +124,7 @@ export class ScriptedCluster implements Restartable {
       ...replicaOf(id, this.group),
       ...{ engine, id, peers, nodes: this.ids, faults: [], snapshotsSent: [] },
       recovering: this.group.recovering?.includes(id) ? 'it has lost its log' : null,
-      sharding: sharding ? { ...sharding, placementVersion: 1, holders, held } : null,
+      sharding: sharding ? { ...sharding, placementVersion: 1, placementAlgorithm: 1, holders, held } : null,
     };
   }
 }

@@ -10,7 +10,7 @@ import { clusterRecord } from '../cluster-record.js';
 const SHARDING = { shards: 16, replicas: 3, redirects: false };
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
 const HOLDERS = IDS.map((name) => ({ name, weight: 1 }));
-const PLACEMENT = placeShards(HOLDERS, SHARDING);
+const PLACEMENT = placeShards(HOLDERS, SHARDING, 1);
 
 /** The shard of the key `user:1001`. It is on n6, which leads, n4 and n2. */
 export const SHARD = 5;
@@ -50,7 +50,7 @@ export function observed({
       ...groupReport(id, IDS),
       ...{ engine: 'raft', id, peers, faults: [], recovering: null, conclaveVersion: packageVersion() },
       snapshotsSent: [],
-      sharding: { ...SHARDING, placementVersion: 1, holders: HOLDERS, held },
+      sharding: { ...SHARDING, placementVersion: 1, placementAlgorithm: 1, holders: HOLDERS, held },
     };
     return { member, process: 'running', identity: null, report: report as unknown as NodeReport };
   });

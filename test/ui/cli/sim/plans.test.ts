@@ -211,6 +211,12 @@ describe('a plan file', () => {
     },
   );
 
+  it('of version 11 keeps the earlier placement of its shards', () => {
+    const sharded = drawPlan(1, { sharding: { shards: 4, replicas: 2 } });
+    writeFileSync(file, JSON.stringify({ version: 11, plan: sharded, bug: null, invariant: 'x' }));
+    expect(readPlanFile(file).plan).toEqual({ ...sharded, lacksEvenPlacement: true });
+  });
+
   it('may have shards only under Raft', async () => {
     const sharded = drawPlan(1, { sharding: { shards: 4, replicas: 2 } });
     writePlanFile(file, { plan: { ...sharded, engine: 'paxos' }, bug: null, invariant: 'x' });

@@ -5,7 +5,7 @@ import type { Consistency } from '../../../../contracts/report/engines.js';
 import type { RaftStatus } from '../../../../contracts/report/raft-report.js';
 import type { ReplicaReport, ShardingReport } from '../../../../contracts/report/shard-report.js';
 import type { SnapshotReport } from '../../../../contracts/report/snapshot-report.js';
-import { holdersOf } from '../../../../contracts/shards/placement.js';
+import { algorithmIn, holdersOf } from '../../../../contracts/shards/placement.js';
 import type { ShardId, Sharding } from '../../../../contracts/shards/slots.js';
 import type { MemberChange } from '../../../../protocols/consensus/member-change.js';
 import type { Configuration, LogEntry, LogIndex, NodeId } from '../../../../protocols/consensus/types.js';
@@ -158,6 +158,7 @@ function shardingReport(
   return {
     ...sharding,
     placementVersion: versionOf(committedConfiguration),
+    placementAlgorithm: algorithmIn(committedConfiguration),
     holders: holdersOf(committedConfiguration),
     held: [...held]
       .map(([shard, replica]) => replicaReport(shard, replica))

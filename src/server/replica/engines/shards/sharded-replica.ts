@@ -68,7 +68,7 @@ export class ShardedReplica implements NodeReplica {
       this.held.follow(update);
       this.routes[update.shard]?.update();
     });
-    this.placements = new Placements(cluster.core, sharding, this.directory);
+    this.placements = new Placements(cluster.core, sharding, this.directory, host);
     const sources = new Sources(host);
     this.routes = shardIds(sharding.shards).map((shard) => this.routeTo(shard, sources));
     this.trimmer = new LogTrimmer(groups.log, () => this.replicas, host, snapshotLogBytes);

@@ -1,5 +1,5 @@
 /** The settings of a node with shards, and those of its groups that follow from them. */
-import { holdersOf, placeShards, type ShardPlacement } from '../../../../contracts/shards/placement.js';
+import { placementIn, placementNote, type ShardPlacement } from '../../../../contracts/shards/placement.js';
 import { groupOf, type ShardId, type Sharding } from '../../../../contracts/shards/slots.js';
 import { newConfiguration } from '../../../../protocols/consensus/configuration.js';
 import { HISTORY_BYTES_MAX } from '../../../store/changes/change-ring.js';
@@ -14,10 +14,12 @@ const FIRST_PLACEMENT = { version: 1 };
 /** Limits on memory and on the size of the log are those of the whole node. */
 export interface ShardedSettings extends RaftReplicaSettings {
   readonly sharding: Sharding;
+  /** The algorithm by which the founders place the shards. It never changes, unlike the one in the metadata group's configuration. */
+  readonly firstPlacementAlgorithm: number;
 }
 
-export function firstPlacement({ bootstrap, sharding }: ShardedSettings): ShardPlacement {
-  return placeShards(holdersOf(bootstrap), sharding);
+export function firstPlacement(settings: ShardedSettings): ShardPlacement {
+  return placementIn(clusterGroupSettings(settings).bootstrap, settings.sharding);
 }
 
 /**
@@ -25,12 +27,12 @@ export function firstPlacement({ bootstrap, sharding }: ShardedSettings): ShardP
  * without shards, and has all its heartbeats for a peer in the same turn.
  */
 export function clusterGroupSettings(settings: ShardedSettings): RaftReplicaSettings {
-  const { bootstrap, raft, tickMs } = settings;
+  const { bootstrap, firstPlacementAlgorithm: algorithm, raft, tickMs } = settings;
   const isCoarse = raft.electionTimeoutTicksMin >= HEARTBEATS_PER_TIMEOUT_MIN * raft.heartbeatTicks;
   const ticks = isCoarse ? raft.heartbeatTicks : 1;
   return {
     ...settings,
-    bootstrap: { ...bootstrap, placement: FIRST_PLACEMENT },
+    bootstrap: { ...bootstrap, placement: placementNote(FIRST_PLACEMENT, algorithm) },
     // The groups become its own together: see `sole-survivor.ts`.
     isSoleSurvivor: false,
     tickMs: ticks * tickMs,

@@ -46,9 +46,10 @@ export async function becomeSoleSurvivor(settings: ShardedSettings, host: Host):
   const own = Object.entries(copies.get(GROUP_ID)?.configuration?.placement?.weights ?? {});
   const weights = Object.fromEntries(own.filter(([node]) => node === settings.id));
   const log = await openLog(settings, host);
-  await continueAlone(log, host, GROUP_ID, copies.get(GROUP_ID), (copy) =>
-    soleVoterChange(settings, { ...(copy.configuration ?? first), placement: { version, weights } }, copy),
-  );
+  await continueAlone(log, host, GROUP_ID, copies.get(GROUP_ID), (copy) => {
+    const last = copy.configuration ?? first;
+    return soleVoterChange(settings, { ...last, placement: { ...last.placement, version, weights } }, copy);
+  });
   for (const shard of shardIds(settings.sharding.shards)) {
     const ofShard = shardSettings(settings, shard, []);
     const configuration = { ...ofShard.bootstrap, placement: { version } };

@@ -5,7 +5,7 @@ import { keySlot } from '../../../../base/resp/key-slot.js';
 import { formatCount } from '../../../../base/text/count.js';
 import { controlOf } from '../../../../cluster/api/backend.js';
 import { newestSharding } from '../../../../contracts/report/shard-state.js';
-import { movesBetween } from '../../../../contracts/shards/placement.js';
+import { movesBetween } from '../../../../contracts/shards/moves.js';
 import { keyInShard, type ShardId, shardIds, shardOfKey } from '../../../../contracts/shards/slots.js';
 import { getKey, putKey } from '../../../cli/keys/key-operations.js';
 import { type ClusterState, isDown, isPresent, raftReport } from '../../../dashboard/model/cluster-state.js';

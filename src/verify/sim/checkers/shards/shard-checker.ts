@@ -52,10 +52,12 @@ export class ShardChecker implements EngineChecker {
   constructor(
     founders: readonly NodeId[],
     private readonly sharding: PlannedSharding,
+    algorithm: number,
   ) {
     const placement = placeShards(
       founders.map((name) => ({ name, weight: 1 })),
       sharding,
+      algorithm,
     );
     this.groups = groupsOf(sharding.shards).map((shard) => {
       const voters = shard === null ? founders : (placement[shard] ?? []);

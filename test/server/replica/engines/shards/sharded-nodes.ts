@@ -54,6 +54,8 @@ export class ShardedNodes {
   snapshotLogBytes = 1e9;
   dataBytesMax = 1e9;
   redirects = false;
+  firstPlacementAlgorithm: number = FORMATS.placement.version;
+  clusterVersion: number = FORMATS.clusterVersion.version;
   interpreter: Interpreter | null = null;
   private readonly queue = new EventQueue();
   private readonly random = new Random(1, 'shards');
@@ -118,6 +120,7 @@ export class ShardedNodes {
       bootstrap: newConfiguration(this.ids),
       raft: RAFT,
       sharding: { shards, replicas, redirects: this.redirects },
+      firstPlacementAlgorithm: this.firstPlacementAlgorithm,
       isSoleSurvivor: intact !== undefined,
       intactFolders: intact?.map((other) => `/${other}/data`) ?? [],
     };
@@ -254,7 +257,7 @@ export class ShardedNodes {
       log: { info: ignore, warn: ignore, error: ignore },
       nowMs: () => queue.nowMs,
       wallMs: () => 1e12 + Math.floor(queue.nowMs),
-      clusterVersion: () => FORMATS.clusterVersion.version,
+      clusterVersion: () => this.clusterVersion,
       random: () => random.next(),
       randomBytes: (count) => Uint8Array.from({ length: count }, () => 256 * random.next()),
       defer: (action) => void after(0.01, action),

@@ -3,12 +3,19 @@
  * promoting a node moves replicas to it, and demoting it moves them away.
  */
 import { ErrorReply } from '../../../../../base/resp/reply.js';
-import { holdersOf, placeShards, type ShardPlacement } from '../../../../../contracts/shards/placement.js';
+import {
+  algorithmForNewVoters,
+  algorithmIn,
+  placementIn,
+  placementNote,
+  type ShardPlacement,
+} from '../../../../../contracts/shards/placement.js';
 import { type ShardId, type Sharding, shardIds } from '../../../../../contracts/shards/slots.js';
 import type { MemberChange } from '../../../../../protocols/consensus/member-change.js';
 import { membersOf } from '../../../../../protocols/consensus/quorum.js';
 import type { Configuration } from '../../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../../protocols/raft/core.js';
+import type { Host } from '../../../contract/host.js';
 import type { Directory } from '../routing/directory.js';
 import type { Target } from './next-step.js';
 
@@ -20,13 +27,14 @@ export class Placements {
     private readonly core: RaftCore,
     private readonly sharding: Sharding,
     private readonly directory: Directory,
+    private readonly host: Pick<Host, 'clusterVersion'>,
   ) {}
 
   targetOf(shard: ShardId): Target {
     const configuration = this.core.committedConfiguration;
     const version = versionOf(configuration);
     if (this.cached?.version !== version) {
-      this.cached = { version, placement: placeShards(holdersOf(configuration), this.sharding) };
+      this.cached = { version, placement: placementIn(configuration, this.sharding) };
     }
     return { version, nodes: this.cached.placement[shard] ?? [] };
   }
@@ -39,7 +47,10 @@ export class Placements {
     const known = Object.entries({ ...configuration.placement?.weights, ...change.placement?.weights });
     const weights = Object.fromEntries(known.filter(([node]) => !change.remove.includes(node)));
     const changesVoters = change.promote.length + change.demote.length > 0;
-    return { ...change, placement: { version: versionOf(configuration) + Number(changesVoters), weights } };
+    const version = versionOf(configuration) + Number(changesVoters);
+    const present = algorithmIn(configuration);
+    const algorithm = changesVoters ? algorithmForNewVoters(present, this.host.clusterVersion()) : present;
+    return { ...change, placement: placementNote({ version, weights }, algorithm) };
   }
 
   /** A removed node stops for good, so every shard must have left it, and must know not to come back. */

@@ -1,0 +1,74 @@
+/** What differs between two placements of shards, and why. */
+
+import { SLOT_COUNT } from '../../base/resp/key-slot.js';
+import type { NodeId } from '../../protocols/consensus/types.js';
+import type { WeightedNode } from '../../protocols/ring/placement.js';
+import { fairBounds } from './even-holders.js';
+import { distancesOf, type ShardPlacement } from './placement.js';
+import { type ShardId, slotsOf } from './slots.js';
+
+/** What differs for one shard. */
+export interface ShardMove {
+  readonly shard: ShardId;
+  readonly from: readonly NodeId[];
+  readonly to: readonly NodeId[];
+  /** One for each replica that moves between two nodes that neither join nor leave. Left out if none does. */
+  readonly reasons?: readonly string[];
+}
+
+export interface HoldersChange {
+  /** The nodes that hold replicas after the change. */
+  readonly holders: readonly WeightedNode[];
+  /** The nodes that join or leave. */
+  readonly changed: readonly NodeId[];
+}
+
+/** Only the shards whose nodes differ. */
+export function movesBetween(before: ShardPlacement, after: ShardPlacement): readonly ShardMove[] {
+  return after
+    .map((nodes, shard) => {
+      const former = before[shard] ?? [];
+      const from = former.filter((node) => !nodes.includes(node));
+      return { shard, from, to: nodes.filter((node) => !former.includes(node)) };
+    })
+    .filter(({ from, to }) => from.length + to.length > 0);
+}
+
+/** Like `movesBetween`, with reasons. A replica stays away from a nearer node only if one of the two nodes is at a bound of its share. */
+export function explainedMoves(
+  before: ShardPlacement,
+  after: ShardPlacement,
+  { changed, holders }: HoldersChange,
+): readonly ShardMove[] {
+  const distances = distancesOf(holders, after.length);
+  const bounds = fairBounds(holders, after.length, after[0]?.length ?? 0);
+  const stays = (node: NodeId): boolean => bounds.has(node) && !changed.includes(node);
+  const isFull = (node: NodeId): boolean =>
+    after.filter((nodes) => nodes.includes(node)).length >= (bounds.get(node)?.max ?? 0);
+  const reasonFor = (shard: ShardId, from: NodeId, to: NodeId): string => {
+    const preference = [...(distances[shard]?.keys() ?? [])];
+    if (preference.indexOf(to) < preference.indexOf(from)) return `${to} is nearer on the ring than ${from}`;
+    return isFull(from) ? `${from} would have more than its share` : `${to} would have less than its share`;
+  };
+  return movesBetween(before, after).map((move) => {
+    const [givers, takers] = [move.from.filter(stays), move.to.filter(stays)];
+    // A replica that goes to a new node, or comes from one that leaves, needs no reason.
+    const unexplained = takers.slice(move.from.length - givers.length);
+    const reasons = givers.slice(move.to.length - takers.length).flatMap((from, at) => {
+      const to = unexplained[at];
+      return to === undefined ? [] : reasonFor(move.shard, from, to);
+    });
+    return reasons.length === 0 ? move : { ...move, reasons };
+  });
+}
+
+/** A replica that is only added or only given up counts, too. */
+export function replicasMoved(moves: readonly ShardMove[]): number {
+  return moves.reduce((count, { from, to }) => count + Math.max(from.length, to.length), 0);
+}
+
+/** The fraction of all keys that get a replica on another node. */
+export function keysMoved(moves: readonly ShardMove[], shards: number): number {
+  const ranges = moves.filter(({ to }) => to.length > 0).map(({ shard }) => slotsOf(shard, shards));
+  return ranges.reduce((slots, [first, last]) => slots + last - first + 1, 0) / SLOT_COUNT;
+}
