@@ -1,7 +1,8 @@
 /** The picture of the dashboard and of the tour: the ring, the share of each node, and the keys that a change moves. */
+import type { BinaryString } from '../../base/resp/reply.js';
 import { formatNumber } from '../../base/text/count.js';
 import { percent } from '../../base/text/figures.js';
-import { toPrintableText } from '../../base/text/printable.js';
+import { toPrintable, toPrintableText } from '../../base/text/printable.js';
 import { beside, cut, type Line, padded, type Span } from '../../base/text/span.js';
 import { balanceOf, movementBetween, type Ring } from '../../protocols/ring/index.js';
 import type { Glyphs } from '../terminal/glyphs.js';
@@ -22,17 +23,19 @@ export interface SceneView {
   readonly key: string;
   /** The node that minus would remove; empty: none is pointed at. */
   readonly selected: string;
+  /** The keys from which the samples are taken. Made-up ones are used if there are none. */
+  readonly ownKeys?: readonly BinaryString[] | null;
   readonly glyphs: Glyphs;
   readonly width: number;
   readonly height: number;
 }
 
 const SAMPLES = 12;
-/** The samples are taken from these keys. */
-const CANDIDATES: readonly string[] = Array.from({ length: 500 }, (_, index) => `user:${index + 1}`);
+const MADE_UP_KEYS: readonly BinaryString[] = Array.from({ length: 500 }, (_, index) => `user:${index + 1}`);
 const [RADIUS_MIN, RADIUS_MAX] = [3, 10];
 const TEXT_COLUMNS_MIN = 42;
 const BAR_COLUMNS_MAX = 50;
+const [KEY_COLUMNS_MIN, MOVE_COLUMNS] = [12, 14];
 const MAGNIFIED_COLUMNS_MAX = 110;
 /** The magnified piece and the sentence about the key. */
 const WAY_ROWS = 4;
@@ -53,9 +56,9 @@ export function sceneLines(scene: RingScene, view: SceneView): readonly Line[] {
   );
   const textAt = radius < RADIUS_MIN ? 0 : circleColumns(radius) + 1;
   const shares = shareLines(scene, view, width - textAt);
-  const moves = before === null ? keyLines(ring, mark) : moveLines(before, ring, glyphs);
+  const moves = before === null ? keyLines(ring, mark) : moveLines(before, scene, view, width - textAt);
   const magnified = isCrowded(ring) ? magnifiedLines(drawing, Math.min(width, MAGNIFIED_COLUMNS_MAX)) : [];
-  const way = [...magnified, waySentence(drawing, key, scene.down)];
+  const way = [...magnified, waySentence(drawing, key, scene)];
   // The figures for all keys matter more than the magnified piece, and that more than the sample keys.
   const circle = textAt === 0 ? [] : circleLines(drawing, radius);
   const room = height - Math.max(shares.length + 2, circle.length);
@@ -68,7 +71,7 @@ export function sceneLines(scene: RingScene, view: SceneView): readonly Line[] {
 function waySentence(
   { before, glyphs, mark, names, ring }: RingDrawing,
   key: string,
-  down: readonly string[],
+  { down, isPast }: RingScene,
 ): Line {
   const owner = ring.lookup(key);
   const former = before?.lookup(key) ?? owner;
@@ -77,7 +80,7 @@ function waySentence(
     { text: ' belongs to ' },
     { text: owner, bold: true, colour: colourOfNode(names, owner) },
     { text: down.includes(former) ? ` while ${former} is down.` : ', which has the next ring token.' },
-    { text: former === owner ? '' : ` It moves from ${former}.`, colour: 'yellow' },
+    { text: former === owner ? '' : ` It ${isPast ? 'moved' : 'moves'} from ${former}.`, colour: 'yellow' },
   ];
 }
 
@@ -136,39 +139,75 @@ function expectedSpread(nodes: number, virtualNodes: number): string {
   return `${percent(Math.max(0, fair - margin), 0)} to ${percent(Math.min(1, fair + margin), 0)}`;
 }
 
-function moveLines(before: Ring, after: Ring, glyphs: Glyphs): readonly Line[] {
+function moveLines(
+  before: Ring,
+  { isPast, ring: after }: RingScene,
+  { glyphs, ownKeys }: SceneView,
+  width: number,
+): readonly Line[] {
   const numbering = numberingOf(before, after);
   const { moved } = movementBetween(before, after);
+  const samples = sampleKeys(before, after, moved, ownKeys?.length ? ownKeys : MADE_UP_KEYS);
+  const longest = Math.max(...samples.map(({ label }) => label.length + 1));
+  const keyColumns = Math.max(KEY_COLUMNS_MIN, Math.min(longest, width - 2 * MOVE_COLUMNS));
   const row = (subject: Span, onRing: Span, byModulo: Span): Line => [
     { text: '  ' },
-    padded(subject, 12, glyphs.ellipsis),
-    padded(onRing, 14, glyphs.ellipsis),
+    padded(subject, keyColumns - 1, glyphs.ellipsis),
+    { text: ' ' },
+    padded(onRing, MOVE_COLUMNS, glyphs.ellipsis),
     byModulo,
   ];
   const title = (text: string): Span => ({ text, dim: true });
   const total = (fraction: number): Span => ({ text: percent(fraction), bold: true });
   const move = (from: string, to: string): Span =>
     from === to
-      ? { text: 'stays', dim: true }
+      ? { text: isPast ? 'stayed' : 'stays', dim: true }
       : { text: `${from} ${glyphs.arrows[0]} ${to}`, colour: 'yellow' };
   return [
-    row(title('WHAT MOVES'), title('ring'), title('hash mod N')),
+    row(title(isPast ? 'WHAT MOVED' : 'WHAT MOVES'), title('ring'), title('hash mod N')),
     row({ text: 'all keys', bold: true }, total(moved), total(movedByModulo(numbering))),
-    ...sampleKeys(before, after, moved).map((key) => {
-      const hash = after.hashOf(key);
+    ...(ownKeys?.length === 0 ? [[title('  Database 0 is empty. For example:')]] : []),
+    ...samples.map(({ from, hash, label, to }) => {
       const byModulo = move(moduloOwner(numbering.before, hash), moduloOwner(numbering.after, hash));
-      return row({ text: key }, move(before.lookup(key), after.lookup(key)), byModulo);
+      return row({ text: endOf(label, keyColumns - 1, glyphs.ellipsis) }, move(from, to), byModulo);
     }),
   ];
 }
 
+/** The keys of an application mostly differ at their ends. */
+function endOf(label: string, width: number, ellipsis: string): string {
+  const characters = [...label];
+  return characters.length <= width ? label : ellipsis + characters.slice(ellipsis.length - width).join('');
+}
+
+interface SampleKey {
+  readonly label: string;
+  readonly hash: number;
+  readonly from: string;
+  readonly to: string;
+}
+
 /** A few keys taken by chance often mislead. However many of these fit on the screen, about the true share of them moves. */
-function sampleKeys(before: Ring, after: Ring, moved: number): readonly string[] {
-  const moving = CANDIDATES.filter((key) => before.lookup(key) !== after.lookup(key));
-  const staying = CANDIDATES.filter((key) => before.lookup(key) === after.lookup(key));
+function sampleKeys(
+  before: Ring,
+  after: Ring,
+  moved: number,
+  keys: readonly BinaryString[],
+): readonly SampleKey[] {
+  const all = keys.map((key): SampleKey => {
+    const bytes = Buffer.from(key, 'latin1');
+    return {
+      label: toPrintable(key),
+      hash: after.hashOf(bytes),
+      from: before.lookup(bytes),
+      to: after.lookup(bytes),
+    };
+  });
+  const moving = all.filter(({ from, to }) => from !== to);
+  const staying = all.filter(({ from, to }) => from === to);
   return Array.from({ length: SAMPLES }, (_, row) => {
     const moves = Math.round((row + 1) * moved) > Math.round(row * moved);
-    return (moves ? moving : staying).shift() ?? [];
+    return (moves ? moving : staying).shift() ?? (moves ? staying : moving).shift() ?? [];
   }).flat();
 }
 

@@ -57,6 +57,8 @@ export interface RingScene {
   readonly ring: Ring;
   /** The ring before the viewer added or removed nodes, or else before nodes went down. Null if there is nothing to compare. */
   readonly before: Ring | null;
+  /** `before` is the ring before a real change of the members, so the keys have already moved. */
+  readonly isPast?: true;
 }
 
 /** The cluster may have changed since the what-if began, so names that no longer apply are ignored. */
@@ -70,4 +72,10 @@ export function sceneOf({ all, running }: RingMembers, whatIf: WhatIf): RingScen
   const before = added.length + removed.length > 0 ? live : down.length > 0 ? whole : null;
   const isComparable = before !== null && before.nodes.length > 0 && ring.nodes.length > 0;
   return { names: [...all, ...added], down, ring, before: isComparable ? before : null };
+}
+
+/** All of `present` are running. */
+export function sceneAfterChange(former: readonly string[], present: readonly string[]): RingScene {
+  const names = [...present, ...former.filter((name) => !present.includes(name))];
+  return { names, down: [], ring: Ring.of(present), before: Ring.of(former), isPast: true };
 }

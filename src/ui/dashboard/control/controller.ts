@@ -25,7 +25,14 @@ import { OwnWrite } from './own-write.js';
 import { Partitioning } from './partitioning.js';
 import { Quitting } from './quitting.js';
 import { ShardChoice, type ShardPlace } from './shard-choice.js';
-import { FIRST_STATE, subjectOf, takesSuggestions, type View, type ViewState } from './view-state.js';
+import {
+  FIRST_STATE,
+  shownChange,
+  subjectOf,
+  takesSuggestions,
+  type View,
+  type ViewState,
+} from './view-state.js';
 
 export interface ControllerParts {
   readonly store: DashboardStore;
@@ -268,6 +275,8 @@ export class Controller extends Observable {
     if (overlay !== null) this.change({ overlay: null });
     else if (explainsRule) this.toggleRule();
     else if (this.state.view === 'ring' && this.state.whatIf !== null) this.change({ whatIf: null });
+    else if (this.state.view === 'ring' && shownChange(this.shown(), this.state) !== null)
+      this.change({ hiddenChange: this.shown().formerNodes });
     else if (filter !== '') this.change({ filter: '' });
     else if (frozen !== null && this.player === null) this.change({ frozen: null });
     else if (scroll > 0 || this.state.entry !== null) this.change({ scroll: 0, entry: null });

@@ -3,7 +3,7 @@
 import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { WhatIf } from '../../ring/what-if.js';
-import type { ClusterState } from '../model/cluster-state.js';
+import { type ClusterState, isPresent } from '../model/cluster-state.js';
 import type { OwnEntry } from '../model/log-lanes.js';
 import type { PendingKeys } from './first-letters.js';
 import type { EditedLine } from './line-editor.js';
@@ -26,6 +26,16 @@ export function selectsShards(
 ): boolean {
   if (view === 'ring' && whatIf !== null) return false;
   return shards !== null && opened === null && overlay === null && (view === 'overview' || view === 'ring');
+}
+
+/** The nodes before the real change whose moves the ring of single keys shows; null if it shows none. A node that is down matters more. */
+export function shownChange(
+  { formerNodes, nodes, shards }: ClusterState,
+  { hiddenChange, whatIf }: ViewState,
+): readonly string[] | null {
+  const isShown =
+    shards === null && whatIf === null && formerNodes !== hiddenChange && nodes.every(isPresent);
+  return isShown ? formerNodes : null;
 }
 
 interface Frozen {
@@ -80,6 +90,8 @@ export interface ViewState extends Selection {
   readonly key: string;
   /** What the user tries out on the ring; null: the view shows the ring of the cluster. */
   readonly whatIf: WhatIf | null;
+  /** The `formerNodes` of the change whose moves the user has hidden on the ring. */
+  readonly hiddenChange?: ClusterState['formerNodes'];
   /** The node that receives continuous writes; null: no continuous writes. */
   readonly writingThrough: string | null;
   /** The action in progress, such as `restart n1`. */

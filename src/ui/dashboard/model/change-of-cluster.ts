@@ -3,6 +3,7 @@
 import { listed } from '../../../base/text/count.js';
 import { describeEndpoint, type EndpointStatus } from '../../../cluster/api/status.js';
 import { type ClusterState, emptyState, type NodeState, unknownNode } from './cluster-state.js';
+import { memberChangeBetween } from './member-change.js';
 import type { Membership } from './observation.js';
 import { noted } from './timeline/notes.js';
 import { addAccount } from './timeline/timeline.js';
@@ -49,7 +50,9 @@ export function membershipChanged(state: ClusterState, timeMs: number, membershi
         'good',
         changeText(state, membership) ?? `cluster "${cluster}" has ${size}`,
       );
-  return { ...kept, revision: state.revision, timeline: addAccount(state.timeline, account) };
+  const isChange = !isAnother && changeText(state, membership) !== null;
+  const formerNodes = isChange ? state.nodes.map(({ id }) => id) : kept.formerNodes;
+  return { ...kept, formerNodes, revision: state.revision, timeline: addAccount(state.timeline, account) };
 }
 
 function isUnseen({ process, report }: NodeState): boolean {
@@ -58,10 +61,10 @@ function isUnseen({ process, report }: NodeState): boolean {
 
 /** Null if the cluster has the same nodes as before. */
 function changeText(before: ClusterState, after: Membership): string | null {
-  const without = (nodes: readonly { readonly id: string }[], others: typeof nodes): readonly string[] =>
-    nodes.map(({ id }) => id).filter((id) => others.every((other) => other.id !== id));
-  const joined = without(after.nodes, before.nodes);
-  const left = without(before.nodes, after.nodes);
+  const { joined, left } = memberChangeBetween(
+    before.nodes.map(({ id }) => id),
+    after.nodes.map(({ id }) => id),
+  );
   const texts = [
     ...(joined.length === 0
       ? []

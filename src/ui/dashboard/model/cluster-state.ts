@@ -40,6 +40,7 @@ import type {
 } from './observation.js';
 import { type PaxosCounters, totalFigures } from './paxos-totals.js';
 import { NO_PROPOSALS, type ProposalHistory } from './proposal-history.js';
+import type { KnownPlacement } from './shards/placement-change.js';
 import type { Timeline } from './timeline/timeline-entry.js';
 import { NO_TRAFFIC, type Traffic } from './traffic.js';
 
@@ -117,6 +118,10 @@ export interface ClusterState {
   /** The latest time that was observed. */
   readonly nowMs: number;
   readonly nodes: readonly NodeState[];
+  /** The names of the nodes before the last change of the members; null if none was observed. */
+  readonly formerNodes: readonly string[] | null;
+  /** Null without shards, and before the first report. */
+  readonly placement: KnownPlacement | null;
   /** Null if the cluster has none. */
   readonly endpoint: EndpointStatus | null;
   readonly longScripts?: readonly LongScript[];
@@ -141,6 +146,8 @@ export function emptyState(membership: Membership): ClusterState {
     absent: null,
     nowMs: 0,
     nodes: nodes.map(({ id, port }) => unknownNode(id, port)),
+    formerNodes: null,
+    placement: null,
     endpoint: null,
     application: NO_APPLICATION,
     timeline: { entries: [] },

@@ -14,6 +14,7 @@ import { recordProposals } from './proposal-history.js';
 import { reportAfter } from './report-after-event.js';
 import { isAnotherRun, restarted, restartNews } from './restart.js';
 import { eventOfReplicas, openShard, withReplicas } from './shards/opened-shard.js';
+import { placementAfter } from './shards/placement-change.js';
 import { heldBy, totalCommit } from './shards/shard-rows.js';
 import { shardStoryOf } from './shards/shard-story.js';
 import { noted } from './timeline/notes.js';
@@ -171,7 +172,8 @@ function takeReport(
   ].filter((account) => account !== null);
   const timeline = news.reduce(addAccount, state.timeline);
   const updated = isRestartReported ? { ...node, skippedFrom: null } : node;
-  return { ...state, timeline, nodes: changeNode(state.nodes, node.id, () => updated) };
+  const placement = placementAfter(state.placement, observation.report);
+  return { ...state, timeline, placement, nodes: changeNode(state.nodes, node.id, () => updated) };
 }
 
 function reportTaken(

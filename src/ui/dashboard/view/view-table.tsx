@@ -14,6 +14,7 @@ import { ApplicationView } from './commands/application-view.js';
 import { LocksView } from './coordination/locks-view.js';
 import { KeysView } from './keys/keys-view.js';
 import { GridView, Overview } from './overview.js';
+import { RingView, ShardRingView } from './ring-views.js';
 import { GRID_FRAME_ROWS } from './shards/grid-lines.js';
 import type { ViewProps } from './view-props.js';
 import {
@@ -23,8 +24,6 @@ import {
   MessagesView,
   PICTURE_ROWS_MIN,
   RegistersView,
-  RingView,
-  ShardRingView,
   TimelineView,
 } from './views.js';
 

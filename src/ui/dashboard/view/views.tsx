@@ -1,10 +1,7 @@
-/** All views but the overview, and the details of a node. `panels` builds their lines. */
+/** The views of the log, the links, the timeline and the messages, and the details of a node. `panels` builds their lines. */
 import { Box } from 'ink';
-import { type ReactElement, useMemo } from 'react';
+import type { ReactElement } from 'react';
 import { BLANK, type Line } from '../../../base/text/span.js';
-import { hintsOf, sceneLines, WHAT_IF_HINTS } from '../../ring/scene-lines.js';
-import { sceneOf, UNCHANGED } from '../../ring/what-if.js';
-import { ringMembersOf } from '../model/cluster-state.js';
 import { Lines } from './lines.js';
 import { LogEntries } from './log-entries.js';
 import { detailsLines } from './panels/details-lines.js';
@@ -16,7 +13,6 @@ import { REGISTER_ROWS_MIN, registerLines } from './panels/register-lines.js';
 import { ruleLine } from './panels/rule-lines.js';
 import { filteredEntries, timelineLines } from './panels/timeline-lines.js';
 import { Picture } from './picture/picture.js';
-import { shardRingLines } from './shards/shard-ring-lines.js';
 import { useTheme } from './theme.js';
 import { usePolled } from './use-polled.js';
 import type { ViewProps } from './view-props.js';
@@ -95,40 +91,6 @@ export function TimelineView({ state, ui, width, height }: ViewProps): ReactElem
 export function Details({ state, ui, width, height, source }: ViewProps): ReactElement {
   const inspection = usePolled(source.inspect, ui.selected, ui.frozen === null);
   const lines = detailsLines(state, ui.selected, inspection, source.inspect !== null, useTheme(), height);
-  return <Lines lines={lines} width={width} height={height} />;
-}
-
-const RING_TITLE: Line = [
-  { text: 'How a ring would split the keys. In this cluster, every node stores every key.', dim: true },
-];
-
-/** The fifth view: the consistent-hash ring of the running nodes, or the viewer's what-if. */
-export function RingView({ state, ui, width, height }: ViewProps): ReactElement {
-  const { glyphs } = useTheme();
-  const { key, playback, selected, whatIf } = ui;
-  // As text, the members stay the same from one report to the next.
-  const members = JSON.stringify(ringMembersOf(state));
-  const picture = useMemo(() => {
-    const scene = sceneOf(JSON.parse(members), whatIf ?? UNCHANGED);
-    return sceneLines(scene, { key, selected, glyphs, width, height: height - 2 });
-  }, [members, whatIf, key, selected, glyphs, width, height]);
-  const title = whatIf === null ? RING_TITLE : whatIfTitle(state.shards !== null);
-  const back = hintsOf(whatIf === null ? [] : [['Esc', 'real ring']]);
-  // A replay uses the same keys for playback.
-  const hints: Line = playback === null ? [{ text: 'What if:  ' }, ...WHAT_IF_HINTS, ...back] : [];
-  return <Lines lines={[title, ...picture, hints]} width={width} height={height} />;
-}
-
-function whatIfTitle(hasShards: boolean): Line {
-  const text = hasShards
-    ? ' the ring placed single keys. The real ring places shards.'
-    : ' This is not the ring of the cluster, and the cluster is unchanged.';
-  return [{ text: ' WHAT IF ', inverse: true, bold: true, colour: 'yellow' }, { text }];
-}
-
-/** With shards, the real ring places them. */
-export function ShardRingView({ state, ui, width, height }: ViewProps): ReactElement {
-  const lines = shardRingLines(state, ui, useTheme(), { width, height });
   return <Lines lines={lines} width={width} height={height} />;
 }
 

@@ -1,5 +1,6 @@
 /** The ring of a cluster with shards: where each shard lies, which nodes have it, what moves, and where a key belongs. */
 import { keySlot } from '../../../../base/resp/key-slot.js';
+import type { BinaryString } from '../../../../base/resp/reply.js';
 import { toBinary } from '../../../../base/text/binary-text.js';
 import {
   BLANK,
@@ -22,6 +23,7 @@ import type { ViewState } from '../../control/view-state.js';
 import type { ClusterState, NodeState } from '../../model/cluster-state.js';
 import { isMoving, isPlacedOn, isServing, type ShardRow, shardRows } from '../../model/shards/shard-rows.js';
 import type { Theme } from '../theme.js';
+import { movedLines } from './moved-lines.js';
 import { conditionIn, signOf } from './replica-signs.js';
 
 const GAP = 2;
@@ -50,17 +52,23 @@ export function shardRingLines(
   ui: Pick<ViewState, 'key' | 'playback' | 'selected' | 'shard'>,
   { glyphs }: Theme,
   { width, height }: { readonly width: number; readonly height: number },
+  exampleKeys: readonly BinaryString[] = [],
 ): readonly Line[] {
   const rows = shardRows(state);
   const chosen = rows[ui.key === '' ? ui.shard : shardOfKey(toBinary(ui.key), rows.length)];
   if (chosen === undefined) return [];
-  const text: readonly Line[] = [
+  const above: readonly Line[] = [
     ...lookupLines(chosen, ui.key, glyphs),
     BLANK,
     [{ text: '  NODE   REPLICAS', dim: true }],
     ...state.nodes.map((node) => nodeLine(state, node, node.id === ui.selected, glyphs)),
     BLANK,
-    ...rows.filter(isMoving).map((row) => moveLine(row, glyphs)),
+  ];
+  const moving = rows.filter(isMoving).map((row) => moveLine(row, glyphs));
+  const room = height - above.length - 1;
+  const text: readonly Line[] = [
+    ...above,
+    ...(moving.length > 0 ? moving : movedLines(state, exampleKeys, glyphs, room)),
     ui.playback === null ? hintsOf([['v + -', 'what if the ring placed single keys']]) : BLANK,
   ];
   const radius = Math.min(RADIUS_MAX, Math.floor((height - 1) / 2), Math.floor((width - TEXT_COLUMNS) / 4));
