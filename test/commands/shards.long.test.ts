@@ -133,9 +133,9 @@ test('doctor restores a lost record with its shards, in a format that earlier re
   rmSync(file);
   await doctor('--fix');
   const sharding = { shards: SHARDS, replicas: 3, redirects: true };
-  expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ version: 3, sharding });
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ version: 5, sharding });
   const configuration = readFileSync(conclave.home.nodeConfigurationFile('default', 'n1'), 'utf8');
-  expect(JSON.parse(configuration)).toMatchObject({ version: 2, sharding });
+  expect(JSON.parse(configuration)).toMatchObject({ version: 4, sharding });
   expect(await doctor()).toContain('No problems found.');
 });
 
