@@ -14,6 +14,7 @@ import { Conclave } from '../commands/conclave.js';
 import { ROOT } from '../examples/pages.js';
 import { temporaryFolder } from '../temporary-folder.js';
 import { busyDesk } from '../ui/dashboard/busy-desk.js';
+import { SOME_CLUSTERS, switchingAmong } from '../ui/dashboard/listed-clusters.js';
 import { Shown } from '../ui/dashboard/view/shown.js';
 import { openTestSession } from '../ui/repl/open-test-session.js';
 import { COMMANDS_PAGE, commandsPage } from './commands-page.js';
@@ -150,10 +151,11 @@ test.each([
   ['8', /string +\d.*list +\d.*keys, \d/s],
   ['9', /HSET/],
   ['?', /quit/i],
+  ['@', /shop/],
 ])('the dashboard after the key %s, at 80x24', async (key, awaited) => {
-  const desk = await busyDesk();
+  const desk = await busyDesk({ switching: switchingAmong(SOME_CLUSTERS) });
   desk.press(key);
   const screen = await Shown.open(desk, { columns: 80, rows: 24 });
   await expect.poll(() => screen.text).toMatch(awaited);
-  await expectScreen(`dashboard-${key === '?' ? 'help' : key}`, screen.text);
+  await expectScreen(`dashboard-${{ '?': 'help', '@': 'clusters' }[key] ?? key}`, screen.text);
 });

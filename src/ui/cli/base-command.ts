@@ -87,8 +87,14 @@ export abstract class BaseCommand extends Command {
     this.endExplicitTimeout?.();
     this.endExplicitTimeout = undefined;
     this.showNotices();
+    await this.endUses();
+  }
+
+  /** Lets the clusters rest that this command has woken, unless they have other users. */
+  protected async endUses(): Promise<void> {
     for (const use of this.uses.values())
       await use.leave().catch((error: Error) => this.warning(error.message));
+    this.uses.clear();
   }
 
   protected get clusters(): Clusters {
@@ -167,10 +173,6 @@ export abstract class BaseCommand extends Command {
   /** Also with `--json`. Every command ends with this, so only one that goes on after a start needs to call it. */
   protected showNotices(): void {
     for (const text of this.usedClusters?.takeNotices() ?? []) this.context.writeMessage(text);
-  }
-
-  protected isUserOf(name: string): boolean {
-    return this.uses.has(name);
   }
 
   /** Keeps the user from taking a part of the data for all of it. */

@@ -17,6 +17,8 @@ export interface CommandLine extends RunsLines {
   complete(line: string, cursor: number): Promise<Completion>;
   /** What could be typed next; null: no hint. */
   hint(line: string, cursor: number): string | null;
+  /** Whether MULTI or WATCH ties the next lines to this cluster; omitted if there are no such commands. */
+  hasTransaction?(): boolean;
   close(): void;
 }
 

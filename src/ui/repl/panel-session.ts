@@ -16,12 +16,15 @@ interface PanelOptions extends Pick<SessionOptions, 'table' | 'clusters' | 'time
   readonly timeout: number | null;
   /** The typed lines are not saved, since nothing may be left behind. */
   readonly isTemporary?: boolean;
+  /** The dashboard can show another cluster. */
+  readonly canSwitch?: boolean;
 }
 
 export function openPanelSession({
   cluster,
   timeout,
   isTemporary = false,
+  canSwitch = false,
   ...options
 }: PanelOptions): ReplSession & {
   readonly historyFile?: string;
@@ -34,7 +37,7 @@ export function openPanelSession({
       throw usageError(
         'USAGE',
         `This prompt works only on "${cluster}", which the dashboard shows.`,
-        `Quit, and run: conclave dash -c ${name}`,
+        canSwitch ? `Switch first, with: .cluster ${name}` : `Quit, and run: conclave dash -c ${name}`,
       );
   };
   const session = openSession({

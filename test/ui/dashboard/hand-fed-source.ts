@@ -3,6 +3,7 @@ import type { Keys } from '../../../src/cluster/api/keys.js';
 import type { Inspection, RegisterInspection } from '../../../src/cluster/api/observation.js';
 import type { DashboardActions, NodeAction } from '../../../src/ui/dashboard/actions.js';
 import type { CommandLine } from '../../../src/ui/dashboard/command-line.js';
+import type { Switching } from '../../../src/ui/dashboard/control/cluster-switch.js';
 import { Controller } from '../../../src/ui/dashboard/control/controller.js';
 import { press } from '../../../src/ui/dashboard/control/press.js';
 import { History } from '../../../src/ui/dashboard/model/history.js';
@@ -14,7 +15,7 @@ import { DashboardStore } from '../../../src/ui/dashboard/store.js';
 import type { Quoting } from '../../../src/ui/repl/session/parse-line.js';
 import { membership, NOON_MS } from './cluster.js';
 
-class HandFedSource implements DashboardSource {
+export class HandFedSource implements DashboardSource {
   feed: (observation: Observation) => void = () => undefined;
   coordination?: CoordinationFeed;
   readSizes?: NonNullable<DashboardSource['readSizes']>;
@@ -62,7 +63,7 @@ function placeOf(shard: number | undefined): string {
   return shard === undefined ? '' : ` in shard ${shard}`;
 }
 
-class NotedActions implements DashboardActions {
+export class NotedActions implements DashboardActions {
   readonly ownsProcesses = true;
   readonly asked: string[] = [];
   keysOf?: (database: number) => Keys;
@@ -152,6 +153,7 @@ export interface DeskOptions {
   /** Replaces the commands that echo. */
   readonly commandLine?: CommandLine;
   readonly identity?: string;
+  readonly switching?: Switching;
   readonly endsCluster?: boolean;
   readonly nodes?: number;
   readonly engine?: Membership['engine'];
@@ -198,6 +200,7 @@ export class Desk {
       actions: options.canAct === false ? null : this.actions,
       commandLine: options.canAct === false ? null : (options.commandLine ?? this.commandLine),
       replay,
+      switching: options.switching,
       endsCluster: options.endsCluster === true,
       isPretty: options.isPretty,
       separator: options.separator,

@@ -32,7 +32,7 @@ export function formatClusters(
   ];
   const rows = clusters.map((cluster) => [
     cluster.name,
-    formatState(cluster, paint),
+    paint(stateOf(cluster).style, stateOf(cluster).text),
     `${cluster.running}/${cluster.nodes}`,
     cluster.engine ?? '-',
     formatPorts(cluster.ports),
@@ -55,21 +55,32 @@ export function formatClusters(
   return `${[titles, ...described].join('\n')}\n`;
 }
 
-function formatState(
-  { endpoint, nodes, outOfSight, paused, problem, running }: ListedCluster,
-  paint: Paint,
-): string {
-  if (problem !== null) return paint('red', problem);
-  if (outOfSight) return paint('yellow', 'out of sight');
+interface ListedState {
+  readonly text: string;
+  readonly style: 'dim' | 'green' | 'red' | 'yellow';
+}
+
+export function stateOf({
+  endpoint,
+  nodes,
+  outOfSight,
+  paused,
+  problem,
+  running,
+}: ListedCluster): ListedState {
+  if (problem !== null) return { style: 'red', text: problem };
+  if (outOfSight) return { style: 'yellow', text: 'out of sight' };
   if (running > 0 && endpoint?.reachable === false)
-    return paint('red', `endpoint: ${endpointState(endpoint)}`);
-  if (paused > 0) return paint('yellow', paused === nodes ? 'paused' : `${paused} paused`);
-  if (running === 0) return paint('dim', 'stopped');
-  return running === nodes ? paint('green', 'running') : paint('yellow', 'partly running');
+    return { style: 'red', text: `endpoint: ${endpointState(endpoint)}` };
+  if (paused > 0) return { style: 'yellow', text: paused === nodes ? 'paused' : `${paused} paused` };
+  if (running === 0) return { style: 'dim', text: 'stopped' };
+  return running === nodes
+    ? { style: 'green', text: 'running' }
+    : { style: 'yellow', text: 'partly running' };
 }
 
 /** `7401-7403` if consecutive, otherwise a list. */
-function formatPorts(ports: readonly number[]): string {
+export function formatPorts(ports: readonly number[]): string {
   const [first] = ports;
   if (first === undefined) return '-';
   const isRun = ports.length > 1 && ports.every((port, position) => port === first + position);

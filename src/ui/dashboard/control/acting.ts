@@ -57,6 +57,7 @@ export class Acting {
   private whenYes = (): void => undefined;
   /** By node. A key that toggles must reverse the key before it, whose effect may not be reported yet. */
   private readonly expected = new Map<string, Expectation>();
+  private readonly running = new Set<{ readonly name: string }>();
 
   constructor(
     private readonly actions: DashboardActions,
@@ -64,6 +65,11 @@ export class Acting {
     private readonly view: ActingView,
     private readonly queue: ActionQueue,
   ) {}
+
+  /** The name of an action that has begun and not ended; null if there is none. */
+  get unfinished(): string | null {
+    return [...this.running][0]?.name ?? null;
+  }
 
   /** What `perform` would do, such as `pause n1`. */
   intentOf(action: KeyAction): string {
@@ -239,13 +245,18 @@ export class Acting {
       if (view.current().busy === shown) view.change({ busy: text });
       shown = text ?? shown;
     };
+    const action = { name: busy };
+    this.running.add(action);
     view.change({ busy });
     return work(show)
       .then(
         (text) => store.logAction(text),
         (error: unknown) => store.logAction(errorMessage(error), true),
       )
-      .finally(() => show(null));
+      .finally(() => {
+        this.running.delete(action);
+        show(null);
+      });
   }
 }
 

@@ -28,6 +28,8 @@ export interface Binding extends ViewBinding {
   readonly inferred?: Partial<Pick<Binding, 'help' | 'keys' | 'label'>> | null;
   /** Only where the nodes have the data themselves, and so a network and members of their own. */
   readonly needsOwnData?: true;
+  /** Only where there are other clusters to switch to. */
+  readonly needsClusters?: true;
   /** Only where conclave started the nodes. */
   readonly needsProcesses?: true;
 }

@@ -5,8 +5,7 @@ import { VIEW_NAMES, VIEWS, type ViewPlace, viewsOf, viewTitles } from '../view/
 import { ACTING_BINDINGS } from './acting-bindings.js';
 import type { Binding, ViewBinding } from './binding.js';
 import type { Abilities, Controller } from './controller.js';
-import { PROMPT_KEYS } from './key-names.js';
-import { PAGE } from './view-bindings.js';
+import { PAGE, PROMPT_KEYS } from './key-names.js';
 
 /** The help of a key while the grid is the first view. */
 function inGrid(help: string): NonNullable<Binding['withShards']> {
@@ -75,6 +74,15 @@ const BINDINGS: readonly Binding[] = [
       if (shards.isActive && shards.canOpen) shards.open();
       else controller.toggle('details');
     },
+  },
+  {
+    keys: ['@'],
+    label: '@',
+    hint: 'clusters',
+    group: 'look',
+    help: 'list all clusters, and switch to another one',
+    needsClusters: true,
+    run: ({ clusterList }) => clusterList?.open(),
   },
   {
     keys: ['i'],
@@ -223,8 +231,11 @@ export function bindings(can: Abilities): readonly Binding[] {
   };
   const { hasLeader, hasOwnData } = ENGINES[can.engine];
   const offered = BINDINGS.filter(
-    ({ group, needsOwnData = false, needsProcesses = false }) =>
-      (isOffered[group] ?? true) && (hasOwnData || !needsOwnData) && (can.ownsProcesses || !needsProcesses),
+    ({ group, needsClusters = false, needsOwnData = false, needsProcesses = false }) =>
+      (isOffered[group] ?? true) &&
+      (hasOwnData || !needsOwnData) &&
+      (can.ownsProcesses || !needsProcesses) &&
+      (can.switch === true || !needsClusters),
   );
   const worded = hasLeader ? offered : offered.map((binding) => ({ ...binding, ...binding.leaderless }));
   const { shards } = can;

@@ -4,7 +4,7 @@ import { exactPattern } from '../../../contracts/faults/command-rule.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { Binding, ViewBinding } from './binding.js';
 import type { Abilities, Controller } from './controller.js';
-import { PAGE } from './view-bindings.js';
+import { PAGE } from './key-names.js';
 
 const CHANGE_BINDINGS: readonly ViewBinding[] = [
   {

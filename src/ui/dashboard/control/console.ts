@@ -10,6 +10,7 @@ import type { AnsweredLine, CommandLine } from '../command-line.js';
 import { type ConsoleLine, Scrollback } from '../model/scrollback.js';
 import { Observable } from '../observable.js';
 import type { ActionQueue } from './action-queue.js';
+import { type ClusterSwitch, DISCARDED } from './cluster-switch.js';
 
 export interface ConsoleState extends PromptState {
   readonly isOpen: boolean;
@@ -18,6 +19,8 @@ export interface ConsoleState extends PromptState {
 interface ConsoleListener {
   /** The user has typed a command to quit. */
   readonly leave: () => void;
+  /** Null or omitted if the dashboard cannot switch. */
+  readonly clusterSwitch?: ClusterSwitch | null;
   /** Called before each write of a line, and for its first other use of a key. */
   onKeyUse?(use: KeyUse): void;
   readonly onClusterChange?: UserTerminal['onClusterChange'];
@@ -29,6 +32,7 @@ const SINGLE_KEY_HINT = '  (for single keys, press Esc first)';
 /** Limits redrawing while a command prints a lot. */
 const OUTPUT_PAUSE_MS = 30;
 const QUEUED_LINES_DRAWN_MAX = 10;
+const SETTING = /^\s*\./;
 
 export class Console extends Observable {
   /** The width of the panel. */
@@ -43,6 +47,7 @@ export class Console extends Observable {
   private unfinished = '';
   /** The latest answer is read from its end. */
   private showsEnd = false;
+  private isClosed = false;
   private timer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -87,7 +92,9 @@ export class Console extends Observable {
         this.showsEnd = true;
       },
     };
-    void runLines({ run: this.run }, this.editor, sink, () => this.nextLine()).then(listener.leave);
+    void runLines({ run: this.run }, this.editor, sink, () => this.nextLine()).then(() => {
+      if (!this.isClosed) listener.leave();
+    });
   }
 
   readonly current = (): ConsoleState => this.state;
@@ -151,7 +158,14 @@ export class Console extends Observable {
     return digit;
   }
 
+  /** Opens it, and shows messages that no command has printed. */
+  announce(lines: readonly string[]): void {
+    this.append('message', `${lines.join('\n')}\n`);
+    this.open();
+  }
+
   close(): void {
+    this.isClosed = true;
     this.editor.close();
   }
 
@@ -185,8 +199,21 @@ export class Console extends Observable {
     // What a stream has printed until Ctrl-C should not take the screen afterwards.
     options.signal.addEventListener('abort', () => this.scrollback.beginAnswer());
     this.showsEnd = false;
-    const terminal = { confirm, onKeyUse, onClusterChange: this.listener.onClusterChange };
+    const { clusterSwitch, onClusterChange } = this.listener;
+    let triesSwitch = false;
+    const switchCluster = clusterSwitch
+      ? (name: string): Promise<void> => {
+          triesSwitch = true;
+          return clusterSwitch.to(name, { isAtPrompt: true, hasInputAhead: this.editor.hasInputAhead });
+        }
+      : undefined;
+    const terminal = { confirm, onClusterChange, onKeyUse, switchCluster };
     const answer = await this.runInTurn(line, { ...options, terminal });
+    // What follows `.cluster NAME` is meant for that cluster, even if the line is refused or mistyped.
+    if (answer.ok === false && (triesSwitch || SETTING.test(line))) {
+      const hasDropped = this.editor.dropInputAhead() || (triesSwitch && clusterSwitch?.hasDropped);
+      if (hasDropped) this.append('message', `${DISCARDED}\n`);
+    }
     if (this.unfinished !== '') this.append('answer', '\n');
     if (line === '') return answer;
     // Whoever has answered a question is reading the end.

@@ -1,5 +1,6 @@
 /** Turns keys into changes of the view and actions on the cluster. Drawing happens elsewhere. */
 
+import { UserError } from '../../../base/errors/user-error.js';
 import { toText } from '../../../base/text/binary-text.js';
 import type { KeyUse } from '../../../cluster/api/key-use.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
@@ -15,6 +16,8 @@ import type { DashboardStore } from '../store.js';
 import { Acting } from './acting.js';
 import { ActionQueue } from './action-queue.js';
 import { ChangeChoice } from './change-choice.js';
+import { ClusterList } from './cluster-list.js';
+import { type Arrival, ClusterSwitch, type Switching } from './cluster-switch.js';
 import { CommandBrowser } from './commands/command-browser.js';
 import { Console } from './console.js';
 import { Field, type Filtered } from './field.js';
@@ -40,6 +43,8 @@ export interface ControllerParts {
   readonly actions: DashboardActions | null;
   /** Null: no command line. */
   readonly commandLine: CommandLine | null;
+  /** Omitted if there is no other cluster to switch to. */
+  readonly switching?: Switching | undefined;
   /** Null or omitted: the dashboard shows a live cluster. */
   readonly replay?: Replay | null;
   /** Whether values are decoded, indented and coloured; they are if omitted. */
@@ -66,6 +71,8 @@ export interface Abilities {
   /** Whether conclave started the nodes, and so can stop and disturb them. */
   readonly ownsProcesses: boolean;
   readonly command: boolean;
+  /** Whether it can show another cluster. */
+  readonly switch?: boolean;
   /** Whether the dashboard shows a replay, not a live cluster. */
   readonly replay: boolean;
   /** As in `DashboardSource`. */
@@ -100,6 +107,9 @@ export class Controller extends Observable {
   readonly keys: KeyBrowser | null;
   /** The view of the application; null if the source has none. */
   readonly application: CommandBrowser | null;
+  /** Both are null if the dashboard cannot switch. */
+  readonly clusterSwitch: ClusterSwitch | null = null;
+  readonly clusterList: ClusterList | null = null;
   private state: ViewState;
   private identity: ClusterState['identity'];
   private readonly field: Field;
@@ -136,6 +146,18 @@ export class Controller extends Observable {
     this.application =
       followCommands === undefined ? null : new CommandBrowser(followCommands, () => this.change({}));
     this.ownWrite = new OwnWrite(store, view);
+    const { switching } = parts;
+    if (switching !== undefined) {
+      const name = store.source.membership.cluster;
+      const clusterSwitch = new ClusterSwitch(switching, { ...view, name, prepare: this.prepareSwitch });
+      this.clusterSwitch = clusterSwitch;
+      this.clusterList = new ClusterList({
+        ...view,
+        shown: name,
+        list: () => switching.clusters.list(),
+        switchTo: (other) => clusterSwitch.to(other, { isAtPrompt: false, hasInputAhead: false }),
+      });
+    }
     this.commands = commandLine && this.consoleFor(commandLine);
     this.letters =
       commandLine &&
@@ -157,6 +179,7 @@ export class Controller extends Observable {
       act: this.acting !== null,
       ownsProcesses: this.parts.actions?.ownsProcesses === true,
       command: this.commands !== null,
+      switch: this.clusterSwitch !== null,
       replay: this.player !== null,
       endsCluster: this.parts.endsCluster === true,
       isInferred: this.parts.store.source.isInferred === true,
@@ -172,6 +195,7 @@ export class Controller extends Observable {
     if (key === 'ctrl-z') this.parts.suspend?.();
     else if (this.state.question !== null) this.acting?.answer(key);
     else if (this.commands?.current().isOpen === true) this.commands.press(key);
+    else if (this.state.clusterList !== null) this.clusterList?.press(key);
     else if (this.state.typedLine !== null) this.field.press(key);
     else if (key === 'ctrl-c') this.parts.leave();
     else if (pastedBy(key) !== null) this.openPrompt(key);
@@ -214,8 +238,10 @@ export class Controller extends Observable {
 
   /** Whether characters go into a line of text. */
   get isTyping(): boolean {
-    const { question, typedLine } = this.state;
-    return question === null && (typedLine !== null || this.commands?.current().isOpen === true);
+    const { clusterList, question, typedLine } = this.state;
+    return (
+      question === null && ((typedLine ?? clusterList) !== null || this.commands?.current().isOpen === true)
+    );
   }
 
   /** The state on the screen: the newest, or a past one while frozen. */
@@ -229,7 +255,17 @@ export class Controller extends Observable {
     this.player?.open(this.parts.store.remembered(), violationMs);
   }
 
+  /** Continues where the user was on the former cluster, and says what the switch has ended. */
+  arrive({ isPromptOpen, notices, view }: Arrival): void {
+    this.show(view);
+    if (isPromptOpen)
+      this.commands?.announce([`cluster ${this.parts.store.source.membership.cluster}`, ...notices]);
+    else if (notices.length > 0) this.remark(notices.join(' '));
+  }
+
   close(): void {
+    this.clusterSwitch?.close();
+    this.clusterList?.close();
     this.stopKeepingSelection();
     this.letters?.forget();
     this.quitting.forget();
@@ -370,6 +406,19 @@ export class Controller extends Observable {
     else leave();
   }
 
+  /** Drops the letters that wait. Throws if a switch would cut work short, or let the rest of a transaction run elsewhere. */
+  private readonly prepareSwitch = (isAtPrompt: boolean): void => {
+    const refusal = (reason: string, hint: string): UserError =>
+      new UserError('PRECONDITION_FAILED', `Cannot switch clusters: ${reason}.`, hint);
+    const action = this.acting?.unfinished ?? this.state.queued[0];
+    if (!isAtPrompt && this.commands?.current().isRunning === true)
+      throw refusal('a command is running', 'Wait for it, or stop it with Ctrl-C at the prompt.');
+    if (action !== undefined) throw refusal(`"${action}" has not finished`, 'Try again when it has.');
+    if (this.parts.commandLine?.hasTransaction?.() === true)
+      throw refusal('MULTI or WATCH is open', 'End it at the prompt with EXEC, DISCARD or UNWATCH.');
+    this.letters?.forget();
+  };
+
   /** A space before a command has frozen the screen, which would hide the effect. Whoever has moved since then meant to freeze it. */
   private takeBackSpace(): void {
     const { application, state } = this;
@@ -384,6 +433,7 @@ export class Controller extends Observable {
   private consoleFor(commandLine: CommandLine): Console {
     return new Console(commandLine, this.queue, {
       leave: () => this.leaveInTurn(),
+      clusterSwitch: this.clusterSwitch,
       onKeyUse: (use) => this.mark(use),
       onClusterChange: (change) => this.parts.store.logCommand(change),
       onAnswer: (answered) => {

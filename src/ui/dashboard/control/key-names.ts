@@ -5,6 +5,9 @@ import { isPrintable, pastedBy, pasteKey, TEXT, typedBy } from '../../terminal/k
 /** Input methods for Chinese and Japanese type the wide colon. */
 export const PROMPT_KEYS = [':', '：'];
 
+/** The rows that PgUp and PgDn move by. */
+export const PAGE = 10;
+
 /**
  * Joins the characters that go into a line to one key, so that they change the line once. Text that arrives at once while no line is
  * open becomes a paste, since not every terminal marks one. Any key may open or close a line, so handle each before taking the next.

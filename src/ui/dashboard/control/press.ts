@@ -24,6 +24,7 @@ export function pressAll(controller: Controller, names: readonly string[], capti
 
 export function press(controller: Controller, key: string, caption?: Caption): void {
   const { letters } = controller;
+  if (controller.clusterSwitch?.takes(key) === true) return;
   if (controller.quitting.takes(key) || letters?.takesAsSecond(key) === true) return;
   if (key === 'return' && takesEnter(controller, caption)) return;
   if (controller.takeKey(key)) return;

@@ -1,8 +1,6 @@
 /** The keys of the log and of the ring. */
 import type { ViewBinding } from './binding.js';
-
-/** The rows that PgUp and PgDn move by. */
-export const PAGE = 10;
+import { PAGE } from './key-names.js';
 
 export const LOG_BINDINGS: readonly ViewBinding[] = [
   {

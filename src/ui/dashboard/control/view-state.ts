@@ -1,5 +1,6 @@
 /** The state of the view that keys change, as plain data. */
 
+import type { ListedCluster } from '../../../cluster/api/clusters.js';
 import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { WhatIf } from '../../ring/what-if.js';
@@ -52,6 +53,16 @@ interface Playback {
   readonly timeMs: number;
 }
 
+export interface ClusterListState {
+  /** Null until they are known. */
+  readonly all: readonly ListedCluster[] | null;
+  readonly filter: EditedLine;
+  /** A name, so that the selection stays when clusters come and go. */
+  readonly selected: string;
+  /** Why the last switch or listing has failed; null if it has not. */
+  readonly failure: string | null;
+}
+
 export interface Selection {
   /** The name of the node that keys act on. */
   readonly selected: string;
@@ -98,6 +109,10 @@ export interface ViewState extends Selection {
   readonly busy: string | null;
   /** The actions that wait for their turn. */
   readonly queued: readonly string[];
+  /** Null unless the list of clusters is open. */
+  readonly clusterList: ClusterListState | null;
+  /** The cluster that is being opened; null if none is. */
+  readonly switchingTo: string | null;
 }
 
 export const FIRST_STATE: Omit<ViewState, 'selected' | 'view'> = {
@@ -121,6 +136,8 @@ export const FIRST_STATE: Omit<ViewState, 'selected' | 'view'> = {
   writingThrough: null,
   busy: null,
   queued: [],
+  clusterList: null,
+  switchingTo: null,
 };
 
 /** Whether Enter is free for the line that a tour suggests. Fields, questions and the views with rows of their own need it themselves. */

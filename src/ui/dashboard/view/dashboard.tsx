@@ -14,6 +14,7 @@ import { appearanceOf } from './appearance.js';
 import { Help } from './help.js';
 import { Lines } from './lines.js';
 import { bannerLines } from './panels/banner-lines.js';
+import { clusterLines } from './panels/cluster-lines.js';
 import { pendingLine } from './panels/console-lines.js';
 import { footerLine } from './panels/footer-lines.js';
 import { headerLines } from './panels/header-lines.js';
@@ -41,7 +42,14 @@ const BODY_SHARE_MIN = 0.4;
 /** On a lower screen, empty lines and the names of the views give way to a caption. */
 const SPACIOUS_ROWS_MIN = 18;
 
-export function Dashboard({ store, controller, caption }: DashboardProps): ReactElement {
+/** The keys are read out here, so that a switch of clusters cannot cut a paste in two. No other state of React outlives a switch. */
+export function Dashboard(props: DashboardProps): ReactElement {
+  const { caption, controller, store } = props;
+  useKeys((names) => pressAll(controller, names, caption));
+  return <ClusterScreen key={store.source.membership.cluster} {...props} />;
+}
+
+function ClusterScreen({ store, controller, caption }: DashboardProps): ReactElement {
   const theme = useTheme();
   const { columns, rows } = useTerminalSize();
   const captionText = useSyncExternalStore(caption.subscribe, caption.current);
@@ -59,7 +67,6 @@ export function Dashboard({ store, controller, caption }: DashboardProps): React
     if (isAlwaysMoving(ui)) return newest;
     return JSON.stringify(headerOf(newest)) + appearanceOf(newest);
   });
-  useKeys((names) => pressAll(controller, names, caption));
   const cluster = controller.shown();
   const state = focusOf(cluster);
   const names = viewNamesLine(viewTitles(controller.can), VIEW_NAMES.indexOf(ui.view), columns);
@@ -140,6 +147,11 @@ function explanationOf(state: ClusterState, ui: ViewState, columns: number): rea
 
 function Content(drawing: Drawing): ReactElement {
   const { height, ui, width } = drawing.view;
+  const theme = useTheme();
+  if (ui.clusterList !== null) {
+    const place = { shown: drawing.whole.source.membership.cluster, width, height };
+    return <Lines lines={clusterLines(ui.clusterList, place, theme)} width={width} height={height} />;
+  }
   if (ui.overlay === 'help')
     return <Help can={drawing.controller.can} view={ui.view} width={width} height={height} />;
   return ui.overlay === 'details' ? <Details {...drawing.view} /> : VIEWS[ui.view].draw(drawing);

@@ -48,7 +48,9 @@ export function usePromptLines(
   }, [commands, width, height]);
   const suggestion = takesSuggestions(ui, isOpen) ? suggested : null;
   const isShown =
-    isOpen || suggestion !== null || (ui.view === 'overview' && (ui.overlay ?? ui.group) === null);
+    isOpen ||
+    suggestion !== null ||
+    (ui.view === 'overview' && (ui.overlay ?? ui.group ?? ui.clusterList) === null);
   if (commands === null || room === 0 || !isShown) return [];
   if (ui.pending !== null) return [pendingLine(ui.pending, width)];
   const { scrollback } = commands;

@@ -110,6 +110,16 @@ export class PanelEditor extends Editor {
     return continued.isOpen ? null : (last?.replace(/^[:：]+/, '') ?? null);
   }
 
+  get hasInputAhead(): boolean {
+    return this.hasMore;
+  }
+
+  /** Drops all that was typed or pasted while the command ran. Returns whether there was anything. */
+  dropInputAhead(): boolean {
+    this.dropHeld();
+    return this.keys.takeAll().length > 0;
+  }
+
   dropHeld(): void {
     this.held = null;
   }

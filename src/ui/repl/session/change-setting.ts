@@ -13,12 +13,12 @@ const CONNECTION_SETTINGS = ['cluster', 'consistency', 'at', 'timeout'];
 /** Values of `.at` that are not node names. */
 const ANY_NODE = ['any', 'leader', 'random'];
 
-export function changeSetting(
+export async function changeSetting(
   run: Run,
   { name, values }: { readonly name: string; readonly values: readonly string[] },
   options: SessionOptions,
   redis: RedisLine,
-): void {
+): Promise<void> {
   const definition = definitionOf(name);
   const { settings } = options;
   const { cluster } = settings;
@@ -28,6 +28,8 @@ export function changeSetting(
   }
   if (value !== undefined) {
     if (redis.boundTo !== null && CONNECTION_SETTINGS.includes(name)) throw connectionBoundError(name);
+    if (name === 'cluster' && value !== cluster && run.switchCluster !== undefined)
+      return run.switchCluster(value);
     if (name === 'at') checkNode(options, value);
     const meant = name === 'output' && value !== 'screen' ? beginAnswerFile(value) : value;
     readFrom(`.${name}`, meant, (text) => definition.set(settings, text));

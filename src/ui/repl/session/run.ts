@@ -39,6 +39,8 @@ export interface UserTerminal {
   readonly onKeyUse?: (use: KeyUse) => void;
   /** The dashboard notes in its timeline what a line does to a cluster. */
   readonly onClusterChange?: ((change: ClusterChange) => void) | undefined;
+  /** The dashboard has a session for each cluster, so `.cluster` ends this one. Rejects if it goes on. */
+  readonly switchCluster?: ((name: string) => Promise<void>) | undefined;
   /** Null if no pager should start now. */
   pageSize?(): { readonly columns: number; readonly rows: number } | null;
 }
@@ -145,6 +147,10 @@ export class Run implements CommandContext {
 
   get onKeyUse(): CommandContext['onKeyUse'] {
     return this.scene.terminal?.onKeyUse;
+  }
+
+  get switchCluster(): UserTerminal['switchCluster'] {
+    return this.scene.terminal?.switchCluster;
   }
 
   get signal(): AbortSignal {

@@ -62,6 +62,8 @@ export interface ReplSession {
   hint(line: string, cursor: number): string | null;
   /** Whether the line ends within a quote, and so continues. */
   quoting(line: string): Quoting;
+  /** Whether MULTI or WATCH is open, even if its connection is lost. */
+  hasTransaction(): boolean;
   /** Closes all connections. Nothing can be run afterwards. */
   close(): void;
 }
@@ -137,6 +139,11 @@ class Session implements ReplSession {
 
   quoting(line: string): Quoting {
     return quotingOf(line, this.verbs);
+  }
+
+  hasTransaction(): boolean {
+    const { boundTo, inTransaction, lost } = this.runner.redis;
+    return inTransaction || (boundTo ?? lost) !== null;
   }
 
   close(): void {

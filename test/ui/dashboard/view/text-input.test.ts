@@ -23,7 +23,10 @@ import { Shown } from './shown.js';
 const MOVES = ['[A', '[B', '[C', '[D', '[H', '[3~', '[1;5D', 'b', 'f', 'd'].map((end) => `\u001b${end}`);
 const KEYS = [...'ab 城:\r\u007f\u0001\u0005\u000b\u0012\u0015\u0017\u0019', ...MOVES, pasted('x\ty\r\nz')];
 
-function slowCommands(ran: string[], random: Random): Required<Omit<CommandLine, 'historyFile'>> {
+function slowCommands(
+  ran: string[],
+  random: Random,
+): Required<Omit<CommandLine, 'hasTransaction' | 'historyFile'>> {
   return {
     names: [],
     example: '',

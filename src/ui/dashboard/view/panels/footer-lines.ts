@@ -37,6 +37,7 @@ const HINT_ORDER = [
   'event',
   'speed',
   'views',
+  'clusters',
   'kill',
   'pause',
   'start/stop',
@@ -62,6 +63,13 @@ const COMMAND_HINTS: readonly Hint[] = [
   { label: 'PgUp', hint: 'scroll' },
 ];
 
+const CLUSTER_HINTS: readonly Hint[] = [
+  { label: 'Enter', hint: 'switch' },
+  { label: 'Esc', hint: 'close' },
+  { label: 'Up Down', hint: 'select' },
+  { label: 'Type', hint: 'to find a name or folder' },
+];
+
 export function footerLine(
   ui: ViewState,
   isTypingCommand: boolean,
@@ -69,8 +77,14 @@ export function footerLine(
   theme: Theme,
   width: number,
 ): Line {
+  if (ui.switchingTo !== null)
+    return [
+      { text: `opening ${ui.switchingTo} ${theme.glyphs.ellipsis}  `, bold: true, colour: 'yellow' },
+      ...keyHints([{ label: 'Esc', hint: 'cancel' }], width),
+    ];
   if (isTypingCommand) return keyHints(COMMAND_HINTS, width);
   if (ui.question !== null) return questionLine(ui.question);
+  if (ui.clusterList !== null) return keyHints(CLUSTER_HINTS, width);
   if (ui.remark) return [{ text: ui.remark, colour: 'yellow' }];
   if (ui.group !== null) return keyHints(PARTITION_BINDINGS, width);
   if (ui.typedLine !== null)
