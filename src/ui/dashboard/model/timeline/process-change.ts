@@ -27,12 +27,14 @@ export function unchangedUntilMs({ lookedMs, pid, process, reportMs }: NodeState
 export function processChange(before: NodeState, after: NodeState): Account | null {
   const { id, lookedMs, pid, process } = after;
   const isLeading = ledReport(before)?.role === 'leader' || Boolean(raftReport(before)?.sharding);
+  // A node that stops in order hands over its leadership while it still runs.
+  const isSudden = before.process === 'running' && (process === 'crashed' || process === 'paused');
   const note = (kind: string, tone: Tone, text: string): Account => ({
     ...noted(kind, id, lookedMs, tone, text),
     ...(tone === 'good' ? { found: id } : { lost: id }),
     noticed: {
       afterMs: unchangedUntilMs(before) ?? lookedMs,
-      mayHaveLed: before.process === 'running' && isLeading,
+      mayHaveLed: isSudden && isLeading,
     },
   });
   if (before.pid !== null && pid !== null && before.pid !== pid)
@@ -58,11 +60,14 @@ function effectsOf(change: Account, accounts: readonly Account[]): readonly Acco
   return change.kind === 'resumed' ? effectsOfResuming(change, accounts) : effectsOfLoss(change, accounts);
 }
 
-/** Peers connect to the new process. Connections to the previous one do not count. */
+/** The new process and its peers connect. The connections of the previous one do not count. */
 function effectsOfStarting({ node }: Account, accounts: readonly Account[]): readonly Account[] {
-  const previousMs = lastMs(accounts.filter(({ lost, reporter }) => lost === node || reporter === node));
+  const ofPrevious = accounts.filter(
+    (one) => one.lost === node || (one.kind === 'nodeStarted' && one.node === node),
+  );
+  const previousMs = lastMs(ofPrevious);
   return accounts.filter(
-    ({ found, kind, orderMs }) => kind === 'up' && found === node && orderMs > previousMs,
+    (one) => one.kind === 'up' && one.orderMs > previousMs && (one.found === node || one.reporter === node),
   );
 }
 

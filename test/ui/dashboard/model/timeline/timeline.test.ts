@@ -298,6 +298,18 @@ describe('the order of cause and effect', () => {
       ]);
     });
 
+    it('stands above the connections that a starting node reports itself', () => {
+      expect(story(found('n1', 'n2', 500), started('n1', 510))[1]).toBe('n1 connected to n2');
+    });
+
+    it('stays below the handover of a leader that stops in order', () => {
+      expect(story(...HEALTHY, asks(100), lost('n2', 'n1', 300), seen('stopped', 600))).toEqual([
+        ASKED,
+        'n1 stopped',
+        LOST,
+      ]);
+    });
+
     it('is told even if the next process already runs', () => {
       const next = { ...reported('n1', report(), 'running', NOON_MS + 900), pid: 4243 };
       expect(story(...HEALTHY, lost('n2', 'n1', 100), started('n1', 700), next)).toEqual([
