@@ -1,6 +1,6 @@
 /** Lines as plain data: pieces of text with their style. */
 import { type Colour, type Paint, painter, type Style } from './paint.js';
-import { CHARACTER_LENGTH_MAX, fittingStart, padText, textWidth } from './text-width.js';
+import { CHARACTER_LENGTH_MAX, charactersOf, fittingStart, padText, textWidth } from './text-width.js';
 
 export interface Span {
   readonly text: string;
@@ -56,6 +56,12 @@ export function cut(whole: string, width: number, ellipsis: string): string {
   return width <= ellipsis.length
     ? fittingStart(text, width)
     : fittingStart(text, width - ellipsis.length) + ellipsis;
+}
+
+/** Like `cut`, but keeps the end of the text. */
+export function cutStart(text: string, width: number, ellipsis: string): string {
+  const reversed = (forward: string): string => charactersOf(forward).toReversed().join('');
+  return reversed(cut(reversed(text), Math.max(0, width), ellipsis));
 }
 
 /** Keeps more than fits into `width` columns, but spares measuring all of a long text. */

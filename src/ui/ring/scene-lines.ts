@@ -3,7 +3,7 @@ import type { BinaryString } from '../../base/resp/reply.js';
 import { formatNumber } from '../../base/text/count.js';
 import { percent } from '../../base/text/figures.js';
 import { toPrintable, toPrintableText } from '../../base/text/printable.js';
-import { beside, cut, type Line, padded, type Span } from '../../base/text/span.js';
+import { beside, cut, cutStart, type Line, padded, type Span } from '../../base/text/span.js';
 import { balanceOf, movementBetween, type Ring } from '../../protocols/ring/index.js';
 import type { Glyphs } from '../terminal/glyphs.js';
 import { moduloOwner, movedByModulo, numberingOf } from './modulo.js';
@@ -169,15 +169,10 @@ function moveLines(
     ...(ownKeys?.length === 0 ? [[title('  Database 0 is empty. For example:')]] : []),
     ...samples.map(({ from, hash, label, to }) => {
       const byModulo = move(moduloOwner(numbering.before, hash), moduloOwner(numbering.after, hash));
-      return row({ text: endOf(label, keyColumns - 1, glyphs.ellipsis) }, move(from, to), byModulo);
+      // The keys of an application mostly differ at their ends.
+      return row({ text: cutStart(label, keyColumns - 1, glyphs.ellipsis) }, move(from, to), byModulo);
     }),
   ];
-}
-
-/** The keys of an application mostly differ at their ends. */
-function endOf(label: string, width: number, ellipsis: string): string {
-  const characters = [...label];
-  return characters.length <= width ? label : ellipsis + characters.slice(ellipsis.length - width).join('');
 }
 
 interface SampleKey {

@@ -1,7 +1,7 @@
 /** The list of clusters, in place of the view. */
 import { formatCount } from '../../../../base/text/count.js';
-import { BLANK, cut, type Line, plainText, type Span, spread } from '../../../../base/text/span.js';
-import { charactersOf, textWidth, wrapText, wrapWords } from '../../../../base/text/text-width.js';
+import { BLANK, cut, cutStart, type Line, plainText, type Span, spread } from '../../../../base/text/span.js';
+import { textWidth, wrapText, wrapWords } from '../../../../base/text/text-width.js';
 import type { ListedCluster } from '../../../../cluster/api/clusters.js';
 import { formatPorts, stateOf } from '../../../cli/clusters/cluster-list-text.js';
 import { matchingClusters } from '../../control/cluster-list.js';
@@ -92,10 +92,11 @@ function table(
     ...factColumns,
     ...(hasFolders && folderWidth > GAP ? [{ title: 'FOLDER', width: folderWidth }] : []),
   ];
+  // The names and folders of worktrees differ at their ends.
   const rows = clusters.map(({ folder = '', name }, at) => [
-    { text: endOf(name, nameWidth - GAP - markOf(name).length, glyphs.ellipsis) + markOf(name) },
+    { text: cutStart(name, nameWidth - GAP - markOf(name).length, glyphs.ellipsis) + markOf(name) },
     ...(facts[at] ?? []),
-    { text: endOf(plainText(folder), folderWidth - 1, glyphs.ellipsis) },
+    { text: cutStart(plainText(folder), folderWidth - 1, glyphs.ellipsis) },
   ]);
   return tableLines(columns, rows, selected, glyphs);
 }
@@ -115,10 +116,4 @@ function factsOf(cluster: ListedCluster, ellipsis: string): readonly Span[] {
 
 function widest(texts: readonly string[]): number {
   return Math.max(...texts.map(textWidth));
-}
-
-/** The names and folders of worktrees differ at their ends. */
-function endOf(text: string, columns: number, ellipsis: string): string {
-  const reversed = (forward: string): string => charactersOf(forward).toReversed().join('');
-  return reversed(cut(reversed(text), Math.max(0, columns), ellipsis));
 }
