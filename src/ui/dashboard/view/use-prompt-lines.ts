@@ -1,4 +1,4 @@
-/** The rows of the prompt: a panel with answers while it is open, and otherwise one line in the overview and in a tour. */
+/** The rows of the prompt: a panel with answers while it is open, and otherwise one line in the overview, in a tour, and while a command runs. */
 import { useEffect, useSyncExternalStore } from 'react';
 import type { Line } from '../../../base/text/span.js';
 import type { Console } from '../control/console.js';
@@ -50,7 +50,8 @@ export function usePromptLines(
   const isShown =
     isOpen ||
     suggestion !== null ||
-    (ui.view === 'overview' && (ui.overlay ?? ui.group ?? ui.clusterList) === null);
+    ((ui.view === 'overview' || commands?.current().isRunning === true) &&
+      (ui.overlay ?? ui.group ?? ui.clusterList) === null);
   if (commands === null || room === 0 || !isShown) return [];
   if (ui.pending !== null) return [pendingLine(ui.pending, width)];
   const { scrollback } = commands;

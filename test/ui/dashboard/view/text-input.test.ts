@@ -135,3 +135,18 @@ it('a paste that opens the prompt replaces only the unfinished line of what was 
   panel.press('return');
   await expect.poll(() => ran).toEqual(['get a', 'get b', 'put a 1']);
 });
+
+it('a view that is chosen while a command runs says so, until the command has ended', async () => {
+  const desk = new Desk();
+  let end = (_: { leaves: boolean }): void => {};
+  vi.spyOn(desk.commandLine, 'run').mockReturnValueOnce(
+    new Promise((resolve) => {
+      end = resolve;
+    }),
+  );
+  const shown = await Shown.open(desk);
+  for (const keys of [':', 'blpop a 0', '\r', '4', '\r']) await shown.type(keys);
+  await expect.poll(() => shown.text).toMatch(/\[4 timeline\][\s\S]*a command is running/);
+  end({ leaves: false });
+  await expect.poll(() => shown.text).not.toContain('a command is running');
+});
