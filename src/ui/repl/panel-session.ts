@@ -32,12 +32,17 @@ export function openPanelSession({
   readonly example: string;
 } {
   const { clusters, table } = options;
+  const hintFor = (name: string): string => {
+    if (!clusters.names().includes(name))
+      return `There is no cluster "${name}". To create it, run the command in a shell.`;
+    return canSwitch ? `Switch first, with: .cluster ${name}` : `Quit, and run: conclave dash -c ${name}`;
+  };
   const requireShown = (name: string): void => {
     if (name !== cluster)
       throw usageError(
         'USAGE',
         `This prompt works only on "${cluster}", which the dashboard shows.`,
-        canSwitch ? `Switch first, with: .cluster ${name}` : `Quit, and run: conclave dash -c ${name}`,
+        hintFor(name),
       );
   };
   const session = openSession({

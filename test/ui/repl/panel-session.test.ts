@@ -11,6 +11,7 @@ test('the prompt of the dashboard works only on the cluster that is shown', asyn
   onTestFinished(() => session.close());
   for (const line of ['.cluster two', 'put a 1 -c two', 'put -ctwo a 1', 'put a 1 --cluster=two'])
     expect((await session.run(line)).output).toContain('works only on "default"');
+  expect((await session.run('restore x.gz -c two')).output).toContain('run the command in a shell');
   expect((await session.run('down --all')).output).toContain('does not show');
   for (const line of ['put a 1 -c default', 'put a -- -ctwo'])
     expect((await session.run(line)).ok).toBe(true);
