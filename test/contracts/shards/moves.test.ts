@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { explainedMoves, keysMoved } from '../../../src/contracts/shards/moves.js';
 import { distancesOf, placeShards } from '../../../src/contracts/shards/placement.js';
+import { replicasMovedText } from '../../../src/ui/cli/clusters/moves-text.js';
 
 const nodesOf = (names: string) => names.split(',').map((name) => ({ name, weight: 1 }));
 
@@ -49,4 +50,17 @@ it('the keys of a shard count as moved if it gains a node, but not if it only lo
   expect(keysMoved(change('n1,n2,n3', 'n1,n2,n3,n4', 8, 1).moves.slice(0, 2), 8)).toBe(0.25);
   expect(keysMoved(change('n1,n2', 'n1,n2,n3', 8, 3).moves, 8)).toBe(1);
   expect(keysMoved(change('n1,n2,n3', 'n1,n2', 8, 3).moves, 8)).toBe(0);
+});
+
+it('replicas are said to have moved only if one node has given them to another', () => {
+  const texts = [
+    change('n1,n2', 'n1,n2,n3', 8, 3),
+    change('n1,n2,n3', 'n1,n2', 8, 3),
+    change('n1', 'n1,n2', 8, 1),
+  ];
+  expect(texts.map(({ moves }) => replicasMovedText(moves))).toEqual([
+    '8 replicas added',
+    '8 replicas dropped',
+    '4 replicas moved',
+  ]);
 });

@@ -16,9 +16,12 @@ export function movesTable(moves: readonly ShardMove[]): string {
   return formatTable(columns, rows);
 }
 
-/** Such as `8 replicas moved`. */
+/** Such as `8 replicas moved`. With no more nodes than replicas, a change only adds or drops some. */
 export function replicasMovedText(moves: readonly ShardMove[]): string {
-  return `${formatCount(replicasMoved(moves), 'replica')} moved`;
+  const lacks = (side: 'from' | 'to'): boolean =>
+    moves.length > 0 && moves.every((move) => move[side].length === 0);
+  const verb = lacks('from') ? 'added' : lacks('to') ? 'dropped' : 'moved';
+  return `${formatCount(replicasMoved(moves), 'replica')} ${verb}`;
 }
 
 export function keysMovedText(moves: readonly ShardMove[], shards: number): string {

@@ -10,7 +10,7 @@ import { withoutGroup } from './opened-shard.js';
 export function shardStoryOf(event: ClusterEvent): Account | null {
   if (isAboutNode(event)) return storyOf(withoutGroup(event));
   const { node, shard, time } = event;
-  const group = shard === undefined ? 'all nodes' : `shard ${shard}`;
+  const group = shard === undefined ? 'metadata group' : `shard ${shard}`;
   const note = (kind: string, tone: Tone, text: string): Account => ({
     ...noted(kind, node, time, tone, text),
     reporter: node,
