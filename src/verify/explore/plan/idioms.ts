@@ -20,7 +20,7 @@ export const IDIOMS = {
   'blind-increment': 'The increment also comes without the read, so it does not depend on it.',
   'filled-cache': 'The first call only fills a missing key, and a cache that is filled twice does no harm.',
   'lock-between':
-    'A lock or a pop comes between the two calls, or a script before each, and may keep them from overlapping.',
+    'A lock, a pop or a script comes before the read of each call, and may keep them from overlapping.',
 } as const;
 
 export type Idiom = keyof typeof IDIOMS;

@@ -283,14 +283,6 @@ function readModifyWrite({ after, before, command, key, opener, test }: Opening)
   const wasMissing =
     (!hasResult(read) && hasEffect(command, 'replaces')) ||
     /^(?:nil|0 fields)$/.test(read.answer?.text ?? '');
-  const [requests] = test.usual;
-  const between = requests.slice(requests.indexOf(opener) + 1, requests.indexOf(struck));
-  // A script that guards the second call has also run before the first.
-  const guards = new Set(requests.slice(0, requests.indexOf(read)).filter(isScript).map(commandsOf));
-  // Whether an idle poll of another connection falls between the calls is chance, so it does not count.
-  const own = between.filter(
-    ({ connection }) => connection === opener.connection || connection === struck.connection,
-  );
   const idiom = firstIdiom({
     'one-batch': isSameBatch(read, opener),
     watched: struck.isWatched,
@@ -298,11 +290,37 @@ function readModifyWrite({ after, before, command, key, opener, test }: Opening)
     'blind-increment':
       adds(command) && before.some((one, at) => isSameWrite(one) && !isSameRead(before[at - 1])),
     'filled-cache': wasMissing && !writesAgain,
-    'lock-between': [...own, ...between.filter(hasResult)].some(
-      (one) => guards.has(commandsOf(one)) || one.commands.some((each) => claims(each) || takes(each)),
-    ),
+    'lock-between': isLockBetween(test.usual[0], key, read, opener, struck),
   });
   return [{ rule: 'atomic', opener, struck, key, idiom }];
+}
+
+/**
+ * Whether something may keep two calls from overlapping, given the `read` and the `write` of the first, and the read of the second. A lock
+ * comes before the read in both calls. A pop or a claim that the first call sends only after its write is none.
+ */
+function isLockBetween(
+  requests: Requests,
+  key: BinaryString,
+  read: RecordedRequest,
+  write: RecordedRequest,
+  secondRead: RecordedRequest,
+): boolean {
+  const beforeFirst = requests.slice(0, requests.indexOf(read));
+  const between = requests.slice(requests.indexOf(write) + 1, requests.indexOf(secondRead));
+  const pops = (one: RecordedRequest): boolean => one.commands.some(takes) && hasResult(one);
+  const usesOfKeyAfter = (pop: RecordedRequest, all: Requests): number =>
+    all.slice(all.indexOf(pop) + 1).filter((one) => commandsOn(one, key).length > 0).length;
+  return between.some((second) => {
+    // Whether an idle poll of another connection falls between the calls is chance, so it does not count.
+    if (!hasResult(second) && ![write.connection, secondRead.connection].includes(second.connection))
+      return false;
+    const isAlike = (first: RecordedRequest): boolean => commandsOf(first) === commandsOf(second);
+    if (isScript(second) || second.commands.some(claims)) return beforeFirst.some(isAlike);
+    // An earlier call may have ended with a pop too, so both pops must be equally far ahead of their reads.
+    const first = pops(second) ? beforeFirst.filter(pops).findLast(isAlike) : undefined;
+    return first !== undefined && usesOfKeyAfter(first, beforeFirst) === usesOfKeyAfter(second, between);
+  });
 }
 
 /** Returns the request on the key that follows the struck one without faults. In a race, that is the write of the second call. */

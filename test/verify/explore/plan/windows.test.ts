@@ -33,7 +33,13 @@ test.each([
   ['GET a = nil; SET a 1; GET a = 1; SET a 2', 'atomic GET'],
   ['GET stock = 1; DECR stock; GET stock = 0', 'atomic GET'],
   ['GET cache = nil; SET cache 1; GET cache = 1', ''],
-  ['GET a = 0; SET a 1; SETNX lock 1; GET a = 1; SET a 2', ''],
+  ['SETNX lock 1; GET a = 0; SET a 1; SETNX lock 1; GET a = 1; SET a 2', ''],
+  ['GET a = 0; SET a 1; SETNX seen 1; GET a = 1; SET a 2; SETNX seen 1', 'atomic GET'],
+  ['LPOP token = t; GET a = 0; SET a 1; LPOP token = t; GET a = 1; SET a 2', ''],
+  ['LPOP token = t | GET a = 0; SET a 1; LPOP token = t; GET a = 1; SET a 2', ''],
+  ['GET a = 1; DEL a; LPOP q = job; GET a = nil; LPOP q = nil', 'atomic GET'],
+  ['LPOP q = nil; GET a = 1; DEL a; LPOP q = job; GET a = nil', 'atomic GET'],
+  ['LPOP q = old; SET a 1; GET a = 1; DEL a; LPOP q = job; GET a = nil', 'atomic GET'],
   ['INCR a; GET a = 1; INCR a; GET a = 2; INCR a', ''],
 ])('%s has the windows "%s"', (text, expected) => {
   const known = knownTest(text.replace('ID', '7'), text.replace('ID', '8'));
@@ -61,7 +67,10 @@ const IDIOM_CASES: Record<Idiom, [string, string]> = {
   'conditional-write': ['GET a = 1; SET a 2 IFEQ 1; GET a = 2', 'GET a = 1; SET a 2; GET a = 2'],
   'blind-increment': ['INCR a; GET a = 1; INCR a; GET a = 2', 'GET a = 1; INCR a; GET a = 2'],
   'filled-cache': ['GET a = nil; SET a 1; GET a = 1', 'GET a = nil; SET a 1; GET a = 1; SET a 2'],
-  'lock-between': ['GET a = 1; SET a 2; SETNX l 1; GET a = 2', 'GET a = 1; SET a 2; SET l 1; GET a = 2'],
+  'lock-between': [
+    'SETNX l 1; GET a = 1; SET a 2; SETNX l 1; GET a = 2',
+    'SET l 1; GET a = 1; SET a 2; SET l 1; GET a = 2',
+  ],
 };
 
 test.each(Object.entries(IDIOM_CASES))('the idiom %s spares only its own case', (idiom, cases) => {
