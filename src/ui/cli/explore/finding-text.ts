@@ -81,6 +81,7 @@ export function findingLines(finding: Finding, listedMax = Number.POSITIVE_INFIN
     ...finding.also.flatMap((flaw) =>
       fieldLines({
         Also: prose(alsoText(flaw)),
+        Order: flaw.harm === 'race' ? raceLines(flaw) : [],
         Note: prose(flaw.note),
         Remedy: flaw.remedy === remedy ? [] : prose(flaw.remedy),
         Repeat: [visible(flaw.repeat)],
@@ -98,9 +99,9 @@ export function briefLines({ also, client, place, repeat }: Finding): Lines {
     ...client.flatMap((one) => clientLines(one, WRITES_MIN)),
     ...fieldLines({
       Line: client.length === 0 ? stackLines(place.slice(0, 2)) : [],
-      Also: also.flatMap((flaw) => prose(alsoText(flaw))),
       Repeat: [visible(repeat)],
     }),
+    ...also.flatMap((flaw) => fieldLines({ Also: prose(alsoText(flaw)), Repeat: [visible(flaw.repeat)] })),
   ];
 }
 

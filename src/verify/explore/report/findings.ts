@@ -142,7 +142,7 @@ export class Findings {
   /** Returns a name that is equal for the harms of one entry. */
   private lineOf(judged: Harmful): string {
     const origin = this.behaviourOf(judged) === null ? this.originOf(judged) : undefined;
-    if (origin === undefined) return this.flawNameOf(judged);
+    if (origin === undefined) return this.siteOf(judged);
     const [top = origin] = judged.run.places?.calls.get(judged.harm.write)?.frames ?? [];
     // The function that opens a window may reach the same write of a helper from several of its lines.
     const isOfHelper =
@@ -152,8 +152,14 @@ export class Findings {
     return isOfHelper ? `${top.file}:${top.line} ${functionOf(origin)}` : `${origin.file}:${origin.line}`;
   }
 
-  /** Returns a name that is equal for the harms of one flaw. */
+  /** Returns a name that is equal for the harms of one flaw. Each harm of a window has its own story and remedy. */
   private flawNameOf(judged: Harmful): string {
+    const { doubt, kind, window } = judged.harm;
+    return `${this.siteOf(judged)}${window && !doubt ? ` ${kind}` : ''}`;
+  }
+
+  /** Like `flawNameOf`, but equal for all harms of a window. */
+  private siteOf(judged: Harmful): string {
     const { doubt, window, write } = judged.harm;
     if (doubt) return `${doubt} ${this.undecidedCauseOf(judged)}`;
     if (this.behaviourOf(judged) !== null) return CLIENT;

@@ -167,3 +167,28 @@ test.each([
   const known = knownTest(`${start}GET a = 1; SET a 2; script:ab l = 1; GET a = 2; SET a 3`);
   expect(windowsIn(known, new Set())).toHaveLength(count);
 });
+
+test.each([
+  ['its line', ONE_CALL],
+  ['a key whose line is unknown', ''],
+])('a race that is the second flaw of %s keeps its order and its own command', async (_, places) => {
+  const counts: Body = (fault) => {
+    const isStale = fault.includes('stale-read');
+    const run = testRun(
+      `GET n = 0; SET n 1 KEEPTTL; GET n = ${isStale ? 0 : 1}; SET n ${isStale ? 1 : 2} KEEPTTL`,
+      {
+        lifetimes: new Map([['n', fault.includes('expire') ? 'stays' : 'expires']]),
+        ...(isStale && FAILED),
+      },
+    );
+    return places ? placed(run, places) : run;
+  };
+  const found = await exploreSuite([{ counts }], { effects });
+  const race = found.findings
+    .find(({ harm }) => harm === 'never expires')
+    ?.also.find(({ harm }) => harm === 'race');
+  expect(race?.repeat).toContain('stale-read');
+  expect(formatExploration(found, (__, text) => text, false)).toMatch(
+    /Also: +race: SET n.*\n +Order: +first call +second call\n[\s\S]*Repeat: .*stale-read/,
+  );
+});
