@@ -64,6 +64,10 @@ export const EXEMPTIONS = {
     'The key was left without a time to live until the very same call came again, which may never happen.',
     'It is a bug if such keys can pile up.',
   ),
+  'stays-closed': guess(
+    'The client did not connect again, so the next test failed too, a second later.',
+    'It is a bug unless only the tests set the client up that way, or it needs longer.',
+  ),
   'cluster-failed': guess(
     'The cluster also failed in a way that was not injected, which may have caused the harm.',
     'It is a bug if it comes again in a run without a note about the cluster.',

@@ -3,6 +3,7 @@ import { Estimate, type Outlook, type TimeLeft } from './estimate.js';
 import { type AcceptedCause, type Attempt, type Finding, hasMissed } from './exploration.js';
 import { confirm, type Reruns } from './judge/confirm.js';
 import { type Harmful, isHarmful, type Judgement, judge, verdictOn } from './judge/judge.js';
+import { checkReconnection, ReconnectionChecker } from './judge/reconnection.js';
 import { chosenFaults, type Fault, repeatedFaults } from './plan/faults.js';
 import { Plan, roundSizeAfter } from './plan/plan.js';
 import type { Baseline } from './record/baseline.js';
@@ -41,6 +42,7 @@ export class Rounds {
   /** Harms are told apart and accepted by their places. Once harm is likely, noting those in every run spares a second one. */
   private expectsHarm: boolean;
   private readonly estimate: Estimate;
+  private readonly reconnections: ReconnectionChecker;
   private reportedDone = 0;
 
   constructor(
@@ -60,6 +62,7 @@ export class Rounds {
     );
     this.runner = new TrialRunner(request, baseline);
     this.estimate = new Estimate(request, this.runner);
+    this.reconnections = new ReconnectionChecker(baseline);
     this.findings = new Findings(accepted, assumed);
     this.expectsHarm = acceptsAll || accepted.length > 0;
   }
@@ -87,6 +90,11 @@ export class Rounds {
     try {
       while (!this.plan.isEmpty && this.faultsLeft > 0 && this.request.timeLeftMs() > 0)
         await this.runRound();
+      for (const closure of this.reconnections.toCheck) {
+        this.runner.throwIfStopped();
+        const harmful = await checkReconnection(closure, this.runner);
+        if (harmful !== null) this.addHarm(harmful);
+      }
     } catch (error) {
       if (!(error instanceof BudgetSpent)) throw error;
     }
@@ -140,7 +148,9 @@ export class Rounds {
       findsPlaces: this.expectsHarm,
       ended: this.follower(faults),
     });
-    const judged = trials.map(this.judge).filter(this.isTelling);
+    const all = trials.map(this.judge);
+    this.reconnections.note(all, trials.length < faults.length);
+    const judged = all.filter(this.isTelling);
     for (const { attempt, fault, harm, reaction, run } of judged) {
       unfinished.delete(fault);
       if (attempt.outcome === 'never struck' && !fault.isRetry)

@@ -46,6 +46,8 @@ function newProject(fixture = ''): string {
 
 interface Options {
   readonly closeAt?: string;
+  /** The answer to the end of the first twin, if the adapter can pause. */
+  readonly pauseMs?: number;
   /** The answer when the runner asks for its exit code. */
   readonly gate?: number;
   readonly project?: string;
@@ -58,7 +60,7 @@ interface Options {
 async function run(
   [program, ...words]: string[],
   selected?: TestId[],
-  { closeAt, gate, project = newProject(), list = TESTS_VARIABLE, standIns }: Options = {},
+  { closeAt, gate, pauseMs, project = newProject(), list = TESTS_VARIABLE, standIns }: Options = {},
 ) {
   const folder = temporaryFolder();
   const [steps, path, tests] = [join(folder, 'steps'), join(folder, 'socket'), join(folder, 'tests')];
@@ -69,6 +71,9 @@ async function run(
       JSON.stringify(selected.map(({ file, name }) => ({ file: join(project, file), name }))),
     );
   let reported: string | undefined;
+  let name = '';
+  let pausedAtMs: number | undefined;
+  let pausedMs: number | undefined;
   const definedIn = new Map<string, string>();
   let lastClosed: Promise<unknown> = Promise.resolve();
   const server = createServer((socket) => {
@@ -81,8 +86,12 @@ async function run(
       if (message.type === 'setup')
         definedIn.set(message.name, relative(project, message.definedIn ?? message.file));
       if (message.type === 'end') reported ??= message.reported;
+      if (message.type === 'setup') name = message.name;
+      if (message.type === 'body' && pausedAtMs) pausedMs ??= performance.now() - pausedAtMs;
+      const pauses = pauseMs && message.type === 'end' && message.canPause && name.endsWith('.*');
+      if (pauses) pausedAtMs = performance.now();
       if (message.type === closeAt) socket.end();
-      else socket.write('{}\n');
+      else socket.write(`${pauses ? pauseMs : '{}'}\n`);
     });
   }).listen(path);
   const asked: (number | 'start')[] = [];
@@ -118,6 +127,7 @@ async function run(
   expect(timedOut, all).toBe(false);
   return {
     ...(gate !== undefined && { asked, exitCode }),
+    ...(pauseMs !== undefined && { pausedMs }),
     failed,
     output: all,
     reported,
@@ -209,7 +219,11 @@ for (const [runner, { file, command, needs, isInstalled, alone, tests }] of Obje
     const expected = tests.map((line) => `${file} ${line}`);
 
     test('runs each test once and in turn, with only its body between "body" and "teardown"', async () => {
-      const { asked, definedIn, exitCode, lines, output } = await run(command, undefined, { gate: 0 });
+      const { asked, definedIn, exitCode, lines, output, pausedMs } = await run(command, undefined, {
+        gate: 0,
+        pauseMs: 300,
+      });
+      if (/\.[cm]js$/.test(file)) expect(pausedMs, 'the pause that it was asked for').toBeGreaterThan(290);
       expect([exitCode, asked?.lastIndexOf('start'), Number(asked?.at(-1)) > 0], output).toEqual([
         0,
         0,

@@ -318,6 +318,8 @@ function undecidedText({
   test,
 }: Undecided): string {
   const subject = test === null ? 'the command' : `"${oneLine(test.name)}"`;
+  if (exemption === 'stays-closed')
+    return `In ${subject}, ${effect} at ${request} closed the connection. ${reason} ${EXEMPTIONS[exemption].check}`;
   const result =
     harm === 'wrong result'
       ? `${subject} failed`

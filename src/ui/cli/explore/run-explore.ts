@@ -86,8 +86,8 @@ export async function exploreTests(setup: Setup, flags: ExploreFlags, asJson: bo
     usesAdapters: flags.adapters !== false,
     keepsGoing: flags['keep-going'] === true,
     output: flags.output,
-    repeatLine: (test, fault, isInOrder) =>
-      repeatLine(setup, { ...flags, 'in-order': isInOrder }, test, fault),
+    repeatLine: (tests, fault, isInOrder) =>
+      repeatLine(setup, { ...flags, 'in-order': isInOrder }, tests, fault),
   });
   const isStrict = flags.strict === true;
   print(setup, found, asJson, flags.errors === true);
@@ -202,11 +202,10 @@ function print({ context }: Setup, found: Exploration, asJson: boolean, listsErr
   writeUserFile(join(found.folder, 'report.json'), `${formatJson(found, 2)}\n`);
 }
 
-function repeatLine(setup: Setup, flags: ExploreFlags, test: NamedTest | null, fault: string): string {
-  const name = test === null ? '' : testText(test);
+function repeatLine(setup: Setup, flags: ExploreFlags, tests: readonly NamedTest[], fault: string): string {
   const words = clusterWords(setup);
   const isUsual = words.slice(0, 2).join(' ') === '--nodes 1 --engine raft';
-  const isPlain = visible(name) === name && !/^["-]|[\n\t]/.test(name);
+  const isPlain = (name: string): boolean => visible(name) === name && !/^["-]|[\n\t]/.test(name);
   return [
     'conclave explore',
     ...(isUsual ? words.slice(2) : words).filter((one) => one !== '--standalone'),
@@ -214,7 +213,7 @@ function repeatLine(setup: Setup, flags: ExploreFlags, test: NamedTest | null, f
     ...(flags['keep-going'] ? ['--keep-going'] : []),
     ...(flags['time-limit'] === undefined ? [] : ['--time-limit', formatDuration(flags['time-limit'])]),
     ...(flags['in-order'] ? ['--in-order'] : []),
-    ...(test === null ? [] : ['--test', shellWord(isPlain ? name : formatJson(name))]),
+    ...tests.map(testText).flatMap((name) => ['--test', shellWord(isPlain(name) ? name : formatJson(name))]),
     ...['--repeat', fault, '--', ...setup.command].map(shellWord),
   ].join(' ');
 }

@@ -38,6 +38,7 @@ const THREAD = `
 
 // A test may replace these.
 const { stringify } = JSON;
+const { setTimeout } = globalThis;
 const exit = process.exit.bind(process);
 const kill = process.kill.bind(process);
 
@@ -110,6 +111,7 @@ export class Connection {
   #last: AdapterMessage['type'] = 'hello';
   #outcome: Omit<Ending, 'type'> | undefined;
   readonly #reported = new Set<string>();
+  #pauseMs = 0;
 
   /** Returns once it is this process's turn. With a `reason`, the adapter declines, and can only close. */
   constructor(runner: string, reason?: string) {
@@ -160,7 +162,15 @@ export class Connection {
     const message = this.#outcome?.message;
     const others = message === undefined ? [] : [...this.#reported].filter((text) => text !== message);
     const reported = others.join('\n');
-    this.#send({ type: 'end', result: 'passed', ...this.#outcome, ...(reported && { reported }) });
+    const ending = { result: 'passed', ...this.#outcome, ...(reported && { reported }) } as const;
+    this.#pauseMs = this.#send({ type: 'end', ...ending, canPause: true });
+  }
+
+  /** Await it between two tests. It returns a promise only if the explorer has asked for a pause, so that other runs keep their order. */
+  pause(): Promise<void> | undefined {
+    const pauseMs = this.#pauseMs;
+    this.#pauseMs = 0;
+    return pauseMs === 0 ? undefined : new Promise((resolve) => setTimeout(resolve, pauseMs));
   }
 
   close(): void {
@@ -169,8 +179,8 @@ export class Connection {
     process.env[SOCKET_VARIABLE] = this.#path;
   }
 
-  #send(message: AdapterMessage): void {
+  #send(message: AdapterMessage): number {
     this.#last = message.type;
-    this.#channel.ask(message);
+    return this.#channel.ask(message);
   }
 }

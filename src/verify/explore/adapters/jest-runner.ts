@@ -61,6 +61,8 @@ function follow(
     if (test && name !== 'test_done') originals = [...test.errors];
     if (name === 'test_done' && ids.delete(test)) end(test, originals, explorer);
     const handled = own?.(event, state);
+    const pause = name === 'test_done' ? explorer.pause() : undefined;
+    if (pause !== undefined) return Promise.all([handled, pause]);
     if (name !== 'test_fn_start' || test.errors.length > 0) return handled;
     return Promise.resolve(handled).then(() => explorer.body());
   };

@@ -109,6 +109,7 @@ export function mochaGlobalSetup(this: EventEmitter & { suite: Suite }): void {
     root.afterEach(function () {
       this.timeout(0);
       explorer.end();
+      return explorer.pause();
     });
   });
   this.on('test', (test: Test) => {

@@ -88,6 +88,7 @@ function addHooks(): void {
     const id = isSubtest ? undefined : waiting.get(context.fullName)?.shift();
     if (isSubtest) current?.contexts.push(context);
     if (id) begin(id, context);
+    return explorer.pause();
   });
   // The result must be reported before `gateExit` asks, since the command may end there.
   process.prependListener('exit', () => current?.contexts[0]?.signal.aborted && end());

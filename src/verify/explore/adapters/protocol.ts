@@ -52,6 +52,8 @@ export type AdapterMessage =
       readonly isAssertion?: boolean | null | undefined;
       /** If that error is a crash of the project's own code, its frames, and otherwise none. It is left out if the adapter cannot tell. */
       readonly crashedAt?: readonly SourceFrame[] | null | undefined;
+      /** The answer may then be a number: so many milliseconds to wait before the next test. */
+      readonly canPause?: boolean | null | undefined;
     };
 
 export type Ending = Extract<AdapterMessage, { type: 'end' }>;

@@ -63,6 +63,7 @@ export default class Runner extends Base {
 
   async onBeforeRunTask(test: Task): Promise<void> {
     this.#end();
+    await this.#explorer?.pause();
     await super.onBeforeRunTask?.(test);
     const id = this.#ids.get(test);
     if (!id || test.mode !== 'run') return;

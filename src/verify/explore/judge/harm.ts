@@ -73,6 +73,8 @@ export const REMEDIES = {
   wake: 'If the error ends a thread or a loop, catch it there. Then reconnect and continue, or pass it on to whoever waits.',
   reconnect:
     'After READONLY, close the connection, and send the refused write on a new one. ioredis has reconnectOnError for that.',
+  reopen:
+    'After a connection has closed, open a new one. In ioredis and node-redis, retryStrategy and reconnectStrategy must return a delay.',
   script:
     'A server forgets its scripts in a restart or a failover. After NOSCRIPT, send the text of the script with EVAL.',
   timeout:

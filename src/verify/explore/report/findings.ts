@@ -220,6 +220,8 @@ export class Findings {
   private causeOf({ harm, fault }: Harmful): Cause & Pick<Finding, 'harm'> {
     if (harm.remedy === 'reconnect' || harm.remedy === 'timeout')
       return { harm: harm.kind, commands: `${ANY_WRITE} (${fault.effect.words[0]})`, keys: ['*'] };
+    if (harm.remedy === 'reopen')
+      return { harm: harm.kind, commands: `${ANY_WRITE} (closed connection)`, keys: ['*'] };
     const repeated = this.repeatedIn(harm);
     return {
       harm: repeated === undefined ? harm.kind : 'applied twice',

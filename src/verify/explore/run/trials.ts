@@ -20,7 +20,7 @@ import { Predecessors, reachesTarget } from './predecessors.js';
 export interface TrialRequest extends Omit<RecordRequest, 'notify'> {
   /** The only fault to try; null: the plan chooses. */
   readonly only: RepeatedFault | null;
-  repeatLine(test: NamedTest | null, fault: string, isInOrder: boolean): string;
+  repeatLine(tests: readonly NamedTest[], fault: string, isInOrder: boolean): string;
 }
 
 export type FilteredFault = Fault & { readonly filter: Filter };
@@ -158,6 +158,32 @@ export class TrialRunner {
     return tests.get(keyOf(test.id));
   }
 
+  /** Runs two tests of a file, the first with the fault. In between, the client gets the time to connect again. */
+  async runInTurn(
+    first: BaselineTest,
+    fault: TestOrder['fault'],
+    second: BaselineTest,
+  ): Promise<readonly (TestRun | undefined)[]> {
+    const limitOf = (test: BaselineTest): number => timeLimitOf(test, this.request);
+    const orders = new Map<BaselineTest, TestOrder>([
+      [first, { fault, timeLimitMs: limitOf(first), pipelines: first.pipelines, pauseAfterMs: RECONNECT_MS }],
+      // Its silence is the result here, so it must not end the run.
+      [second, { fault: null, timeLimitMs: limitOf(second), silenceMsMax: limitOf(second) + RECONNECT_MS }],
+    ]);
+    const { tests } = await this.runTests(orders, this.earlierThan([first, second]), { findsPlaces: true });
+    this.throwIfStopped();
+    return [first, second].map(({ id }) => tests.get(keyOf(id)));
+  }
+
+  repeatLineOf(tests: readonly BaselineTest[], fault: readonly string[]): string {
+    const isInOrder = tests.some((test) => this.predecessors.areNeededBy(test));
+    return this.request.repeatLine(
+      tests.flatMap(({ named }) => named ?? []),
+      fault.join(' '),
+      isInOrder,
+    );
+  }
+
   /** Each test may have only one fault. The result is in the order in which the tests ran, and lacks those that did not run. */
   async together(
     faults: readonly FilteredFault[],
@@ -189,7 +215,7 @@ export class TrialRunner {
       const isInOrder = this.predecessors.areNeededBy(test);
       const followsFault = isInOrder && struckFiles.has(ran.id?.file);
       if (ran.hasStruck) struckFiles.add(ran.id?.file);
-      const repeat = this.request.repeatLine(test.named, faultWords(filter, effect).join(' '), isInOrder);
+      const repeat = this.repeatLineOf([test], faultWords(filter, effect));
       return { fault, run: ran, control, isInOrder, followsFault, summary, repeat };
     });
   }
@@ -234,7 +260,7 @@ export class TrialRunner {
     const byKey = new Map(
       [...plain, ...orders].map(([{ durationMs, id }, order]) => [
         keyOf(id),
-        { id, order: { ...order, silenceMsMax: factor * durationMs + RECONNECT_MS } },
+        { id, order: { silenceMsMax: factor * durationMs + RECONNECT_MS, ...order } },
       ]),
     );
     const ids = [...byKey.values()].flatMap(({ id }) => id ?? []);

@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as v from 'valibot';
 import { withFileErrors } from '../../../base/errors/user-error.js';
 import { parseJson } from '../../../base/input/json-file.js';
@@ -42,6 +43,7 @@ const MESSAGE = v.variant('type', [
     reported: v.nullish(v.string(), ''),
     isAssertion: v.nullish(v.boolean()),
     crashedAt: v.nullish(FRAMES),
+    canPause: v.nullish(v.boolean()),
   }),
 ]);
 const GATE_MESSAGE = v.variant('type', [
@@ -55,6 +57,8 @@ const SOURCE = {
 };
 
 export interface AdapterListener {
+  /** How long the runner is to wait after the test that is running. */
+  readonly pauseAfterTestMs: number;
   /** The adapter waits until this has resolved. */
   received(message: AdapterMessage): Promise<void>;
   disconnected(): Promise<void>;
@@ -145,8 +149,13 @@ async function converse(socket: Socket, listener: AdapterListener): Promise<void
   if (socket.destroyed) return;
   let handled = Promise.resolve();
   const answer = async (line: string): Promise<void> => {
-    await listener.received(checkShape(MESSAGE, parseJson(line, SOURCE), SOURCE));
-    socket.write('{}\n');
+    const message = checkShape(MESSAGE, parseJson(line, SOURCE), SOURCE);
+    const pauseMs = message.type === 'end' ? listener.pauseAfterTestMs : 0;
+    await listener.received(message);
+    // An adapter that waits for its answer may block the event loop of the application, so one that can pause does that itself.
+    const isOwnPause = pauseMs > 0 && message.type === 'end' && message.canPause;
+    if (pauseMs > 0 && !isOwnPause) await sleep(pauseMs);
+    socket.write(`${isOwnPause ? pauseMs : '{}'}\n`);
   };
   createInterface({ input: socket })
     .on('error', () => undefined)

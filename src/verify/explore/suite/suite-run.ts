@@ -53,6 +53,8 @@ export interface TestOrder extends BodyOrder {
    * a fault, the run ends without a result for this test if it has sent nothing by this time.
    */
   readonly silenceMsMax?: number;
+  /** The runner waits this long after the test, while its process keeps running. */
+  readonly pauseAfterMs?: number;
 }
 
 export interface RunOrder extends TestChoice {
@@ -251,6 +253,10 @@ export class SuiteRun implements AdapterListener {
       running.endBody = await this.beginBody(running.id);
       this.limitSilence(running.id);
     }
+  }
+
+  get pauseAfterTestMs(): number {
+    return this.running?.id ? (this.order.orderFor(keyOf(this.running.id)).pauseAfterMs ?? 0) : 0;
   }
 
   async disconnected(): Promise<void> {
