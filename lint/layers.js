@@ -69,7 +69,7 @@ const LAYERS = {
     bench: nodeWith('execa', 'hdr-histogram-js'),
     compare: NODE,
     chaos: NODE,
-    explore: nodeWith('valibot'),
+    explore: nodeWith('@babel/parser', '@babel/types', 'magic-string', 'valibot'),
     lab: NODE,
     'lab/reader': PURE,
     'lab/rules': PURE,
