@@ -222,6 +222,7 @@ export const FOUNDATIONS = {
     'report',
     'estimate.ts',
     'rounds.ts',
+    'overlap',
     'explorer.ts',
   ],
   'cluster/local': [

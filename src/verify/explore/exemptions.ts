@@ -38,6 +38,7 @@ export const EXEMPTIONS = {
   ),
   'ordinary-miss': evidence('The test fails with the same error if the key expires before the whole call.'),
   'late-reply': evidence('The test also fails if the reply is merely late, so it depends on timing.'),
+  'serial-order': evidence('The overlapping calls gave what one of their two serial orders gives.'),
   'not-repeated': evidence('That did not happen again when the test ran alone, so the test may be flaky.'),
 
   'logged-error': guess(
@@ -67,6 +68,14 @@ export const EXEMPTIONS = {
   'stays-closed': guess(
     'The client did not connect again, so the next test failed too, a second later.',
     'It is a bug unless only the tests set the client up that way, or it needs longer.',
+  ),
+  'serial-varies': guess(
+    'The two calls do not always give the same result even if they run one after the other.',
+    'It is a bug if no serial order can give what the overlap gave.',
+  ),
+  waited: guess(
+    'One call waited for the other, which was held, and the test then did not end in time.',
+    'It is a bug unless that call only waits long before it tries a lock again.',
   ),
   'cluster-failed': guess(
     'The cluster also failed in a way that was not injected, which may have caused the harm.',

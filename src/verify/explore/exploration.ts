@@ -13,6 +13,22 @@ export interface Effect {
   readonly isOncePerClient?: boolean;
 }
 
+/** This effect is no fault of the cluster: it lets two calls of a test run at once. */
+export const OVERLAP = 'overlap';
+
+/** One overlap in a test. The lines are those of the two calls, and `number` counts the held call's batches on their shared keys. */
+export interface OverlapName {
+  readonly heldLine: number;
+  readonly otherLine: number;
+  readonly moment: 'request' | 'reply';
+  readonly number: number;
+}
+
+/** As `--repeat` takes it. */
+export function overlapWords({ heldLine, moment, number, otherLine }: OverlapName): readonly string[] {
+  return [OVERLAP, heldLine, otherLine, moment, number].map(String);
+}
+
 export type Budget = { readonly faults: number } | { readonly ms: number };
 
 export interface ExploreChoices {
@@ -144,6 +160,23 @@ export interface DataChange {
   readonly withoutFault: string;
 }
 
+/** A statement of a test. */
+interface TestStatement extends Pick<Frame, 'file' | 'line'> {
+  readonly text: string;
+}
+
+export interface OverlapEvidence {
+  /** The two calls, in the order of the test. */
+  readonly calls: readonly TestStatement[];
+  /** What the overlap and the two serial orders give, where they differ. Without a statement, it concerns the whole test. */
+  readonly seen: readonly {
+    readonly statement: TestStatement | null;
+    readonly overlapped: string;
+    readonly inOrder: string;
+    readonly reversed: string;
+  }[];
+}
+
 /** From the run of one test alone. */
 export interface Evidence extends Subject, Pick<Attempt, 'fault' | 'message' | 'note' | 'output' | 'repeat'> {
   /** The client library, if it is known. */
@@ -155,6 +188,8 @@ export interface Evidence extends Subject, Pick<Attempt, 'fault' | 'message' | '
   readonly trace: readonly TracedRequest[];
   /** At the end of the test's body; null if the data could not be read or compared. */
   readonly changes: readonly DataChange[] | null;
+  /** Only for the effect `overlap`. */
+  readonly overlap?: OverlapEvidence;
   readonly remedy: string;
 }
 
@@ -258,6 +293,8 @@ export interface Exploration {
   readonly writes: number;
   /** Null if no reads were chosen. */
   readonly reads: number | null;
+  /** Only with the effect `overlap`: the pairs of calls that share a key, and the tests that have one. */
+  readonly overlaps?: { readonly pairs: number; readonly tests: number };
   readonly faultsStruck: number;
   /** How many were left out because their result was already known from others. */
   readonly faultsSkipped: number;

@@ -74,7 +74,14 @@ export async function exploreSuite(
   };
   const found = await runExploration({
     ...{ effects: [LOSE_REPLY], commands: null, reads: false, budget: null, timeLimitMs: null, tests: null },
-    ...{ only: null, isExhaustive: false, accepted: [], acceptsAll: false, folder: 'runs' },
+    ...{
+      only: null,
+      onlyOverlap: null,
+      isExhaustive: false,
+      accepted: [],
+      acceptsAll: false,
+      folder: 'runs',
+    },
     ...{ usesAdapters: true, hasChosenPort: false, signal: new AbortController().signal, run },
     keepsGoing: false,
     isInOrder: false,

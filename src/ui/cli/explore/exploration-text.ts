@@ -65,10 +65,11 @@ export function eventText(event: ExploreEvent): string {
         '',
       ).join('\n');
     case 'planned': {
-      const { firstRun, runners, tests, writes } = event.exploration;
+      const { firstRun, overlaps, runners, tests, writes } = event.exploration;
       const subject =
         runners.length === 0 ? 'The command' : `${formatCount(tests, 'test')} of ${oneLine(listed(runners))}`;
-      const found = `${formatCount(writes, 'distinct write')}. Trying ${event.mayGrow ? 'at least' : 'about'} ${formatCount(event.faults, 'fault')}`;
+      const pairs = overlaps === undefined ? '' : ` and ${formatCount(overlaps.pairs, 'pair')} of calls`;
+      const found = `${formatCount(writes, 'distinct write')}${pairs}. Trying ${event.mayGrow ? 'at least' : 'about'} ${formatCount(event.faults, 'fault')}`;
       return wrapped(`${subject} passed in ${durationText(firstRun?.durationMs ?? 0)}, with ${found}.`).join(
         '\n',
       );

@@ -17,6 +17,7 @@ import {
   type Budget,
   type Effect,
   type ExploreChoices,
+  OVERLAP,
   TIME_LIMIT,
 } from '../../../verify/explore/exploration.js';
 import type { ExploreRequest } from '../../../verify/explore/explorer.js';
@@ -25,7 +26,11 @@ import { durationFlag, fileFlag, reading } from '../flags/value-flags.js';
 
 const WRITE_EFFECTS = 'lose-reply,lose-request,failover';
 const WINDOW_EFFECTS = 'cut-off,expire,steal-lock,stale-read';
+const OVERLAP_NAME = new RegExp(`^${OVERLAP} (\\d+) (\\d+) (request|reply) (\\d+)$`);
 export const ACCEPTED_FILE = 'conclave-accepted.json';
+
+/** What `--repeat` names. One of the two is null. */
+type Repeated = Pick<ExploreRequest, 'only' | 'onlyOverlap'>;
 
 /** Both commands have these. */
 const choiceFlags = {
@@ -58,7 +63,7 @@ export const exploreFlags = {
   ...choiceFlags,
   effects: {
     ...choiceFlags.effects,
-    description: `The faults to try, separated by commas. By default, each write gets ${WRITE_EFFECTS}; pairs of requests get ${WINDOW_EFFECTS}; EVALSHA gets forget-scripts; and each client gets silence once. See "conclave fault command --help" for more.`,
+    description: `The faults to try, separated by commas. By default, each write gets ${WRITE_EFFECTS}; pairs of requests get ${WINDOW_EFFECTS}; EVALSHA gets forget-scripts; and each client gets silence once. Name overlap to find races between different calls. See "conclave fault command --help" for more.`,
   },
   test: custom<TestId>({ parse: reading(parseTest) })({
     multiple: true,
@@ -73,7 +78,7 @@ export const exploreFlags = {
       'Run each test after those before it in its file. Without this, only the tests that turn out to need it do so.',
     helpGroup: 'EXPLORE',
   }),
-  repeat: custom<ExploreRequest['only']>({ parse: reading(parseRepeat) })({
+  repeat: custom<Repeated>({ parse: reading(parseRepeat) })({
     description: 'Try only this fault, as the report prints it for a finding.',
     helpValue: 'FAULT',
     helpGroup: 'EXPLORE',
@@ -219,6 +224,8 @@ function parseBudget(text: string): Budget {
 }
 
 function effectOf([name = '', ...rest]: readonly string[]): Effect {
+  if (name === OVERLAP && rest.length === 0)
+    return { words: [OVERLAP], strikesReply: false, needsWrite: false, delayMs: 0 };
   const effect = parseEffect(name, rest.length === 0 ? undefined : rest.join(' '));
   return {
     words: [effect.type, ...('name' in effect ? [effect.name] : rest)],
@@ -228,7 +235,23 @@ function effectOf([name = '', ...rest]: readonly string[]): Effect {
   };
 }
 
-function parseRepeat(text: string): ExploreRequest['only'] {
+function parseRepeat(text: string): Repeated {
+  const words = faultWordsOf(text);
+  if (words[0] !== OVERLAP) return { only: parseRepeatedFault(text), onlyOverlap: null };
+  const [, held, other, moment, number] = OVERLAP_NAME.exec(words.join(' ')) ?? [];
+  if (moment !== 'request' && moment !== 'reply')
+    throw usageError(
+      'USAGE',
+      'An overlap is named by the lines of two calls, and the request or reply at which the first is held.',
+      "Copy it from the report. For example: 'overlap 12 13 request 2'",
+    );
+  return {
+    only: null,
+    onlyOverlap: { heldLine: Number(held), otherLine: Number(other), moment, number: Number(number) },
+  };
+}
+
+function parseRepeatedFault(text: string): ExploreRequest['only'] {
   const { kind, sorted } = readFault(faultWordsOf(text));
   const rule = kind.name === 'command' ? ruleOf(sorted) : null;
   const isOnce =

@@ -9,6 +9,7 @@ import {
   type Finding,
   type HalfDone,
   type NamedTest,
+  type OverlapEvidence,
   type TracedRequest,
   testText,
 } from '../../../verify/explore/exploration.js';
@@ -66,6 +67,7 @@ export function findingLines(finding: Finding, listedMax = Number.POSITIVE_INFIN
       Script: title === null ? [] : [cut(title, FIELD_COLUMNS)],
       Test: test === null ? [] : [nameOf(test) + others],
       Keys: keys.length > 1 && client.length === 0 ? [cut(oneLine(keys.join(' ')), FIELD_COLUMNS)] : [],
+      Calls: (finding.overlap?.calls ?? []).flatMap((call, at) => statementLines(call, `${at + 1}. `)),
       Fault: harm === 'race' ? [] : [`${effect}, at the request with the mark`],
       [harm === 'race' ? 'Order' : 'Sent']: harm === 'race' ? raceLines(finding) : traceLines(finding),
       Data: (changes ?? []).flatMap(({ key, withFault, withoutFault }) =>
@@ -137,7 +139,8 @@ function stackLines(frames: readonly Frame[]): Lines {
 }
 
 /** The other harms are in the data, and a test that fails because its client was stopped adds nothing to them. */
-function resultLines({ harm, message, test }: Finding): Lines {
+function resultLines({ harm, message, overlap, test }: Finding): Lines {
+  if (overlap !== undefined) return overlap.seen.flatMap(seenLines);
   if (harm === 'never expires' || harm === 'lost' || harm === 'lock of another owner') return [];
   if (message === null) return ['The test still passed.'];
   const told = messageLines(message);
@@ -145,6 +148,21 @@ function resultLines({ harm, message, test }: Finding): Lines {
   return test === null
     ? told.slice(-MESSAGE_LINES_MAX).flatMap(prose)
     : prose(told.join(' ')).slice(0, MESSAGE_LINES_MAX);
+}
+
+function statementLines({ file, line, text }: OverlapEvidence['calls'][number], label = ''): Lines {
+  const indent = ' '.repeat(Math.max(2, label.length));
+  return [`${label}${oneLine(file)}:${line}`, cut(`${indent}${oneLine(text)}`, FIELD_COLUMNS)];
+}
+
+function seenLines({ inOrder, overlapped, reversed, statement }: OverlapEvidence['seen'][number]): Lines {
+  const orders = { 'overlapping:': overlapped, '1, then 2:': inOrder, '2, then 1:': reversed };
+  return [
+    ...(statement === null ? ['the test'] : statementLines(statement)),
+    ...Object.entries(orders).map(([order, text]) =>
+      cut(`  ${order.padEnd(13)}${messageLines(text).join(' ')}`, FIELD_COLUMNS),
+    ),
+  ];
 }
 
 function traceLines({ effect, trace }: Finding): Lines {
@@ -161,8 +179,8 @@ function traceLines({ effect, trace }: Finding): Lines {
   });
 }
 
-/** The trace of a race has the two reads, and then the two writes. */
-function raceLines({ trace }: Finding): Lines {
+/** After a stale read, the trace has the two reads, and then the two writes. In an overlap, any reply may matter. */
+function raceLines({ overlap, trace }: Finding): Lines {
   const cellOf = ({ reply, request }: TracedRequest, isRead: boolean): Lines => {
     const parts = isRead ? [request, `  -> ${oneLine(reply ?? '')}`] : [request];
     const whole = parts.map((part) => part.trim()).join(' ');
@@ -171,7 +189,9 @@ function raceLines({ trace }: Finding): Lines {
   return [
     `${'first call'.padEnd(CALL_COLUMNS)}second call`,
     ...trace.flatMap((one, at) =>
-      cellOf(one, at < 2).map((line) => ' '.repeat(one.call === 2 ? CALL_COLUMNS : 0) + line),
+      cellOf(one, overlap === undefined ? at < 2 : one.reply !== null && one.reply !== 'OK').map(
+        (line) => ' '.repeat(one.call === 2 ? CALL_COLUMNS : 0) + line,
+      ),
     ),
   ];
 }

@@ -56,6 +56,8 @@ export const REMEDIES = {
   owner: 'Renew and delete the lock in a script that first compares its value with your own.',
   atomic:
     'Let Redis make the change in one request, such as HINCRBY or a script. Or WATCH the key before the read, and retry if EXEC fails.',
+  overlap:
+    'Make the write depend on what the call has read: with a condition such as XX, with WATCH, or in one script. Or let both calls take a lock.',
   getdel:
     'Read and delete the key in one request, with GETDEL. If the value decides whether to delete it, use a script.',
   once: 'Choose an ID for the operation before the first try. In one script, store that ID with SET NX, and write only if it was new. Most job queues do this for a job with an ID.',

@@ -4,6 +4,7 @@ import type { RecordedRequest } from '../../../contracts/recording/recording.js'
 import type { DataChange, Evidence, TracedRequest } from '../exploration.js';
 import { type Harm, REMEDIES } from '../judge/harm.js';
 import type { Harmful } from '../judge/judge.js';
+import type { Shaper } from '../key-shaper.js';
 import { type Fault, subjectOf } from '../plan/faults.js';
 import { describeRequest, isSameBatch, isScript, shortName, wasCarriedOut } from '../requests.js';
 import { changesBetween } from '../suite/stored-data.js';
@@ -66,22 +67,29 @@ function exactChangeOf(key: string, run: TestRun, control: TestRun): readonly Da
 function traceOf({ harm, fault, run: { places, recording } }: Harmful): readonly TracedRequest[] {
   const shown = harm.window?.story ?? requestsAround(recording.requests, harm, fault);
   const connections = [...new Set(shown.map(({ connection }) => connection))];
-  return shown.map((one, at) => {
-    const [command] = one.commands;
-    const isPlain = command !== undefined && !one.isTransaction && !isScript(one);
-    return {
-      connection: connections.indexOf(one.connection) + 1,
-      call: harm.kind === 'race' ? (at % 2) + 1 : null,
-      request: isPlain
-        ? [shortName(command.name), ...command.words.slice(0, SHOWN_WORDS_MAX)]
-            .map((word) => toPrintable(word.slice(0, SHOWN_BYTES_MAX)))
-            .join(' ')
-        : describeRequest(one, fault.test.shaper),
-      reply: one.answer?.text ? toReadable(one.answer.text.slice(0, SHOWN_BYTES_MAX)) : null,
-      isStruck: one === harm.struck,
-      place: places?.calls.get(one)?.frames[0] ?? null,
-    };
-  });
+  return shown.map((one, at) => ({
+    connection: connections.indexOf(one.connection) + 1,
+    call: harm.kind === 'race' ? (at % 2) + 1 : null,
+    ...tracedRequestOf(one, fault.test.shaper),
+    isStruck: one === harm.struck,
+    place: places?.calls.get(one)?.frames[0] ?? null,
+  }));
+}
+
+export function tracedRequestOf(
+  one: RecordedRequest,
+  shaper: Shaper,
+): Pick<TracedRequest, 'reply' | 'request'> {
+  const [command] = one.commands;
+  const isPlain = command !== undefined && !one.isTransaction && !isScript(one);
+  return {
+    request: isPlain
+      ? [shortName(command.name), ...command.words.slice(0, SHOWN_WORDS_MAX)]
+          .map((word) => toPrintable(word.slice(0, SHOWN_BYTES_MAX)))
+          .join(' ')
+      : describeRequest(one, shaper),
+    reply: one.answer?.text ? toReadable(one.answer.text.slice(0, SHOWN_BYTES_MAX)) : null,
+  };
 }
 
 function requestsAround(

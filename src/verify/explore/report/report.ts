@@ -5,7 +5,9 @@ import {
   type Attempt,
   type Exploration,
   type ExploreChoices,
+  type Gap,
   hasMissed,
+  type Subject,
   timeLimitOf,
   type Untried,
 } from '../exploration.js';
@@ -31,7 +33,25 @@ export interface Results extends TrialNotes {
   readonly left: readonly Fault[];
   readonly skipped: number;
   readonly isSampled: boolean;
+  /** Left out unless that effect was chosen. */
+  readonly overlaps?: OverlapResults | undefined;
 }
+
+/** What the overlaps of calls have shown so far. */
+export interface OverlapResults
+  extends Pick<Exploration, 'accepted' | 'findings' | 'omissions' | 'undecided'> {
+  readonly pairs: number;
+  readonly testsWithPairs: number;
+  readonly attempts: readonly Attempt[];
+  readonly left: readonly Subject[];
+  readonly skipped: number;
+  readonly gaps: readonly Gap[];
+}
+
+const NO_OVERLAPS: OverlapResults = {
+  ...{ accepted: [], findings: [], omissions: [], undecided: [], attempts: [], left: [], gaps: [] },
+  ...{ pairs: 0, testsWithPairs: 0, skipped: 0 },
+};
 
 export interface Ending {
   /** Why faults are left, if any are. */
@@ -52,19 +72,22 @@ export function reportOf(
   results: Results,
   { error, stop }: Ending,
 ): Exploration {
-  const { found, isSampled, left, overheadsMs, skipped, unconfirmed } = results;
+  const { isSampled, overheadsMs, overlaps = NO_OVERLAPS, unconfirmed } = results;
+  const found = withOverlaps(results.found, overlaps);
+  const left = [...results.left.map((fault) => subjectOf(fault)), ...overlaps.left];
   const { tests } = baseline;
   const setAside = [...baseline.setAside, ...results.setAside];
   const [first, second] = baseline.runs;
   const attempts = attemptsInOrder(results, request);
-  const struck = attempts.filter(([, attempt]) => attempt.struck);
+  const runs = [...attempts.map(([, attempt]) => attempt), ...overlaps.attempts];
+  const struck = runs.filter((attempt) => attempt.struck);
   const verdict = verdictOf(baseline, stop, found.findings.length, struck.length);
   const countKinds = (counts: (target: Target) => boolean): number =>
     new Set(tests.flatMap(({ targets }) => targets.filter(counts).map(({ kind }) => kind))).size;
   const reads = countKinds((target) => !target.request.isWrite && isChosen(request, target));
   const unchosen = unchosenIn(tests, request);
   const overheadMs = overheadsMs.toSorted((one, other) => one - other)[overheadsMs.length >> 1];
-  const notCovered = gapsIn(baseline, results.limited, isSampled);
+  const notCovered = [...gapsIn(baseline, results.limited, isSampled), ...overlaps.gaps];
   const unchecked = unconfirmed.filter((attempt) => attempt.verdict !== 'no harm');
   const missed = missedIn(attempts, isSampled);
   const avoidable = missed.filter((fault) => whyElusive(fault) === null);
@@ -78,21 +101,26 @@ export function reportOf(
     unconfirmed,
     runners: [...new Set(baseline.runs.flatMap(({ runners }) => runners))],
     tests: tests.length,
-    testsStruck: new Set(struck.map(([{ test }]) => test)).size,
+    testsStruck: new Set(struck.map(({ test }) => test)).size,
     setAside,
     firstRun: first?.summary ?? null,
     controlRun: second?.summary ?? null,
     writes: countKinds((target) => target.request.isWrite),
     reads: request.reads || reads > 0 ? reads : null,
+    ...(results.overlaps && { overlaps: { pairs: overlaps.pairs, tests: overlaps.testsWithPairs } }),
     faultsStruck: struck.length,
-    faultsSkipped: skipped,
-    runs: attempts.map(([, attempt]) => attempt),
+    faultsSkipped: results.skipped + overlaps.skipped,
+    runs,
     untried: [
-      ...left.map((fault) => ({ ...subjectOf(fault), reason: stop })),
+      ...left.map((subject) => ({ ...subject, reason: stop })),
       ...unchosen.map((fault) => ({ ...subjectOf(fault), reason: 'not chosen' as const })),
     ],
     notCovered,
-    omissions: [...(request.only === null ? omissionsIn(tests, request) : []), ...elusiveIn(missed)],
+    omissions: [
+      ...(request.only === null ? omissionsIn(tests, request) : []),
+      ...elusiveIn(missed),
+      ...overlaps.omissions,
+    ],
     warnings: [
       ...results.warnings,
       ...(error === undefined ? [] : [`An error ended the exploration: ${error}`]),
@@ -101,12 +129,23 @@ export function reportOf(
       ...(verdict === 'empty' && baseline.cutRun === null ? [whyEmpty(baseline, request, results)] : []),
       ...portAdvice(baseline, request),
     ],
-    timeLimitMs: tests.reduce(
-      (most, test) => Math.max(most ?? 0, timeLimitOf(test, request)),
-      request.timeLimitMs,
-    ),
+    timeLimitMs: longestLimitOf(tests, request),
     overheadMs: overheadMs === undefined ? null : Math.round(overheadMs),
     folder: request.folder,
+  };
+}
+
+function longestLimitOf(tests: readonly BaselineTest[], request: Request): number | null {
+  return tests.reduce((most, test) => Math.max(most ?? 0, timeLimitOf(test, request)), request.timeLimitMs);
+}
+
+function withOverlaps(found: Results['found'], overlaps: OverlapResults): Results['found'] {
+  return {
+    ...found,
+    findings: [...found.findings, ...overlaps.findings],
+    undecided: [...found.undecided, ...overlaps.undecided],
+    accepted: [...new Set([...found.accepted, ...overlaps.accepted])],
+    unusedAccepted: found.unusedAccepted.filter((entry) => !overlaps.accepted.includes(entry)),
   };
 }
 
@@ -165,13 +204,20 @@ function whyEmpty(baseline: Baseline, request: Request, results: Results): strin
     return request.tests === null
       ? 'The command ran no test, so nothing was tested.'
       : 'The command ran no such test, so nothing was tested. Give --test a whole name, as the report prints it.';
-  if (results.attempts.size > 0) return 'No fault struck, so nothing was tested.';
-  if (results.left.length > 0) return 'The budget ended before the first fault, so nothing was tested.';
+  const { overlaps = NO_OVERLAPS } = results;
+  if (results.attempts.size + overlaps.attempts.length > 0) return 'No fault struck, so nothing was tested.';
+  if (results.left.length + overlaps.left.length > 0)
+    return 'The budget ended before the first fault, so nothing was tested.';
   if (results.setAside.length > 0)
     return 'Every test with a fault to try was set aside, so nothing was tested.';
   const where = hasRunners(baseline) ? ' in the body of a test' : '';
   if (ran.every(({ recording }) => recording.commands === 0))
     return `No client sent a command${where}, so nothing was tested.`;
+  if (results.overlaps && effects.length === 0) {
+    return overlaps.pairs === 0
+      ? 'No two calls that a test awaits in turn share a key, so nothing was tested.'
+      : 'No call could be held at such a request, so nothing was tested. After a change of the code, explore the test without --repeat.';
+  }
   const isWanted = (one: RecordedRequest): boolean => isChosen(request, { request: one });
   const hasTarget = tests.some(({ targets }) => targets.some((target) => isWanted(target.request)));
   const wanted = commands === null ? `was a write${reads ? ' or a read' : ''}` : 'fits --commands';

@@ -2,6 +2,7 @@
  * Runs tests with their faults, together or alone. It does not look at what the faults have done. A test that depends on its order always
  * runs after its predecessors, even when it is said to run alone.
  */
+import type { OverlapOrder } from '../adapters/overlap/protocol.js';
 import {
   type Effect,
   type NamedTest,
@@ -49,7 +50,7 @@ export interface TrialNotes {
 }
 
 /** Noting the places of requests takes time. Alone, a test also has its data read. */
-type RunChoice = Partial<Pick<RunOrder, 'ended' | 'findsPlaces' | 'mayHang' | 'readsData'>>;
+type RunChoice = Partial<Pick<RunOrder, 'ended' | 'findsPlaces' | 'mayHang' | 'readsData' | 'transforms'>>;
 const ALONE: RunChoice = { findsPlaces: true, readsData: true };
 
 /** What a test has left open after its fault can keep the command from ending. */
@@ -173,6 +174,28 @@ export class TrialRunner {
     const { tests } = await this.runTests(orders, this.earlierThan([first, second]), { findsPlaces: true });
     this.throwIfStopped();
     return [first, second].map(({ id }) => tests.get(keyOf(id)));
+  }
+
+  /** Runs tests in their transformed form. With `in order`, each has its predecessors, whether or not it is known to need them. */
+  runOverlaps(orders: ReadonlyMap<BaselineTest, OverlapOrder>, order?: 'in order'): Promise<Run> {
+    const tests = [...orders.keys()];
+    const whole = [...orders].map(([test, overlap]): [BaselineTest, TestOrder] => [
+      test,
+      {
+        fault: null,
+        overlap,
+        timeLimitMs: timeLimitOf(test, this.request, overlap === 'measure' ? 0 : overlap.limitMs),
+      },
+    ]);
+    const earlier = order
+      ? [...new Set(tests.flatMap((test) => this.predecessors.of(test)))]
+      : this.earlierThan(tests);
+    return this.runTests(new Map(whole), earlier, { transforms: true });
+  }
+
+  /** From now on, the test runs after those before it in its file. */
+  needsPredecessors(test: BaselineTest): void {
+    this.predecessors.note(test, true);
   }
 
   repeatLineOf(tests: readonly BaselineTest[], fault: readonly string[]): string {

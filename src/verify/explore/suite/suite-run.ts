@@ -9,6 +9,7 @@ import { runProgram } from '../../../base/process/run-program.js';
 import { GRACE_MS, type Supervisor } from '../../../base/process/supervisor.js';
 import { durationText, WAIT_MS_MAX } from '../../../base/text/duration.js';
 import { adapterEnvironment, type Language } from '../adapters/environment.js';
+import { type BodyRecord, OVERLAP_VARIABLE, type OverlapOrder } from '../adapters/overlap/protocol.js';
 import {
   type AdapterMessage,
   type Ending,
@@ -23,6 +24,7 @@ import { type AdapterListener, serveAdapters, type TestChoice } from './adapter-
 import { type GateOrder, Gates, type RunnerExit } from './gates.js';
 import { AdapterWatchdog } from './lost-adapters.js';
 import { lastLinesOf, lostAdaptersIn, lostLanguagesIn, readOutput, unreadOutputIn } from './output.js';
+import { OverlapFiles } from './overlap-files.js';
 import { type Places, placesIn, shown } from './places.js';
 import {
   type BodyOrder,
@@ -55,6 +57,8 @@ export interface TestOrder extends BodyOrder {
   readonly silenceMsMax?: number;
   /** The runner waits this long after the test, while its process keeps running. */
   readonly pauseAfterMs?: number;
+  /** It needs `transforms`. */
+  readonly overlap?: OverlapOrder;
 }
 
 export interface RunOrder extends TestChoice {
@@ -69,6 +73,8 @@ export interface RunOrder extends TestChoice {
   /** Whether to look at the requests outside the bodies of tests too. */
   readonly findsStrays: boolean;
   readonly findsPlaces: boolean;
+  /** Whether the project's code is transformed, so that its calls can overlap. */
+  readonly transforms?: boolean;
   /** See `WAITS_VARIABLE`. */
   readonly mayHang?: boolean;
   /** After this time the run ends, and the running test does not count. */
@@ -98,6 +104,8 @@ export interface TestRun extends Observation {
   readonly printed: string;
   /** This is null without `findsPlaces`. */
   readonly places: Places | null;
+  /** What its transformed code has noted. */
+  readonly bodies?: readonly BodyRecord[] | undefined;
   /** The cluster has failed by itself in this run of the command. */
   readonly isDisturbed?: boolean;
 }
@@ -119,6 +127,8 @@ export interface Run {
   readonly warnings: readonly string[];
   /** They say why requests have no places. */
   readonly placeWarnings?: readonly string[];
+  /** The files that have run in their transformed form. */
+  readonly transformed?: ReadonlySet<string> | undefined;
   readonly lostAdapters: readonly Language[];
   /** The end of the command's output. */
   readonly printed: string;
@@ -131,6 +141,7 @@ interface RunningTest {
   endBody: EndBody | null;
   observation: Observation;
   places?: Places;
+  bodies?: TestRun['bodies'];
 }
 
 export function keyOf(id: TestId | null): string {
@@ -154,6 +165,7 @@ export class SuiteRun implements AdapterListener {
   private ending: { readonly hungAfterMs: number } | { readonly error: unknown } | 'enough' | 'gate' | null =
     null;
   private readonly gates: Gates | null;
+  private readonly overlapFiles: OverlapFiles | undefined;
   private lastEndMs = 0;
   private unfinished: Run['unfinished'];
 
@@ -165,6 +177,7 @@ export class SuiteRun implements AdapterListener {
     private readonly output: string,
   ) {
     this.gates = order.gates && new Gates(order.gates);
+    this.overlapFiles = order.transforms ? new OverlapFiles(`${output}.overlap`) : undefined;
     this.watchdog = new AdapterWatchdog({
       tests: order.tests,
       isInTest: () => Boolean(this.running?.id),
@@ -191,6 +204,7 @@ export class SuiteRun implements AdapterListener {
       [RERUN_VARIABLE]: order.isRerun ? '1' : undefined,
       [PLACES_VARIABLE]: order.findsPlaces ? this.placesFile : undefined,
       [WAITS_VARIABLE]: order.findsPlaces && order.mayHang ? '1' : undefined,
+      [OVERLAP_VARIABLE]: this.overlapFiles?.orderFile,
       ...cluster.environment,
       ...server?.variables,
     }).finally(() => server?.close());
@@ -203,6 +217,7 @@ export class SuiteRun implements AdapterListener {
     clearTimeout(this.timer);
     rmSync(this.placesFile, { force: true });
     const placeWarnings = this.takePlaceWarnings();
+    const transformed = this.overlapFiles?.endRun();
     if (ending instanceof Object && 'error' in ending) throw ending.error;
     const commands = [...tests.values()].reduce((sum, { recording }) => sum + recording.commands, 0);
     const durationMs = Math.round(endedMs - startedMs);
@@ -213,6 +228,7 @@ export class SuiteRun implements AdapterListener {
       unfinished: this.unfinished,
       runners: [...this.runners],
       placeWarnings,
+      transformed,
       exits: this.gates?.exits ?? [],
       afterMs: Math.max(0, endedMs - this.lastEndMs),
       strays: tests.has(keyOf(null)) ? [] : this.outside.strays,
@@ -319,6 +335,7 @@ export class SuiteRun implements AdapterListener {
   private beginBody(id: TestId | null): Promise<EndBody> {
     const { cluster, order, placesFile } = this;
     if (order.findsPlaces) withFileErrors(placesFile, () => writeFileSync(placesFile, ''));
+    this.overlapFiles?.beginBody(order.orderFor(keyOf(id)).overlap ?? null);
     return cluster.beginBody(order.orderFor(keyOf(id)));
   }
 
@@ -331,6 +348,7 @@ export class SuiteRun implements AdapterListener {
     const lines = order.findsPlaces
       ? withFileErrors(placesFile, () => readFileSync(placesFile, 'utf8'))
       : null;
+    running.bodies = this.overlapFiles?.endBody();
     running.observation = await endBody(order.readsData);
     if (lines !== null) running.places = placesIn(lines, running.observation.recording.requests);
   }
@@ -369,6 +387,7 @@ export class SuiteRun implements AdapterListener {
       durationMs,
       printed,
       places: running.places ?? null,
+      bodies: running.bodies,
     };
     tests.set(keyOf(test.id), test);
     this.hasStruck ||= test.hasStruck;

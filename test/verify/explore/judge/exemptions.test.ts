@@ -88,8 +88,11 @@ const readTwice = (between: Partial<TestRun>, before: Partial<TestRun> = asserts
       : testRun(`SET a 1 EX 9; GET a = 1; GET a = ${fault ? 'nil' : 1}`, fault ? between : {}),
 ];
 
-/** `stays-closed` needs two tests, so `reconnection.test.ts` has its cases. */
-const CASES: Record<Exclude<Exemption, 'stays-closed'>, readonly [holds: Case, harmStands: Case]> = {
+/** The cases of the other rules are in `reconnection.test.ts` and in the tests of overlaps. */
+const CASES: Record<
+  Exclude<Exemption, 'serial-order' | 'serial-varies' | 'stays-closed' | 'waited'>,
+  readonly [holds: Case, harmStands: Case]
+> = {
   'passed-on': [fails('INCR a | GET a', throws('ECONNRESET')), fails('INCR a | GET a', throws('TypeError'))],
   'own-error': [fails('INCR a | SET down', throws('Unexpected')), fails('INCR a | SET down', asserts())],
   stopped: [fails('INCR a', { result: 'failed' }), fails('INCR a | GET a', { result: 'failed' })],
