@@ -184,8 +184,14 @@ const adapters = [
   'jest-sequencer.cjs',
   'vitest-reporter.mjs',
   'vitest-runner.mjs',
+  'overlap-instrument.cjs',
+  'overlap-node-hooks.cjs',
+  'overlap-node-loader.mjs',
+  'overlap-jest-setup.cjs',
+  'overlap-jest-transformer.cjs',
+  'overlap-vitest-config.mjs',
 ].map((file) => ({
-  [file]: `${ADAPTERS}/${parse(file).name}.ts`,
+  [file]: `${ADAPTERS}/${parse(file).name.replace(/^overlap-/, 'overlap/')}.ts`,
 }));
 /** With -p, Bash reads no start-up file and takes no options from the environment. */
 const SHELLS = { sh: '/bin/sh', bash: '/bin/bash -p' };

@@ -18,6 +18,12 @@ import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { adapterEnvironment, type Language } from '../../../src/verify/explore/adapters/environment.js';
 import {
+  type BodyRecord,
+  OVERLAP_VARIABLE,
+  recordsFile,
+  transformedFile,
+} from '../../../src/verify/explore/adapters/overlap/protocol.js';
+import {
   type AdapterMessage,
   GATE_VARIABLE,
   RERUN_VARIABLE,
@@ -54,13 +60,23 @@ interface Options {
   /** The variable that names the list of tests. */
   readonly list?: string;
   readonly standIns?: Language[];
+  /** The path of the file with the order for overlapping calls. */
+  readonly orderFile?: string;
 }
 
 /** With a list of tests, it is a rerun. */
 async function run(
   [program, ...words]: string[],
   selected?: TestId[],
-  { closeAt, gate, pauseMs, project = newProject(), list = TESTS_VARIABLE, standIns }: Options = {},
+  {
+    closeAt,
+    gate,
+    orderFile,
+    pauseMs,
+    project = newProject(),
+    list = TESTS_VARIABLE,
+    standIns,
+  }: Options = {},
 ) {
   const folder = temporaryFolder();
   const [steps, path, tests] = [join(folder, 'steps'), join(folder, 'socket'), join(folder, 'tests')];
@@ -109,6 +125,7 @@ async function run(
       STEPS: steps,
       [SOCKET_VARIABLE]: path,
       [GATE_VARIABLE]: gate === undefined ? undefined : join(folder, 'gate'),
+      [OVERLAP_VARIABLE]: orderFile,
       [list]: selected && tests,
       [RERUN_VARIABLE]: selected && '1',
     },
@@ -420,6 +437,37 @@ test('an exit code that a late listener sets is reported, and is not the last wo
     exitCode: 3,
   });
 });
+
+for (const [runner, flags, files] of [
+  ['node:test', ['with-node.cjs'], ['store.cjs', 'with-node.cjs']],
+  ['jest', [RUNNERS.jest.command[1]!], ['store.cjs', 'stores-in-jest.cjs']],
+  ['vitest', [RUNNERS.vitest.command[1]!], ['store.mts', 'with-vitest.mts']],
+] as const) {
+  test.skipIf(!RUNNERS[runner].isInstalled)(
+    `${runner} transforms the project's files for overlapping calls`,
+    async () => {
+      const [project, orderFile] = [newProject('overlap'), join(temporaryFolder(), 'order')];
+      const before = filesOf(project);
+      writeFileSync(orderFile, JSON.stringify('measure'));
+      const { failed, lines, output } = await run([process.execPath, ...flags], undefined, {
+        orderFile,
+        project,
+      });
+      expect([failed, lines], output).toEqual([
+        false,
+        [`hello ${runner}`, `${files[1]} stores: body teardown passed`],
+      ]);
+      const paths = files.map((file) => join(project, file));
+      expect(readFileSync(transformedFile(orderFile), 'utf8').trim().split('\n')).toEqual(paths);
+      const record: BodyRecord = JSON.parse(readFileSync(recordsFile(orderFile), 'utf8'));
+      const points = expect.arrayContaining([
+        expect.objectContaining({ site: expect.stringContaining(`:put:${paths[0]}`) }),
+      ]);
+      expect(record).toMatchObject({ type: 'measured', statements: [{ points }, { points }] });
+      expect(filesOf(project)).toMatchObject(before);
+    },
+  );
+}
 
 test('a program that is no test runner says nothing', async () => {
   expect(await run([process.execPath, 'suite.cjs'])).toEqual({ failed: false, output: '', lines: [] });

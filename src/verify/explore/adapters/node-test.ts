@@ -7,6 +7,7 @@ import Module from 'node:module';
 import real, { type TestContext, type TestOptions } from 'node:test';
 import { Connection } from './connection.js';
 import { creatorOf } from './errors.js';
+import { usesSyncHooks } from './overlap/node-entry.js';
 import type { TestId } from './protocol.js';
 import { Selection } from './selection.js';
 
@@ -184,8 +185,7 @@ function substitute(exported: object): void {
   const url = moduleOf(
     `const all = globalThis[Symbol.for('conclave.test')]; export default all; export const { ${Object.keys(exported)} } = all;`,
   );
-  // Node.js 26 deprecates `register`. In some earlier versions, its successor does not work together with the hooks of loaders.
-  if (Number.parseInt(process.versions.node, 10) >= 26) {
+  if (usesSyncHooks()) {
     const resolve = (
       name: string,
       context: object,

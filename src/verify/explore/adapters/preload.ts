@@ -6,6 +6,8 @@ import { delimiter, join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
 import { CommandLine } from './command-line.js';
 import { Connection, commandDigest, gateExit } from './connection.js';
+import { EMPTY_IMPORT, needsEmptyImport } from './overlap/node-entry.js';
+import { OVERLAP_VARIABLE } from './overlap/protocol.js';
 import { GATE_VARIABLE, PLACES_VARIABLE, SOCKET_VARIABLE } from './protocol.js';
 import { RUNNERS, type Runner } from './runner-flags.js';
 import { isInstalled, isOlder, isRerun, realPath, Selection } from './selection.js';
@@ -62,7 +64,7 @@ function misfitOfNode(lines: CommandLine[]): string | undefined {
   return undefined;
 }
 
-/** Node.js has read its own flags by now, so it starts again if some of them must go. */
+/** Node.js has read its own flags by now, so it starts again if they must change. */
 function admitNodeTest(): boolean {
   const flags = new CommandLine(execArgv);
   const options = new CommandLine(env.NODE_OPTIONS?.match(/(?:"(?:\\.|[^"\\])*"|\S)+/g) ?? []);
@@ -79,8 +81,12 @@ function admitNodeTest(): boolean {
     line.remove('testupdatesnapshots|experimentaltestcoverage', 'switch');
     line.remove('testreporter(destination)?|testrerunfailures|testcoverage.*', 'value');
   }
-  if (count() === before) return true;
-  env.NODE_OPTIONS = options.words.join(' ');
+  const hasLostFlags = count() !== before;
+  const addsImport = needsEmptyImport(options.words);
+  if (addsImport) options.add(EMPTY_IMPORT);
+  if (hasLostFlags || addsImport) env.NODE_OPTIONS = options.words.join(' ');
+  // With `--test`, only the processes for the files need the import.
+  if (!hasLostFlags && (!addsImport || execArgv.includes('--test'))) return true;
   return process.exit(
     spawnSync(process.execPath, [...flags.words, ...argv.slice(1)], { stdio: 'inherit' }).status ?? 1,
   );
@@ -93,7 +99,10 @@ function adapt(program: string): void {
   else if (program && (env.NODE_TEST_CONTEXT || importsNodeTest(program))) {
     // The variable of the gate is still set if a tool without an adapter has started this file through `run()`.
     if (env.NODE_TEST_CONTEXT) gateExit('node:test');
-    if (env.NODE_TEST_CONTEXT || admitNodeTest()) createRequire(import.meta.url)('./node-test.cjs');
+    if (!env.NODE_TEST_CONTEXT && !admitNodeTest()) return;
+    const load = createRequire(import.meta.url);
+    load('./node-test.cjs');
+    if (env[OVERLAP_VARIABLE]) load('./overlap-node-hooks.cjs').hookNodeTest();
   } else {
     argv.splice(2, argv.length, ...adaptWrapper(program, argv.slice(2)));
     // The stand-in has taken itself off the PATH, but this program may start a runner.

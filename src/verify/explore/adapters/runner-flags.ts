@@ -7,6 +7,8 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { CommandLine } from './command-line.js';
+import { OVERLAP_VARIABLE } from './overlap/protocol.js';
+import { wrapVitestConfig } from './overlap/vitest-flags.js';
 import { TESTS_VARIABLE } from './protocol.js';
 import { isRerun, Selection } from './selection.js';
 import { vitestAddress } from './vitest-address.js';
@@ -66,7 +68,9 @@ function adaptMocha(line: CommandLine, program: string): void {
   ignoreMochaFiles(program, line);
 }
 
-function adaptVitest(line: CommandLine): void {
+function adaptVitest(line: CommandLine, program: string): void {
+  const orderFile = process.env[OVERLAP_VARIABLE];
+  if (orderFile) wrapVitestConfig(line, program, orderFile);
   line.remove('run|watch|w', 'switch');
   if (isRerun()) {
     line.remove('cache|coverage|coverage.enabled', 'switch');
@@ -79,7 +83,8 @@ function adaptVitest(line: CommandLine): void {
 function adaptJest(line: CommandLine): void {
   const filler = '--runInBand';
   line.remove('i|w|b|bail|forceexit|runinband|maxworkers|watch(all)?', 'switch', filler);
-  line.remove(process.env[TESTS_VARIABLE] ? 'testrunner|testsequencer' : 'testrunner', 'value', filler);
+  const needsSequencer = process.env[TESTS_VARIABLE] || process.env[OVERLAP_VARIABLE];
+  line.remove(needsSequencer ? 'testrunner|testsequencer' : 'testrunner', 'value', filler);
   if (isRerun()) {
     // The first run has changed what `--onlyFailures` selects.
     line.remove(

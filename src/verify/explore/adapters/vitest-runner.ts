@@ -1,6 +1,8 @@
 /** The part of the adapter for Vitest that runs in a worker: a subclass of the runner that the project would use. */
 import { Connection } from './connection.js';
 import { creatorOf } from './errors.js';
+import { hookVitestWorker } from './overlap/node-hooks.js';
+import { OVERLAP_VARIABLE } from './overlap/protocol.js';
 import type { TestId } from './protocol.js';
 import { isRerun, Selection } from './selection.js';
 import { importVitest } from './vitest-address.js';
@@ -18,6 +20,8 @@ interface Task {
 type File = Task & { filepath: string; projectName?: string };
 
 const { manifest, runner } = JSON.parse(process.env.CONCLAVE_VITEST ?? '{}');
+
+if (process.env[OVERLAP_VARIABLE]) hookVitestWorker();
 
 // Vitest 4.1 has moved both to its main entry point.
 const Standard =
