@@ -4,15 +4,20 @@
  */
 import type { PairRecord, StatementFailure } from '../adapters/overlap/protocol.js';
 import type { Exemption } from '../exemptions.js';
-import type { TestRun } from '../suite/suite-run.js';
+import type { RunSummary } from '../exploration.js';
+import { keyOf, type Run, type TestRun } from '../suite/suite-run.js';
 import type { CallPair } from './pairs.js';
 
 /** IDs and times differ from run to run. */
 const VARYING = /[\w-]{24,}|\d{4}-\d\d-\d\dT[\d:.]+Z|\d{10,}/g;
 
+/** The rule that clears an overlap or leaves it undecided, or else `harm`. */
+export type Ruling = Exemption | 'harm';
+
 /** What one order of a pair has led to. */
 export interface Outcome {
   readonly run: TestRun;
+  readonly summary: RunSummary;
   /** Null if the runner has ended the test first. */
   readonly record: PairRecord | null;
   readonly hasHung: boolean;
@@ -25,13 +30,16 @@ export interface Outcome {
 }
 
 /** Null if the test failed before it came to the pair. */
-export function outcomeOf({ calls, ofResults }: CallPair, run: TestRun): Outcome | null {
+export function outcomeIn({ summary, tests }: Run, { calls, ofResults, test }: CallPair): Outcome | null {
+  const run = tests.get(keyOf(test.id));
+  if (run === undefined) return null;
   const record = run.bodies?.find((one): one is PairRecord => one.type === 'pair') ?? null;
   const hasHung = run.result === 'hung' || record?.hasHung === true;
   if (record === null && !hasHung) return null;
   const failures = record?.failures ?? [];
   return {
     run,
+    summary,
     record,
     hasHung,
     errors: failures.filter(
@@ -53,8 +61,8 @@ export function isSameOutcome(one: Outcome, other: Outcome): boolean {
   return textOf(one) === textOf(other);
 }
 
-/** Returns the rule that clears an overlap or leaves it undecided, or else `harm`. The order of the test itself passes. */
-export function judgeOverlap(overlapped: Outcome, reversed: Outcome): Exemption | 'harm' {
+/** The other serial order is that of the test itself, which passes. */
+export function judgeOverlap(overlapped: Outcome, reversed: Outcome): Ruling {
   const { errors, hasHung, later, record, uncaught } = overlapped;
   if (hasHung && reversed.hasHung) return 'serial-order';
   if (hasHung) return record?.hold?.wasCutShort ? 'waited' : 'harm';

@@ -6,7 +6,15 @@ import type { Baseline, BaselineTest } from '../record/baseline.js';
 import { describeRequest, groupBy, isSameBatch, type Requests } from '../requests.js';
 import type { TrialRequest } from '../run/trials.js';
 import { keyOf, type Run } from '../suite/suite-run.js';
-import { type CallPair, conflictsOf, HOLDS_MAX, type Overlap, sharedBatchesOf } from './pairs.js';
+import {
+  type CallPair,
+  conflictsOf,
+  type Direction,
+  directionsOf,
+  HOLDS_MAX,
+  overlapsOf,
+  sharedBatchesOf,
+} from './pairs.js';
 
 export const OVERLAP_RUNNERS: readonly string[] = ['node:test', 'vitest', 'jest'];
 
@@ -64,22 +72,15 @@ function whyUnmeasured({ id }: BaselineTest, run: Run | null): string | null {
   return whole === undefined ? null : `the body of the test has ${whole.reason}.`;
 }
 
-/** The calls that send several batches on the shared keys, but have no point between them. */
-export function unheldIn(pair: CallPair, overlaps: readonly Overlap[]): readonly Gap[] {
-  const [first, second] = pair.calls;
-  return (
-    [
-      [first, second],
-      [second, first],
-    ] as const
-  ).flatMap(([held, other]) => {
-    const count = sharedBatchesOf(held, other).length;
-    const isHeldBetween = overlaps.some(
-      (one) => one.held === held && (one.moment === 'request' ? one.number > 1 : one.number < count),
-    );
-    const shared = conflictsOf(held.requests, other.requests);
-    return count < 2 || isHeldBetween ? [] : gapOf(pair.test, shared, NO_POINT);
-  });
+/** A call that sends several batches on the shared keys, but has no point between them. */
+export function unheldIn(direction: Direction): readonly Gap[] {
+  const { held, other, pair } = direction;
+  const { length } = sharedBatchesOf(direction);
+  const isHeldBetween = overlapsOf(direction).some(({ moment, number }) =>
+    moment === 'request' ? number > 1 : number < length,
+  );
+  if (length < 2 || isHeldBetween) return [];
+  return gapOf(pair.test, conflictsOf(held.requests, other.requests), NO_POINT);
 }
 
 export function gapOf({ named, shaper }: BaselineTest, requests: Requests, reason: string): readonly Gap[] {
@@ -88,16 +89,10 @@ export function gapOf({ named, shaper }: BaselineTest, requests: Requests, reaso
 }
 
 export function longCallsIn(pairs: readonly CallPair[]): readonly string[] {
-  const lines = pairs.flatMap(({ body, calls: [first, second] }) =>
-    (
-      [
-        [first, second],
-        [second, first],
-      ] as const
-    ).flatMap(([held, other]) =>
-      sharedBatchesOf(held, other).length >= HOLDS_MAX ? `${relative('.', body.file)}:${held.line}` : [],
-    ),
-  );
+  const lines = pairs
+    .flatMap((pair) => directionsOf(pair))
+    .filter((direction) => sharedBatchesOf(direction).length >= HOLDS_MAX)
+    .map(({ held, pair }) => `${relative('.', pair.body.file)}:${held.line}`);
   const places = [...new Set(lines)];
   return places.length === 0
     ? []

@@ -1,7 +1,9 @@
 /** Puts overlaps into the terms of a report: their attempts, their causes, and the evidence of a race. */
 import { relative } from 'node:path';
 import { frameOfSite } from '../adapters/overlap/protocol.js';
+import { exemptBy } from '../exemptions.js';
 import {
+  type Attempt,
   type Finding,
   type Frame,
   OVERLAP,
@@ -12,22 +14,22 @@ import {
 } from '../exploration.js';
 import { REMEDIES } from '../judge/harm.js';
 import { keyPatternOf } from '../plan/filters.js';
+import { isFailure } from '../record/baseline.js';
 import { entriesFor, type Instance } from '../report/acceptance.js';
 import { tracedRequestOf } from '../report/evidence.js';
 import { commandsOf, describeRequest, mainKeyOf, wasCarriedOut } from '../requests.js';
-import type { Outcome } from './outcome.js';
+import type { Outcome, Ruling } from './outcome.js';
 import { conflictsOf, nameOfOverlap, type Overlap } from './pairs.js';
 
 const TRACED_MAX = 16;
 const SEEN_MAX = 3;
+const NOT_HELD = 'The call did not come to the same request in this run.';
 
 /** The runs of one test alone that show a race. */
 export interface Proof {
   readonly overlapped: Outcome;
   readonly inOrder: Outcome;
   readonly reversed: Outcome;
-  /** The file with the output of the first. */
-  readonly output: string;
 }
 
 export function faultOf(overlap: Overlap): readonly string[] {
@@ -45,6 +47,35 @@ export function subjectOfOverlap({ held, other, pair: { test }, request }: Overl
     isWrite: request.isWrite,
     effect: OVERLAP,
   };
+}
+
+/** `ruling` is null if the test has passed. */
+export function attemptOf(
+  overlap: Overlap,
+  outcome: Outcome,
+  ruling: Ruling | 'missed' | null,
+  repeat: string,
+): Attempt {
+  const { hasHung, record, run, summary } = outcome;
+  const hasFailed = isFailure(run) || (record?.failures.length ?? 0) > 0;
+  const attempt: Attempt = {
+    ...subjectOfOverlap(overlap),
+    ...summary,
+    ...{
+      durationMs: run.durationMs,
+      commands: run.recording.commands,
+      appliedTwice: 'no',
+      passedOnError: false,
+    },
+    ...{ verdict: ruling === 'harm' ? 'harm' : 'no harm', exemption: null, note: null, struck: true },
+    outcome: hasHung ? 'hung' : hasFailed ? 'failed' : 'passed',
+    message: record?.failures[0]?.text ?? run.message,
+    fault: faultOf(overlap).join(' '),
+    repeat,
+  };
+  if (ruling === 'missed')
+    return { ...attempt, outcome: 'never struck', struck: false, verdict: null, note: NOT_HELD };
+  return ruling === null || ruling === 'harm' ? attempt : { ...attempt, ...exemptBy(ruling) };
 }
 
 /** A cause is the function that was held, and what the other call did to its keys. */
@@ -78,7 +109,7 @@ export function findingOf(overlap: Overlap, instance: Instance, proof: Proof, re
     remedy: REMEDIES.overlap,
     fault: faultOf(overlap).join(' '),
     repeat,
-    output: proof.output,
+    output: proof.overlapped.summary.output,
   };
 }
 

@@ -1,27 +1,19 @@
 /**
- * Explores races between two calls that a test awaits in turn. One run measures the tests, and shows their pairs. Each further run then
- * gives every test its next order: an overlap, or the reverse of a pair. A harm is confirmed in runs of its test alone.
+ * Explores races between two calls that a test awaits in turn. One run measures the tests, and shows their pairs. Each further run gives
+ * every test its next order: first the reverse of a pair, and then the overlaps of that pair one by one.
  */
 import type { PairOrder } from '../adapters/overlap/protocol.js';
-import { EXEMPTIONS, type Exemption, exemptBy } from '../exemptions.js';
-import {
-  type AcceptedCause,
-  type Attempt,
-  type Finding,
-  type Gap,
-  type OverlapName,
-  overlapWords,
-} from '../exploration.js';
+import { type Attempt, type Gap, type OverlapName, overlapWords } from '../exploration.js';
 import { isChosen } from '../plan/faults.js';
-import { type Baseline, type BaselineTest, isFailure } from '../record/baseline.js';
+import type { Baseline, BaselineTest } from '../record/baseline.js';
 import { BudgetSpent } from '../record/recorder.js';
-import { covers, type Instance, placeOf } from '../report/acceptance.js';
 import type { OverlapResults } from '../report/report.js';
 import { groupBy } from '../requests.js';
 import type { RoundsRequest } from '../rounds.js';
 import { TrialRunner } from '../run/trials.js';
 import { keyOf, type Run } from '../suite/suite-run.js';
-import { isSameOutcome, isUsual, judgeOverlap, type Outcome, outcomeOf } from './outcome.js';
+import { overlapOrder, reversedOrder } from './orders.js';
+import { isUsual, type Outcome, outcomeIn } from './outcome.js';
 import {
   gapOf,
   longCallsIn,
@@ -30,75 +22,57 @@ import {
   unheldIn,
   unmeasuredIn,
 } from './overlap-gaps.js';
-import { faultOf, findingOf, instanceOf, type Proof, subjectOfOverlap } from './overlap-report.js';
-import { type Call, type CallPair, type Overlap, overlapsOf, pairsOf } from './pairs.js';
+import { attemptOf, faultOf, subjectOfOverlap } from './overlap-report.js';
+import { type CallPair, directionsOf, type Overlap, overlapsOf, pairsOf } from './pairs.js';
+import { Races } from './races.js';
 
 export interface OverlapRequest extends RoundsRequest {
   /** The only overlap to try; null: all. */
   readonly onlyOverlap: OverlapName | null;
 }
 
-/** A call may take this much longer than when it was measured, before it counts as waiting for the other one, or as hung. */
-const SLACK = { factor: 3, holdMs: 500, limitMs: 2500 };
 /** An earlier test of a shared run may have spoiled what a test needs. The last try has the tests before it in its file. */
 const TRIES_MAX = 3;
 
 const NOT_REACHED = 'The test failed before it came to these calls, although it passes in a plain run.';
-const NOT_HELD = 'The call did not come to the same request in this run.';
 
 /** What is left to do in one test. */
 interface Agenda {
+  /** Their reverse orders have not run yet. */
+  pairs: readonly CallPair[];
+  /** These are of one pair, whose reverse order has given `reversed`. */
   overlaps: readonly Overlap[];
-  /** The first overlap has given this, which only the reverse order of its pair can explain. */
-  unexplained: { readonly outcome: Outcome; readonly run: Run } | null;
+  reversed: Outcome | null;
   tries: number;
-}
-
-/** The overlaps of one cause. Those that are undecided have the name of their rule. */
-interface Race {
-  readonly finding: Finding;
-  readonly instance: Instance;
-  readonly exemption: Exemption | null;
-  readonly tests: Set<BaselineTest>;
 }
 
 export class OverlapRounds {
   private readonly runner: TrialRunner;
+  private readonly races: Races;
   private readonly agendas = new Map<BaselineTest, Agenda>();
-  private readonly reversals = new Map<CallPair, Outcome>();
   private readonly attempts: Attempt[] = [];
-  private readonly races = new Map<string, Race>();
-  private readonly accepted = new Set<AcceptedCause>();
   private readonly gaps: Gap[] = [];
   private pairs: readonly CallPair[] = [];
   private skipped = 0;
-  private orders = 0;
 
   constructor(
     private readonly request: OverlapRequest,
     private readonly baseline: Baseline,
   ) {
     this.runner = new TrialRunner(request, baseline);
+    this.races = new Races(request, this.runner);
   }
 
+  /** Until the reverse order of a pair has run, its overlaps are an estimate. */
   get left(): readonly Overlap[] {
-    return [...this.agendas.values()].flatMap(({ overlaps }) => overlaps);
+    return [...this.agendas.values()].flatMap((agenda) => this.leftOn(agenda));
   }
 
   get results(): OverlapResults {
-    const races = [...this.races.values()].map(({ exemption, finding, instance, tests }) => ({
-      exemption,
-      cause: placeOf(instance.cause),
-      finding: { ...finding, otherTests: [...tests].slice(1).flatMap(({ named }) => named ?? []) },
-    }));
     return {
+      ...this.races.report(),
       pairs: this.pairs.length,
       testsWithPairs: new Set(this.pairs.map(({ test }) => test)).size,
-      findings: races.flatMap(({ exemption, finding }) => (exemption === null ? finding : [])),
-      undecided: races.flatMap(({ cause, exemption, finding }) =>
-        exemption === null ? [] : { ...finding, cause, exemption, reason: EXEMPTIONS[exemption].sentence },
-      ),
-      accepted: [...this.accepted],
       attempts: this.attempts,
       left: this.left.map(subjectOfOverlap),
       skipped: this.skipped,
@@ -111,7 +85,7 @@ export class OverlapRounds {
   async plan(): Promise<void> {
     const { baseline, request, runner } = this;
     const tests = baseline.tests.filter(
-      (test) => test.usual[0].length > 1 && test.usual[0].some(({ isWrite }) => isWrite),
+      ({ usual: [all] }) => all.length > 1 && all.some(({ isWrite }) => isWrite),
     );
     const canTransform = baseline.runs.some(({ runners }) =>
       runners.some((name) => OVERLAP_RUNNERS.includes(name)),
@@ -134,228 +108,111 @@ export class OverlapRounds {
         ? pairsOf(test, measured.bodies ?? [], measured.recording.requests)
         : [];
     });
-    const wanted = request.onlyOverlap && overlapWords(request.onlyOverlap).join();
-    const isWanted = (one: Overlap): boolean =>
-      wanted === null ? request.commands === null || isChosen(request, one) : faultOf(one).join() === wanted;
-    for (const [test, pairs] of groupBy(this.pairs, (pair) => pair.test)) {
-      const all = pairs.flatMap(overlapsOf);
-      if (wanted === null) this.gaps.push(...pairs.flatMap((pair) => unheldIn(pair, all)));
-      this.agendas.set(test, { overlaps: all.filter(isWanted), unexplained: null, tries: 0 });
-    }
+    const only = request.onlyOverlap;
+    if (only === null) this.gaps.push(...this.pairs.flatMap((pair) => directionsOf(pair)).flatMap(unheldIn));
+    const isWanted = ({ calls }: CallPair): boolean =>
+      only === null
+        ? calls.some(({ points }) => points.length > 0)
+        : calls.every(({ line }) => line === only.heldLine || line === only.otherLine);
+    for (const [test, pairs] of groupBy(this.pairs.filter(isWanted), (pair) => pair.test))
+      this.agendas.set(test, { pairs, overlaps: [], reversed: null, tries: 0 });
   }
 
   /** `faultsMax` is what is left of a budget of faults. */
   async run(faultsMax: number): Promise<void> {
     try {
-      await this.runRounds(faultsMax);
+      for (let due = this.dueWithin(faultsMax); due.length > 0; due = this.dueWithin(faultsMax))
+        this.reportProgress(await this.runRound(due), faultsMax);
     } catch (error) {
       if (!(error instanceof BudgetSpent)) throw error;
     }
   }
 
-  private async runRounds(faultsMax: number): Promise<void> {
-    for (;;) {
-      const open = [...this.agendas].filter(([, { overlaps }]) => overlaps.length > 0);
-      const due = open.slice(0, Math.max(0, faultsMax - this.attempts.length));
-      if (due.length === 0) return;
-      this.runner.throwIfStopped();
-      const run = await this.runner.runOverlaps(
-        new Map(due.map(([test, agenda]) => [test, this.nextOrder(agenda)])),
-      );
-      // A test has no result if an earlier one has ended the run, and then simply runs again.
-      const ran = due.filter(([{ id }]) => run.tests.has(keyOf(id)));
-      if (ran.length === 0) this.runner.throwIfStopped();
-      for (const [test, agenda] of ran.length === 0 ? due : ran) await this.advance(test, agenda, run);
-      this.reportProgress(run, faultsMax);
-    }
+  private dueWithin(faultsMax: number): readonly (readonly [BaselineTest, Agenda])[] {
+    const open = [...this.agendas].filter(([, { overlaps, pairs }]) => overlaps.length + pairs.length > 0);
+    return open.slice(0, Math.max(0, faultsMax - this.attempts.length));
   }
 
-  private nextOrder({ overlaps, unexplained }: Agenda): PairOrder {
-    const overlap = overlaps[0] as Overlap;
-    return unexplained === null ? this.overlapOrder(overlap) : this.reversedOrder(overlap.pair);
+  private async runRound(due: readonly (readonly [BaselineTest, Agenda])[]): Promise<Run> {
+    const { runner } = this;
+    const nextOrder = ({ overlaps: [overlap], pairs: [pair] }: Agenda): PairOrder =>
+      overlap === undefined ? reversedOrder(pair as CallPair) : overlapOrder(overlap);
+    runner.throwIfStopped();
+    const run = await runner.runOverlaps(new Map(due.map(([test, agenda]) => [test, nextOrder(agenda)])));
+    // A test has no result if an earlier one has ended the run, and then simply runs again.
+    const ran = due.filter(([{ id }]) => run.tests.has(keyOf(id)));
+    if (ran.length === 0) runner.throwIfStopped();
+    for (const [test, agenda] of ran.length === 0 ? due : ran) {
+      const [overlap] = agenda.overlaps;
+      const pair = overlap?.pair ?? (agenda.pairs[0] as CallPair);
+      const outcome = outcomeIn(run, pair);
+      agenda.tries = outcome === null ? agenda.tries + 1 : 0;
+      if (outcome === null) this.retry(test, agenda);
+      else if (overlap === undefined) this.beginPair(agenda, pair, outcome);
+      else await this.judge(agenda, overlap, outcome);
+    }
+    return run;
   }
 
-  private async advance(test: BaselineTest, agenda: Agenda, latest: Run): Promise<void> {
-    const overlap = agenda.overlaps[0] as Overlap;
-    const { pair } = overlap;
-    const seen = outcomeIn(latest, pair);
-    if (seen === null) {
-      this.retry(test, agenda);
-      return;
-    }
-    agenda.tries = 0;
-    if (agenda.unexplained !== null) this.reversals.set(pair, seen);
-    const { outcome, run } = agenda.unexplained ?? { outcome: seen, run: latest };
-    const reversed = this.reversals.get(pair);
+  private beginPair(agenda: Agenda, pair: CallPair, reversed: Outcome): void {
+    agenda.pairs = agenda.pairs.slice(1);
+    agenda.overlaps = this.chosenOverlapsOf(pair, reversed);
+    agenda.reversed = reversed;
+  }
+
+  private async judge(agenda: Agenda, overlap: Overlap, outcome: Outcome): Promise<void> {
     const isMissed = outcome.record?.hold === null && !outcome.hasHung;
-    agenda.unexplained = isMissed || isUsual(outcome) || reversed !== undefined ? null : { outcome, run };
-    if (agenda.unexplained !== null) return;
-    const first =
-      isMissed || isUsual(outcome) || reversed === undefined ? null : judgeOverlap(outcome, reversed);
-    const judged =
-      first === 'harm' || first === 'waited'
-        ? await this.confirm(overlap, first, reversed as Outcome)
-        : first;
-    this.attempts.push(this.attemptOf(overlap, outcome, run, isMissed ? 'missed' : judged));
+    const ruling =
+      isMissed || isUsual(outcome)
+        ? null
+        : await this.races.judge(overlap, outcome, agenda.reversed as Outcome);
+    const repeat = this.runner.repeatLineOf([overlap.pair.test], faultOf(overlap));
+    this.attempts.push(attemptOf(overlap, outcome, isMissed ? 'missed' : ruling, repeat));
     // The other overlaps of this pair would mostly show the same race again.
-    const isDone = judged === 'harm' && !this.request.isExhaustive;
-    const rest = agenda.overlaps.slice(1);
-    agenda.overlaps = rest.filter((one) => !isDone || one.pair !== pair);
-    this.skipped += rest.length - agenda.overlaps.length;
+    const skipsRest = ruling === 'harm' && !this.request.isExhaustive;
+    if (skipsRest) this.skipped += agenda.overlaps.length - 1;
+    agenda.overlaps = skipsRest ? [] : agenda.overlaps.slice(1);
   }
 
   private retry(test: BaselineTest, agenda: Agenda): void {
-    agenda.tries += 1;
     if (agenda.tries === TRIES_MAX - 1) this.runner.needsPredecessors(test);
     if (agenda.tries < TRIES_MAX) return;
-    this.gaps.push(
-      ...gapOf(
-        test,
-        agenda.overlaps.map(({ request }) => request),
-        NOT_REACHED,
-      ),
-    );
-    agenda.overlaps = [];
+    const requests = this.leftOn(agenda).map(({ request }) => request);
+    this.gaps.push(...gapOf(test, requests, NOT_REACHED));
+    this.agendas.delete(test);
   }
 
-  /** Resolves with what the runs of the test alone say, unless the cause is known or accepted. */
-  private async confirm(
-    overlap: Overlap,
-    first: 'harm' | 'waited',
-    sharedReversed: Outcome,
-  ): Promise<Exemption | 'harm'> {
-    const { pair } = overlap;
-    if (this.isKnown(overlap, first)) return first;
-    const alone = async (order: PairOrder): Promise<readonly [Outcome | null, Run]> => {
-      const run = await this.runner.runOverlaps(new Map([[pair.test, order]]));
-      this.runner.throwIfStopped();
-      return [outcomeIn(run, pair), run];
-    };
-    const [overlapped, { summary }] = await alone(this.overlapOrder(overlap));
-    if (overlapped === null || isUsual(overlapped)) return 'not-repeated';
-    const [reversed] = await alone(this.reversedOrder(pair));
-    if (reversed === null) return 'not-repeated';
-    this.reversals.set(pair, reversed);
-    const seen = judgeOverlap(overlapped, reversed);
-    if (seen !== 'harm' && seen !== 'waited') return seen;
-    const [inOrder] = await alone(this.orderOf(pair, pair.calls[0], pair.calls[1], null));
-    const [again] = isSameOutcome(reversed, sharedReversed)
-      ? [sharedReversed]
-      : await alone(this.reversedOrder(pair));
-    const isSteady = inOrder !== null && isUsual(inOrder) && again !== null && isSameOutcome(reversed, again);
-    const isDisturbed = [overlapped, reversed].some(({ run }) => run.isDisturbed);
-    const verdict = isDisturbed ? 'cluster-failed' : isSteady ? seen : 'serial-varies';
-    if (inOrder !== null && !this.isKnown(overlap, verdict))
-      this.addRace(overlap, verdict, { overlapped, inOrder, reversed, output: summary.output });
-    return inOrder === null ? 'not-repeated' : verdict;
+  private leftOn({ overlaps, pairs }: Agenda): readonly Overlap[] {
+    return [...overlaps, ...pairs.flatMap((pair) => this.chosenOverlapsOf(pair))];
   }
 
-  /** Notes the overlap if its cause is accepted, or has been confirmed in another test. */
-  private isKnown(overlap: Overlap, verdict: Exemption | 'harm'): boolean {
-    const instance = instanceWith(overlap, verdict);
-    const entries = this.request.accepted.filter((entry) => covers(entry, instance));
-    for (const entry of entries) this.accepted.add(entry);
-    const race = this.races.get(nameOfCause(instance));
-    race?.tests.add(overlap.pair.test);
-    return entries.length > 0 || race !== undefined;
-  }
-
-  private addRace(overlap: Overlap, verdict: Exemption | 'harm', proof: Proof): void {
-    const instance = instanceWith(overlap, verdict);
-    const finding = findingOf(overlap, instance, proof, this.repeatLineOf(overlap));
-    const exemption = verdict === 'harm' ? null : verdict;
-    this.races.set(nameOfCause(instance), {
-      finding,
-      instance,
-      exemption,
-      tests: new Set([overlap.pair.test]),
-    });
-    if (exemption === null) this.request.notify({ type: 'found', finding });
-  }
-
-  private attemptOf(
-    overlap: Overlap,
-    outcome: Outcome,
-    { summary }: Run,
-    judged: Exemption | 'harm' | 'missed' | null,
-  ): Attempt {
-    const { durationMs, recording } = outcome.run;
-    const hasFailed = isFailure(outcome.run) || (outcome.record?.failures.length ?? 0) > 0;
-    const plain = { verdict: judged === 'harm' ? 'harm' : 'no harm', exemption: null, note: null } as const;
-    return {
-      ...subjectOfOverlap(overlap),
-      ...summary,
-      ...{
-        durationMs,
-        commands: recording.commands,
-        appliedTwice: 'no',
-        passedOnError: false,
-        struck: judged !== 'missed',
-      },
-      outcome: outcome.hasHung ? 'hung' : hasFailed ? 'failed' : 'passed',
-      message: outcome.record?.failures[0]?.text ?? outcome.run.message,
-      fault: faultOf(overlap).join(' '),
-      repeat: this.repeatLineOf(overlap),
-      ...(judged === null || judged === 'harm' || judged === 'missed' ? plain : exemptBy(judged)),
-      ...(judged === 'missed' && { outcome: 'never struck', verdict: null, note: NOT_HELD }),
-    };
-  }
-
-  private repeatLineOf(overlap: Overlap): string {
-    return this.runner.repeatLineOf([overlap.pair.test], faultOf(overlap));
-  }
-
-  private overlapOrder({ held, other, pair, point }: Overlap): PairOrder {
-    return this.orderOf(pair, held, other, point);
-  }
-
-  private reversedOrder(pair: CallPair): PairOrder {
-    return this.orderOf(pair, pair.calls[1], pair.calls[0], null);
-  }
-
-  private orderOf(
-    { body: { file, line }, restMs }: CallPair,
-    held: Call,
-    other: Call,
-    at: PairOrder['at'],
-  ): PairOrder {
-    const holdMsMax = SLACK.factor * (other.endMs - other.startMs) + SLACK.holdMs;
-    const limitMs = holdMsMax + SLACK.factor * restMs + SLACK.limitMs;
-    this.orders += 1;
-    return {
-      id: String(this.orders),
-      body: { file, line },
-      held: held.at,
-      other: other.at,
-      at,
-      holdMsMax,
-      limitMs,
-    };
+  private chosenOverlapsOf(pair: CallPair, reversed?: Outcome): readonly Overlap[] {
+    const { request } = this;
+    const only = request.onlyOverlap && overlapWords(request.onlyOverlap).join();
+    const moved = reversed?.record?.measured;
+    return directionsOf(pair, moved ? { ...moved, requests: reversed.run.recording.requests } : undefined)
+      .flatMap(overlapsOf)
+      .filter((one) =>
+        only === null ? request.commands === null || isChosen(request, one) : faultOf(one).join() === only,
+      );
   }
 
   /** The test with the most overlaps decides the number of runs. */
   private reportProgress({ summary }: Run, faultsMax: number): void {
     const done = this.attempts.length;
-    const runs = Math.max(0, ...[...this.agendas.values()].map(({ overlaps }) => overlaps.length));
+    const runs = Math.max(
+      0,
+      ...[...this.agendas.values()].map((one) => this.leftOn(one).length + one.pairs.length),
+    );
     const leftMs = Math.min(runs * summary.durationMs, this.request.timeLeftMs());
     this.request.notify({
       type: 'progress',
-      ...{ done, all: Math.min(faultsMax, done + this.left.length), findings: this.results.findings.length },
+      ...{
+        done,
+        all: Math.min(faultsMax, done + this.left.length),
+        findings: this.races.report().findings.length,
+      },
       ...{ leftMs, isLowerBound: false, isCutShort: leftMs < runs * summary.durationMs },
     });
   }
-}
-
-function outcomeIn({ tests }: Run, pair: CallPair): Outcome | null {
-  const run = tests.get(keyOf(pair.test.id));
-  return run === undefined ? null : outcomeOf(pair, run);
-}
-
-function instanceWith(overlap: Overlap, verdict: Exemption | 'harm'): Instance {
-  const instance = instanceOf(overlap);
-  return verdict === 'harm' ? instance : { ...instance, cause: { ...instance.cause, undecided: verdict } };
-}
-
-function nameOfCause({ cause }: Instance): string {
-  return `${placeOf(cause)} ${cause.commands} ${cause.undecided} ${cause.sentFrom?.function ? '' : cause.keys}`;
 }

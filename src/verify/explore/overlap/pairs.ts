@@ -19,11 +19,12 @@ export const HOLDS_MAX = 6;
 /** With these methods, clients send commands of other names. */
 const SENDING_METHOD = /^(?:exec|eval|evalsha|call|sendCommand)$/i;
 
+type MeasuredCall = MeasuredStatement & { readonly requests: Requests };
+
 /** An awaited statement of a test, as it ran without an overlap. */
-export interface Call extends Statement, MeasuredStatement {
+export interface Call extends Statement, MeasuredCall {
   /** Its place in the body. */
   readonly at: number;
-  readonly requests: Requests;
 }
 
 export interface CallPair extends Pick<StatementPair, 'ofResults'> {
@@ -35,10 +36,14 @@ export interface CallPair extends Pick<StatementPair, 'ofResults'> {
   readonly restMs: number;
 }
 
-export interface Overlap extends Pick<OverlapName, 'moment' | 'number'> {
+/** A pair, of which one call begins and is held. */
+export interface Direction {
   readonly pair: CallPair;
   readonly held: Call;
   readonly other: Call;
+}
+
+export interface Overlap extends Direction, Pick<OverlapName, 'moment' | 'number'> {
   readonly point: HoldPoint;
   /** The request of `held` that waits, or whose reply does. */
   readonly request: RecordedRequest;
@@ -53,13 +58,8 @@ export function pairsOf(
   const measured = records.filter((record): record is Measured => record.type === 'measured');
   return [...groupBy(measured, ({ body }) => `${body.file}:${body.line}`).values()].flatMap(
     ([{ body, statements }]) => {
-      const callAt = (at: number): Call => {
-        const times = statements[at] as MeasuredStatement;
-        const own = requests.filter(
-          (one) => wasCarriedOut(one) && one.atMs >= times.startMs && one.atMs <= times.endMs,
-        );
-        return { ...(body.statements[at] as Statement), ...times, at, requests: own };
-      };
+      const callAt = (at: number): Call =>
+        callOf(body, at, { ...(statements[at] as MeasuredStatement), requests });
       return body.pairs.flatMap(({ first, ofResults, second }): CallPair | [] => {
         const calls = [callAt(first), callAt(second)] as const;
         const restMs = (statements.at(-1)?.endMs ?? 0) - calls[0].startMs;
@@ -69,6 +69,23 @@ export function pairsOf(
       });
     },
   );
+}
+
+/** `requests` are all of the test. */
+function callOf(body: TestBody, at: number, { requests, ...measured }: MeasuredCall): Call {
+  const own = requests.filter(
+    (one) => wasCarriedOut(one) && one.atMs >= measured.startMs && one.atMs <= measured.endMs,
+  );
+  return { ...(body.statements[at] as Statement), ...measured, at, requests: own };
+}
+
+/** If the second call begins, it may take another path. `moved` is what it has done in the reverse order, once that is known. */
+export function directionsOf(pair: CallPair, moved?: MeasuredCall): readonly Direction[] {
+  const [first, second] = pair.calls;
+  return [
+    { pair, held: first, other: second },
+    { pair, held: moved === undefined ? second : callOf(pair.body, second.at, moved), other: first },
+  ];
 }
 
 /** A command that the test itself sends, to prepare or to check something, is no operation of the application. */
@@ -99,7 +116,7 @@ export function conflictsOf(requests: Requests, others: Requests): Requests {
 }
 
 /** The batches of `held` that conflict with `other`, each by its first such request. */
-export function sharedBatchesOf(held: Call, other: Call): Requests {
+export function sharedBatchesOf({ held, other }: Direction): Requests {
   return conflictsOf(held.requests, other.requests).filter((one, at, all) => {
     const previous = all[at - 1];
     return previous === undefined || !isSameBatch(previous, one);
@@ -110,27 +127,27 @@ export function sharedBatchesOf(held: Call, other: Call): Requests {
  * A call is held before each request that conflicts with the other call, and after the last reply. For the keys, the reply to one request
  * is the same moment as the next request, so it is tried only where the code has no point before that.
  */
-export function overlapsOf(pair: CallPair): readonly Overlap[] {
-  const [first, second] = pair.calls;
-  return (
-    [
-      [first, second],
-      [second, first],
-    ] as const
-  ).flatMap(([held, other]) => {
-    const batches = sharedBatchesOf(held, other);
-    const holds = batches.flatMap((request, at) => {
-      const [previous, next] = [batches[at - 1], batches[at + 1]];
-      const before = pointBefore(held, request, previous);
-      const after = next && pointBefore(held, next, request) ? undefined : pointAfter(held, request);
-      const common = { pair, held, other, request, number: at + 1 };
-      return [
-        ...(before ? [{ ...common, moment: 'request' as const, point: before }] : []),
-        ...(after ? [{ ...common, moment: 'reply' as const, point: after }] : []),
-      ];
-    });
-    return holds.length > HOLDS_MAX ? [...holds.slice(0, HOLDS_MAX - 2), ...holds.slice(-2)] : holds;
+export function overlapsOf(direction: Direction): readonly Overlap[] {
+  const { held, pair } = direction;
+  const batches = sharedBatchesOf(direction);
+  const holds = batches.flatMap((request, at) => {
+    const [previous, next] = [batches[at - 1], batches[at + 1]];
+    const before = pointBefore(held, request, previous);
+    const after = next && pointBefore(held, next, request) ? undefined : pointAfter(held, request);
+    const common = { ...direction, request, number: at + 1 };
+    return [
+      ...(before ? [{ ...common, moment: 'request' as const, point: before }] : []),
+      ...(after ? [{ ...common, moment: 'reply' as const, point: after }] : []),
+    ];
   });
+  // At its ends, a call gives a serial order in Redis. Only other data can differ then, and a later statement would have to see that.
+  const isSeenLater = pair.body.statements.some(
+    (_, at) => at > pair.calls[1].at && !pair.ofResults.includes(at),
+  );
+  const wanted = isSeenLater
+    ? holds
+    : holds.filter(({ moment, request }) => request !== held.requests.at(moment === 'request' ? 0 : -1));
+  return wanted.length > HOLDS_MAX ? [...wanted.slice(0, HOLDS_MAX - 2), ...wanted.slice(-2)] : wanted;
 }
 
 /** The last point is the nearest to the client, so holding there splits the least of the code that runs without a break. */

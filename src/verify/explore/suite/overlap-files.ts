@@ -1,5 +1,6 @@
 /** The explorer's end of the files through which it directs the transformed tests of one run. */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { withFileErrors } from '../../../base/errors/user-error.js';
 import { tryParseJson } from '../../../base/text/json.js';
 import {
@@ -32,8 +33,9 @@ export class OverlapFiles {
   endRun(): ReadonlySet<string> {
     const { orderFile } = this;
     const transformed = new Set(this.linesOf(transformedFile(orderFile)));
-    for (const file of [orderFile, recordsFile(orderFile), transformedFile(orderFile)])
-      rmSync(file, { force: true });
+    // An adapter may have put further files beside them.
+    const own = readdirSync(dirname(orderFile)).filter((name) => name.startsWith(basename(orderFile)));
+    for (const name of own) rmSync(join(dirname(orderFile), name), { force: true });
     return transformed;
   }
 

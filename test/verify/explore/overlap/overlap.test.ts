@@ -97,6 +97,16 @@ test('a call is held after it has computed its request, so it may write what ano
   ]);
 });
 
+test('the second call is held on the path that it takes if it comes first', async () => {
+  const source = sessions()
+    .replace(
+      "assert.equal(await request('session'), 200);\n  await logout('session');",
+      "await logout('session');\n  await request('session');",
+    )
+    .replace("assert.equal(await request('session'), 401)", "assert.equal(await redis.get('session'), null)");
+  expect((await exploreSource(source)).findings).toMatchObject([{ repeat: 'overlap 12 11 request 2' }]);
+});
+
 test('a chain of promises is held too, and one cause is one finding in all its tests', async () => {
   const chained = `const add = (key) => redis.get(key).then((n) => redis.set(key, String(Number(n) + 1)));\n`;
   expect((await exploreSource(chained + twice('one') + twice('two'))).findings).toMatchObject([

@@ -93,6 +93,8 @@ export interface PairRecord {
   readonly startMs: number;
   /** Null if the call did not come to its point, or had none. */
   readonly hold: { readonly fromMs: number; readonly untilMs: number; readonly wasCutShort: boolean } | null;
+  /** In a serial order: what the call that came first has done. */
+  readonly measured: MeasuredStatement | null;
   /** When both calls had ended; null if they never did. */
   readonly endMs: number | null;
   readonly failures: readonly StatementFailure[];

@@ -154,6 +154,7 @@ class OverlapRuntime {
 class PairRun {
   private readonly failures: StatementFailure[] = [];
   private hold: PairRecord['hold'] = null;
+  private measured: PairRecord['measured'] = null;
   private endMs: number | null = null;
   private isGivenUp = false;
 
@@ -167,8 +168,8 @@ class PairRun {
   async run(): Promise<PairRecord> {
     const startMs = nowMs();
     this.isGivenUp = !(await endsWithin(this.runRest(), this.order.limitMs));
-    const { endMs, failures, hold, isGivenUp: hasHung } = this;
-    return { type: 'pair', startMs, hold, endMs, failures, hasHung };
+    const { endMs, failures, hold, isGivenUp: hasHung, measured } = this;
+    return { type: 'pair', startMs, hold, measured, endMs, failures, hasHung };
   }
 
   private async runRest(): Promise<void> {
@@ -194,7 +195,9 @@ class PairRun {
       const wasCutShort = !(await endsWithin(otherCall, holdMsMax));
       this.hold = { fromMs, untilMs: nowMs(), wasCutShort };
     };
-    await this.attempt(held, at === null ? undefined : new Call(at, runOther));
+    const [call, startMs] = [new Call(at, runOther), nowMs()];
+    await this.attempt(held, call);
+    if (at === null) this.measured = { startMs, endMs: nowMs(), points: call.points };
     otherCall ??= this.attempt(other);
     await otherCall;
   }

@@ -13,7 +13,7 @@ export function awaitsIn(statement: Node): readonly Node[] {
 }
 
 /** The variables that a statement declares or assigns to. */
-export function variablesSetBy(statement: Node): readonly string[] {
+function variablesSetBy(statement: Node): readonly string[] {
   return ownNodes(statement).flatMap((node) => {
     if (node.type === 'VariableDeclarator') return namesIn(node.id);
     return node.type === 'AssignmentExpression' ? namesIn(node.left) : [];
