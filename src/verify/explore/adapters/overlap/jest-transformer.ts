@@ -88,7 +88,8 @@ function combine(rules: readonly TransformRule[], transformers: readonly Transfo
     },
     async getCacheKeyAsync(source, file, given) {
       const { own, options } = delegateOf(file, given);
-      const ownKey = await (own.getCacheKeyAsync ?? own.getCacheKey)?.call(own, source, file, options);
+      const ownKey = await (own.getCacheKeyAsync?.(source, file, options) ??
+        own.getCacheKey?.(source, file, options));
       return keyOf(source, file, given, ownKey);
     },
     process(source, file, given) {
