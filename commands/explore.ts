@@ -26,6 +26,7 @@ Exits with code 1 if there is a finding that is not accepted, or if nothing was 
     '<%= config.bin %> explore --project -- npm test',
     '<%= config.bin %> explore --port 6379 --budget 5m -- pytest tests/test_orders.py',
     '<%= config.bin %> explore --effects "silence,error OOM" --commands @script -- npm test',
+    '<%= config.bin %> explore --effects overlap -- npm test',
     '<%= config.bin %> explore --accept "Gaps between IDs do no harm." -- npm test',
     '<%= config.bin %> explore --keep-going -- sh -c "npm run unit && npm run integration"',
     '<%= config.bin %> explore --strict --junit explore.xml -- bundle exec rake test',
