@@ -162,6 +162,17 @@ test(
   },
 );
 
+test('a race between different calls is found, and its name tries only that overlap', async () => {
+  const command = [process.execPath, join(FIXTURES, 'logout.js')];
+  expect(await explore(['--effects', 'overlap'], command)).toMatchObject({
+    code: 1,
+    overlaps: { pairs: 1, tests: 1 },
+    findings: [{ harm: 'race', fault: 'overlap 19 20 request 2', place: [{ line: 11 }] }],
+  });
+  const repeat = ['--strict', '--repeat', 'overlap 19 20 request 2'];
+  expect(await explore(repeat, ['env', 'FIXED=1', ...command])).toMatchObject({ code: 0, faultsStruck: 1 });
+});
+
 test('with --keep-going, a script behind a failing runner is explored, and its report is that of a plain run', async () => {
   const project = temporaryFolder();
   writeFileSync(join(project, 'unit.cjs'), "require('node:test')('broken', () => { throw new Error(); });");
