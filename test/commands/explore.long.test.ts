@@ -127,9 +127,10 @@ test(
       code: 1,
       faultsStruck: 4,
       findings: [{ commands: 'RPUSH', message: null }],
+      undecided: [{ exemption: 'stays-closed', test: { name: 'counts' } }],
     });
     const xml = readFileSync(inHome('report.xml'), 'utf8');
-    expect(xml).toContain('tests="7" failures="1" errors="0" skipped="3"');
+    expect(xml).toContain('tests="7" failures="1" errors="0" skipped="4"');
     expect(xml).toContain('pushes &lt;a> &amp; &quot;b&quot; \\x1b[2J');
     expect(xml).not.toContain('<jobs>');
 
