@@ -92,9 +92,8 @@ async function start(shards: number) {
   for (const address of addresses) {
     const keys = open({}, [address]);
     await eventually(async () => {
-      expect(JSON.stringify(await keys.send(['RAFT', 'STATUS', 'NODIGEST']))).toContain(
-        `"clusterversion",${WRITE_IDS_VERSION}`,
-      );
+      const status = JSON.stringify(await keys.send(['RAFT', 'STATUS', 'NODIGEST']));
+      expect(Number(/"clusterversion",(\d+)/.exec(status)?.[1])).toBeGreaterThanOrEqual(WRITE_IDS_VERSION);
     });
   }
   return { addresses, open, relay };
