@@ -8,6 +8,8 @@ import { awaitOtherDrains } from '../../../../src/server/node/process/stopping-t
 import { temporaryFolder } from '../../../temporary-folder.js';
 
 const NEVER = 3_600_000;
+/** The clock of this process extends a deadline by every delay that it has seen, also in other test files. */
+const OVER = new Deadline(1, { nowMs: () => 0, leftMs: () => 0 });
 
 /** A node whose process is this one. Returns its folder. */
 function addNode(cluster: string, id: string, marks: object): string {
@@ -38,7 +40,7 @@ it('it waits neither for a node that stays or has ended, nor for the endpoint', 
 
 it('after a bare signal, it sees a node that handles the same signal later, and gives up on it at the bound', async () => {
   const cluster = temporaryFolder();
-  const stopping = awaitOtherDrains(addNode(cluster, 'n1', {}), false, new Deadline(1));
+  const stopping = awaitOtherDrains(addNode(cluster, 'n1', {}), false, OVER);
   await nextTurn();
   addNode(cluster, 'n2', { isStopping: true });
   expect(await stopping).toEqual(['n2']);
