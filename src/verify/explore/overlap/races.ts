@@ -65,6 +65,9 @@ export class Races {
     if (inOrder === null) return 'not-repeated';
     const again = isSameOutcome(reversed, sharedReversed) ? sharedReversed : await alone(reversedOrder(pair));
     const isSteady = isUsual(inOrder) && again !== null && isSameOutcome(reversed, again);
+    // A check of a time can fail twice on a busy machine, whereas a hold gives the same order every time.
+    const repeated = await alone(overlapOrder(overlap));
+    if (repeated === null || isCleared(judgeOverlap(repeated, reversed))) return 'not-repeated';
     const isDisturbed = [overlapped, reversed].some(({ run }) => run.isDisturbed);
     const ruling = isDisturbed ? 'cluster-failed' : isSteady ? seen : 'serial-varies';
     if (!this.isKnown(overlap, ruling)) this.add(overlap, ruling, { overlapped, inOrder, reversed });

@@ -180,6 +180,16 @@ test('a wake-up that is lost hangs the test, which is a race', async () => {
   ]);
 });
 
+test('a check that fails twice by chance is no race', async () => {
+  const found = await exploreSource(`
+    let [isBusy, isLate] = [false, false];
+    const put = async () => { isBusy = true; await redis.set('n', '1'); isBusy = false; };
+    const drop = async () => { isLate = isBusy && (globalThis.__late = (globalThis.__late ?? 0) + 1) <= 2; await redis.del('n'); };
+    test('is quick', async () => { await put();\nawait drop();\nassert.equal(isLate, false); });`);
+  Reflect.deleteProperty(globalThis, '__late');
+  expect([found.findings, found.runs[0]?.exemption]).toEqual([[], 'not-repeated']);
+});
+
 test('a test whose serial runs differ is undecided', async () => {
   const found = await exploreSource(`${COUNTER}
     const note = async () => redis.set('n', 'x' + (globalThis.__noted = (globalThis.__noted ?? 0) + 1));
