@@ -52,6 +52,7 @@ import { RedisFaults } from './faults/redis-faults.js';
 import { replicaTime } from './faults/replica-time.js';
 import { EventFeed } from './feeds/event-feed.js';
 import { MessageFeed } from './feeds/message-feed.js';
+import { withDiskInputs } from './loop/disk-inputs.js';
 import { EventLoop } from './loop/event-loop.js';
 import { LifeSigns } from './loop/life-signs.js';
 import { LoopPauses } from './loop/loop-pauses.js';
@@ -237,7 +238,7 @@ export class ClusterNode {
     const { configuration, disk, diskFaults } = this;
     if (configuration.skipsSync) return diskFaults.wrap(unsyncedFileSystem(this.loop.soon));
     const real = configuration.sync === false ? directFileSystem(this.loop.soon) : nodeFileSystem;
-    return countSyncs(diskFaults.wrap(real), disk);
+    return countSyncs(diskFaults.wrap(withDiskInputs(real, this.loop)), disk);
   }
 
   private host(): Host {

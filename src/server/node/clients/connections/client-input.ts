@@ -37,9 +37,10 @@ export class ClientInput extends RequestDecoder {
     return performance.now() - this.receivedMs > ROOM_MS ? 0 : Math.max(ROOM_BYTES_MIN, this.receivedBytes);
   }
 
-  override push(chunk: Buffer): void {
-    super.push(chunk);
-    this.receivedMs = performance.now();
+  /** `nowMs` is a recent reading of `performance.now()`. */
+  receive(chunk: Buffer, nowMs: number): void {
+    this.push(chunk);
+    this.receivedMs = nowMs;
     this.receivedBytes = this.pendingBytes;
     this.needsMore = false;
   }

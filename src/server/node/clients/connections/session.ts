@@ -185,7 +185,7 @@ export class Session implements Client, MemoryHolder {
   }
 
   get hasBacklog(): boolean {
-    return !this.isClosing && this.isFull && (this.isHolding || this.input.pendingBytes > 0);
+    return (this.isHolding || this.input.pendingBytes > 0) && !this.isClosing && this.isFull;
   }
 
   get isStuck(): boolean {
@@ -260,7 +260,7 @@ export class Session implements Client, MemoryHolder {
     if (!this.isProbe) this.server.statistics.bytesReceived += chunk.length;
     if (this.isClosing || this.output.isLost) return;
     this.server.loop.beginInput(this.id);
-    this.input.push(chunk);
+    this.input.receive(chunk, this.server.loop.checkedMs);
     // The peers must hear of long work before it begins.
     if (this.input.hasLongRequest || this.interpreter.hasLongTransaction) this.server.expectLongWork();
     this.pump();
@@ -303,6 +303,9 @@ export class Session implements Client, MemoryHolder {
       }
       batchLeft = isQuick(request, record.bytes) ? batchLeft - 1 : 0;
       this.runner.start(record, request, this.server.loop.checkedMs);
+      // Most inputs have one request, so another round of this loop would double its work.
+      this.input.needsMore = this.input.pendingBytes === 0;
+      if (this.input.needsMore) break;
     }
     this.isPumping = false;
     if (!this.isClosing) this.regulateInput();
@@ -323,14 +326,17 @@ export class Session implements Client, MemoryHolder {
    * connection or a blocking command waits, everything is read, to notice when the client gives up.
    */
   private regulateInput(): void {
-    const isBusy = this.isHolding || this.awaitsTurn || this.isFull || this.runner.isBlocked;
-    const isBlocked = isBusy && !this.interceptor?.needsInput && !this.interpreter.blocking.isWaiting;
-    if (isBlocked && this.input.pendingBytes > this.waitingBytesMax) this.socket.pause();
+    if (this.input.pendingBytes > this.waitingBytesMax && this.mustWait) this.socket.pause();
     else if (this.socket.isPaused()) {
       // The time in which the node did not read does not count against a half request.
       this.input.receivedMs = performance.now();
       this.socket.resume();
     }
+  }
+
+  private get mustWait(): boolean {
+    const isBusy = this.isHolding || this.awaitsTurn || this.isFull || this.runner.isBlocked;
+    return isBusy && !this.interceptor?.needsInput && !this.interpreter.blocking.isWaiting;
   }
 
   private get waitingBytesMax(): number {
