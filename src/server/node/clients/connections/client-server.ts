@@ -29,11 +29,11 @@ import { TrafficRecorder } from '../interception/traffic-recorder.js';
 import { ClientMemory } from '../limits/client-memory.js';
 import { ClientPause } from '../limits/client-pause.js';
 import { WriteWindow } from '../limits/write-window.js';
+import { AllObservers, type Observers } from '../monitoring/all-observers.js';
 import { CommandFollowers } from '../monitoring/command-followers.js';
 import { FailureLog } from '../monitoring/failure-log.js';
 import { Monitors } from '../monitoring/monitors.js';
 import { NodeIncidents } from '../monitoring/node-incidents.js';
-import { RequestObservers } from '../monitoring/request-observer.js';
 import { SlowLog } from '../monitoring/slow-log.js';
 import { presentStatus } from '../node-commands/process-report.js';
 import { wallMicroseconds } from '../node-commands/time.js';
@@ -77,9 +77,6 @@ function watchersOf({ configuration, engine }: ClientServerOptions): ServerConte
   return openWatchers(engine, TIMERS, isAttached(configuration) ? '' : clusterId, limits.requestTimeoutMs);
 }
 
-type ObserverName =
-  'statistics' | 'commandStatistics' | 'usage' | 'lookups' | 'slowLog' | 'monitors' | 'followers';
-
 /** Each by its name, for the commands that show or change it, and all together. */
 function observersOf({
   configuration,
@@ -88,7 +85,7 @@ function observersOf({
   information,
   log,
   unsupported,
-}: ClientServerOptions): Pick<ServerContext, ObserverName | 'incidents' | 'observers'> {
+}: ClientServerOptions): Pick<ServerContext, keyof Observers | 'incidents' | 'observers'> {
   const incidents = new NodeIncidents(incidentFile, configuration.nodeId);
   // The other engines log the elections and disks behind their failures. What goes wrong in etcd is not in a gateway's log.
   const failures = configuration.engine === 'etcd' ? new FailureLog(log) : null;
@@ -106,7 +103,7 @@ function observersOf({
     monitors: new Monitors(() => wallMicroseconds(information)),
     followers: new CommandFollowers(configuration.nodeId, slowLog),
   };
-  return { ...named, incidents, observers: new RequestObservers(Object.values(named)) };
+  return { ...named, incidents, observers: new AllObservers(named) };
 }
 
 export class ClientServer {

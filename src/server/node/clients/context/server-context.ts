@@ -32,10 +32,10 @@ import type { NodeLog } from '../../process/node-log.js';
 import type { ClientMemory } from '../limits/client-memory.js';
 import type { ClientPause } from '../limits/client-pause.js';
 import type { WriteWindow } from '../limits/write-window.js';
+import type { AllObservers } from '../monitoring/all-observers.js';
 import type { CommandFollowers } from '../monitoring/command-followers.js';
 import type { Monitors } from '../monitoring/monitors.js';
 import type { NodeIncidents } from '../monitoring/node-incidents.js';
-import type { RequestObservers } from '../monitoring/request-observer.js';
 import type { SlowLog } from '../monitoring/slow-log.js';
 import type { UnsupportedCommands } from '../monitoring/unsupported-commands.js';
 import type { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js';
@@ -140,7 +140,7 @@ export interface ServerContext extends ClientServerOptions {
   readonly usage: Usage;
   readonly lookups: KeyLookups;
   readonly incidents: NodeIncidents;
-  readonly observers: RequestObservers;
+  readonly observers: AllObservers;
   /** Without probes. */
   clients(): Iterable<Client>;
   /** With probes, which also count against `maxclients`. */

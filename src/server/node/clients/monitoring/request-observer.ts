@@ -39,7 +39,7 @@ export interface ObservedRequest {
   readonly executed: readonly ObservedRequest[] | null;
 }
 
-/** These methods are called for every request, so they must cost next to nothing while no one looks. */
+/** `all-observers.ts` calls these methods for every request, so they must cost next to nothing while no one looks. */
 export interface RequestObserver {
   /** Also for a request that is rejected or only queued. */
   began?(request: ObservedRequest): void;
@@ -47,34 +47,4 @@ export interface RequestObserver {
   executed?(request: ObservedRequest, reply: Reply, shareMs: number): void;
   /** `blockedMs` is the part of `waitedMs` that it spent blocked, as in BLPOP. */
   answered?(request: ObservedRequest, reply: Reply, waitedMs: number, blockedMs: number): void;
-}
-
-/** Passes each request on to all observers, in their order. It uses indexes, since `for…of` allocates in code that is not optimized yet. */
-export class RequestObservers implements RequestObserver {
-  private readonly ofBegan: readonly RequestObserver[];
-  private readonly ofExecuted: readonly RequestObserver[];
-  private readonly ofAnswered: readonly RequestObserver[];
-
-  constructor(all: readonly RequestObserver[]) {
-    this.ofBegan = all.filter((each) => each.began !== undefined);
-    this.ofExecuted = all.filter((each) => each.executed !== undefined);
-    this.ofAnswered = all.filter((each) => each.answered !== undefined);
-  }
-
-  began(request: ObservedRequest): void {
-    if (!request.isObserved) return;
-    for (let at = 0; at < this.ofBegan.length; at += 1) this.ofBegan[at]?.began?.(request);
-  }
-
-  executed(request: ObservedRequest, reply: Reply, shareMs: number): void {
-    if (!request.isObserved) return;
-    for (let at = 0; at < this.ofExecuted.length; at += 1)
-      this.ofExecuted[at]?.executed?.(request, reply, shareMs);
-  }
-
-  answered(request: ObservedRequest, reply: Reply, waitedMs: number, blockedMs: number): void {
-    if (!request.isObserved) return;
-    for (let at = 0; at < this.ofAnswered.length; at += 1)
-      this.ofAnswered[at]?.answered?.(request, reply, waitedMs, blockedMs);
-  }
 }

@@ -24,6 +24,7 @@ export class SlowLog implements RequestObserver {
   private lengthMax = 128;
   private readonly entries = new Queue<SlowCommand>();
   private nextId = 0;
+  private sharedWallMs: number | null = null;
 
   get length(): number {
     return this.entries.size;
@@ -84,7 +85,7 @@ export class SlowLog implements RequestObserver {
     const { address, name } = request.client;
     this.entries.push({
       id: this.nextId,
-      timeMs: Date.now(),
+      timeMs: this.wallMs(),
       tookMs,
       words: wordsToLog(request),
       address,
@@ -92,6 +93,17 @@ export class SlowLog implements RequestObserver {
     });
     this.nextId += 1;
     this.trim();
+  }
+
+  /** Every command of a deep pipeline is slow, so those that are answered together share one reading of the clock. */
+  private wallMs(): number {
+    if (this.sharedWallMs === null) {
+      this.sharedWallMs = Date.now();
+      queueMicrotask(() => {
+        this.sharedWallMs = null;
+      });
+    }
+    return this.sharedWallMs;
   }
 
   private trim(): void {

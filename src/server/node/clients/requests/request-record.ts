@@ -41,7 +41,7 @@ export interface KnownRecord extends RequestRecord {
 /** `words` are as the client sent them, never empty. */
 export function recordOf(
   client: Client,
-  words: readonly BinaryString[],
+  words: BinaryString[],
   bytes: number,
   identity: Identity | null,
 ): RequestRecord {
@@ -50,6 +50,8 @@ export function recordOf(
   const specification = known?.specification;
   const name = specification?.name ?? sent;
   const route = known?.route ?? null;
+  // The name is looked up and compared many times. With the catalog's own string, that needs no comparison of characters.
+  if (name === sent) words[0] = name;
   return {
     client,
     words,
