@@ -4,7 +4,7 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import type { SingleCommand } from '../command.js';
 import { ownExpiry, SweptRecord } from '../commands/hashes/field-times.js';
 import type { ByteRange } from '../keyspace/key-bytes.js';
-import { isCollection, isDue, type KeyRecord } from '../keyspace/key-record.js';
+import { isCollection, isDue, type KeyRecord, type StringContent } from '../keyspace/key-record.js';
 import { DATABASE_COUNT } from '../keyspace/keyspace.js';
 import type { Change, Recorder } from './change.js';
 import type { ChangeRing } from './change-ring.js';
@@ -32,8 +32,7 @@ export class ChangeRecorder implements Recorder {
     if (!('database' in change) || change.database >= DATABASE_COUNT) return;
     if (change.kind === 'expire') this[change.isByFields ? 'sweeps' : 'expiredKeys'] += 1;
     const key = 'key' in change ? change.key : '';
-    const isString = change.kind === 'put' && !isCollection(change.record.encoding);
-    history.add(change.kind, change.database, key, isString ? change.record.string : null);
+    history.add(change.kind, change.database, key, change.kind === 'put' ? keptValue(change.record) : null);
     if (change.kind === 'swap' && change.other !== change.database)
       history.add('swap', change.other, '', null);
   }
@@ -56,6 +55,7 @@ export class ChangeRecorder implements Recorder {
     return changes;
   }
 
+  /** Only for the databases of clients. */
   replacing(database: number, key: BinaryString, old: KeyRecord | null, record: KeyRecord | null): void {
     if (record instanceof SweptRecord) {
       this.sweeps += 1;
@@ -66,7 +66,15 @@ export class ChangeRecorder implements Recorder {
     const hasExpired = old !== null && isDue(old.expiresAtMs, nowMs);
     const isNew = old === null || hasExpired;
     if (hasExpired) this.expired(database, key, old);
-    if (record !== null) this.add({ kind: 'put', database, key, record, isNew, cause, nowMs });
-    else if (!isNew) this.add({ kind: 'delete', database, key, cause, nowMs });
+    if (record !== null) {
+      // Unlike `add`, this makes no object for the most frequent change unless someone listens.
+      this.changes?.push({ kind: 'put', database, key, record, isNew, cause, nowMs });
+      this.history.add('put', database, key, keptValue(record));
+    } else if (!isNew) this.add({ kind: 'delete', database, key, cause, nowMs });
   }
+}
+
+/** The history has no contents of collections. */
+function keptValue(record: KeyRecord): StringContent | null {
+  return isCollection(record.encoding) ? null : record.string;
 }

@@ -13,12 +13,16 @@ import {
   skipEntries,
   writeEntry,
 } from './entry.js';
+import { releaseBuffer, takeBuffer } from './page-buffers.js';
 
 const OFFSET_BITS = 12;
 export const PAGE_BYTES = 1 << OFFSET_BITS;
 const OFFSET_MASK = PAGE_BYTES - 1;
-/** Room to grow, so that few insertions need a new buffer. */
-const SPARE_BYTES = 768;
+/** The least room to grow, so that few insertions need a new buffer, and the most that a page keeps. */
+const SPARE_BYTES_MIN = 512;
+const SPARE_BYTES_MAX = 1536;
+/** A page of longer entries gets no room to grow, because the next one would hardly fit. */
+const SHORT_ENTRY_BYTES_MAX = 768;
 const POOLED_SPARE_BYTES = 128;
 /** Node takes buffers of less than 4 KiB from its pool. */
 const POOLED_BYTES_MAX = 4095 - POOLED_SPARE_BYTES;
@@ -235,6 +239,7 @@ export class Page {
     const offset = this.offsetOf(middle);
     const left = new Page(owner).load(this.bytes, 0, offset, middle);
     const right = new Page(owner).load(this.bytes, offset, this.byteLength, this.size - middle);
+    this.release(owner, this.bytes);
     return (rank < middle ? [left.put(rank, put), right] : [left, right.put(rank - middle, put)]).flat();
   }
 
@@ -247,10 +252,11 @@ export class Page {
     page.byteLength = byteLength - (to - from) + gapBytes;
     page.bookmark = 0;
     const spareBytes = page.bytes.length - page.byteLength;
-    if (spareBytes < 0 || spareBytes > 2 * SPARE_BYTES) {
+    if (spareBytes < 0 || spareBytes > SPARE_BYTES_MAX) {
       page.bytes = page.allocate();
       copyBytes(bytes, 0, from, page.bytes, 0);
       copyBytes(bytes, to, byteLength, page.bytes, from + gapBytes);
+      this.release(owner, bytes);
     } else if (to < byteLength && from + gapBytes !== to) bytes.copyWithin(from + gapBytes, to, byteLength);
     return page;
   }
@@ -276,10 +282,13 @@ export class Page {
     const { byteLength, size } = this;
     if (this.isPooled && byteLength <= POOLED_BYTES_MAX)
       return Buffer.allocUnsafe(byteLength + POOLED_SPARE_BYTES);
-    const hasLongEntries = byteLength > size * SPARE_BYTES;
-    return Buffer.allocUnsafeSlow(
-      hasLongEntries ? byteLength : Math.min(byteLength + SPARE_BYTES, PAGE_BYTES),
-    );
+    if (byteLength > size * SHORT_ENTRY_BYTES_MAX) return Buffer.allocUnsafeSlow(byteLength);
+    return takeBuffer(Math.min(byteLength + SPARE_BYTES_MIN, PAGE_BYTES));
+  }
+
+  /** `owner` no longer needs these bytes of the page. Other collections may, unless the page is its own. */
+  private release(owner: Owner, bytes: Buffer): void {
+    if (owner === this.owner && !this.isPooled) releaseBuffer(bytes);
   }
 
   private offsetOf(rank: number): number {

@@ -68,9 +68,8 @@ function* hdel(execution: Execution, commandArguments: readonly BinaryString[]):
 }
 
 function* hset(execution: Execution, commandArguments: readonly BinaryString[]): LongTask<number> {
-  const [name = '', key = ''] = commandArguments;
-  if (commandArguments.length % 2 === 1) refuse(wrongArity(name.toLowerCase()));
-  const hash = editFields(execution, key);
+  if (commandArguments.length % 2 === 1) refuse(wrongArity(commandArguments[0] ?? ''));
+  const hash = editFields(execution, commandArguments[1] ?? '');
   let added = 0;
   for (let at = 2; at < commandArguments.length; at += 2) {
     if (hash.set(commandArguments[at] ?? '', commandArguments[at + 1] ?? '')) added += 1;
