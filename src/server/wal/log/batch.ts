@@ -60,13 +60,14 @@ export interface BatchPlace {
 }
 
 export function batchBytes(hardState: HardState | null, entriesBytes: number): number {
-  return BATCH_HEADER_BYTES + Buffer.byteLength(hardState?.votedFor ?? '') + entriesBytes;
+  const votedFor = hardState?.votedFor ?? null;
+  return BATCH_HEADER_BYTES + (votedFor === null ? 0 : Buffer.byteLength(votedFor)) + entriesBytes;
 }
 
 /** Writes the batch to the start of `target`, which must be large enough; returns its length. */
 export function encodeBatch(target: Buffer, batch: Batch, place: BatchPlace): number {
   const votedFor = batch.hardState?.votedFor ?? null;
-  const vote = Buffer.from(votedFor ?? '');
+  const voteBytes = votedFor === null ? 0 : target.write(votedFor, BATCH_HEADER_BYTES);
   target.set(BATCH_MAGIC, BATCH_MAGIC_OFFSET);
   target.writeUInt32LE(place.position, 12);
   target.set(place.salt, 16);
@@ -77,13 +78,12 @@ export function encodeBatch(target: Buffer, batch: Batch, place: BatchPlace): nu
     (votedFor === null ? 0 : HAS_VOTE) |
     (batch.reset === null ? 0 : IS_RESET);
   target.writeUInt8(flags, 36);
-  target.writeUInt8(vote.length, 37);
+  target.writeUInt8(voteBytes, 37);
   target.writeUInt16LE(0, 38);
   writeInteger(target, batch.hardState?.currentTerm ?? 0, 40);
   writeInteger(target, batch.reset?.index ?? 0, 48);
   writeInteger(target, batch.reset?.term ?? 0, 56);
-  target.set(vote, BATCH_HEADER_BYTES);
-  const start = BATCH_HEADER_BYTES + vote.length;
+  const start = BATCH_HEADER_BYTES + voteBytes;
   const end =
     place.version === 1
       ? start + encodeRecords(place.groupId, batch.entries).copy(target, start)

@@ -18,15 +18,18 @@ const ZEROS = Buffer.alloc(PIECE_BYTES);
 /**
  * Returns an open, durable file of `sizeBytes` zeros, whose name is not yet durable. Throws DiskFailureError.
  * If the disk is full, the file is removed: nothing relies on it yet, so the caller may retry.
+ *
+ * `isAhead`: the log continues meanwhile. The file is then synced in steps, because a batch would wait behind one long sync.
  */
 export async function preallocate(
   fileSystem: FileSystem,
   path: string,
   sizeBytes: number,
+  isAhead = false,
 ): Promise<DiskFile> {
   const file = await attempt(path, 'create', () => fileSystem.open(path, 'create'));
   try {
-    await fill(file, path, sizeBytes);
+    await fill(file, path, sizeBytes, isAhead);
     return file;
   } catch (error) {
     if (isOutOfRoom(error)) {
@@ -37,13 +40,13 @@ export async function preallocate(
   }
 }
 
-async function fill(file: DiskFile, path: string, sizeBytes: number): Promise<void> {
+async function fill(file: DiskFile, path: string, sizeBytes: number, isAhead: boolean): Promise<void> {
   for (let start = 0; start < sizeBytes; start += PIECES_AT_ONCE * PIECE_BYTES) {
     const end = Math.min(start + PIECES_AT_ONCE * PIECE_BYTES, sizeBytes);
     await attemptCallback(path, 'preallocate', (done) => writeZeros(file, start, end, done));
+    // Synced now, in the background, and not with the header when a batch is waiting for the segment.
+    if (isAhead || end === sizeBytes) await attempt(path, 'sync', () => file.sync());
   }
-  // Synced now, in the background, and not with the header when a batch is waiting for the segment.
-  await attempt(path, 'sync', () => file.sync());
 }
 
 /** Waits for all pieces even if one fails, so that the file can be closed. */

@@ -38,7 +38,7 @@ export class SpareSegment {
   prepare(): void {
     if (this.blank !== null || this.cancelRetry !== null || this.isClosed) return;
     const { onFailure, segmentBytes } = this.options;
-    const blank = prepareBlank(this.options, segmentBytes);
+    const blank = prepareBlank(this.options, segmentBytes, true);
     this.blank = blank;
     blank
       .then(
@@ -109,11 +109,15 @@ export class SpareSegment {
 
 /**
  * Each file has a name of its own, because a large one and the next regular one may be prepared at the same
- * time.
+ * time. `isAhead`: see `preallocate`.
  */
-export async function prepareBlank(options: SegmentsOptions, sizeBytes: number): Promise<Blank> {
+export async function prepareBlank(
+  options: SegmentsOptions,
+  sizeBytes: number,
+  isAhead = false,
+): Promise<Blank> {
   const { fileSystem, folder, clock } = options;
   const name = Buffer.from(clock.randomBytes(NAME_BYTES)).toString('hex');
   const path = join(folder, name + SEGMENT_SUFFIX + TEMPORARY_SUFFIX);
-  return { file: await preallocate(fileSystem, path, sizeBytes), path, sizeBytes };
+  return { file: await preallocate(fileSystem, path, sizeBytes, isAhead), path, sizeBytes };
 }

@@ -38,6 +38,18 @@ it('fills the whole file, each part once, and syncs it afterwards', async () => 
   expect([end, calls]).toEqual([SIZE_BYTES, ['sync']]);
 });
 
+it('syncs in steps while the log continues, so that no batch waits behind the whole file', async () => {
+  const { calls, fileSystem, pending } = slowDisk();
+  const filled = preallocate(fileSystem, '/segment', SIZE_BYTES, true);
+  for (const syncs of [0, 1, 2]) {
+    await expect.poll(() => pending.length).toBeGreaterThan(0);
+    expect(calls).toHaveLength(syncs);
+    for (const { done } of pending.splice(0)) done(null);
+  }
+  await filled;
+  expect(calls).toEqual(['sync', 'sync', 'sync']);
+});
+
 it('does not close the file before all writes are over, even if one has failed', async () => {
   const { calls, fileSystem, pending } = slowDisk();
   const filled = preallocate(fileSystem, '/segment', SIZE_BYTES);
