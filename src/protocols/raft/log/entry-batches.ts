@@ -6,12 +6,14 @@ import type { RaftLog } from './log.js';
 const ENTRY_OVERHEAD_BYTES = 32;
 
 export interface EntryBatch {
+  readonly from: LogIndex;
   readonly entries: readonly LogEntry[];
   readonly bytes: number;
 }
 
 export class EntryBatches {
-  private readonly cut = new Map<LogIndex, EntryBatch>();
+  /** There are a few at most, and in most turns none, so a list is cheaper than a map. */
+  private readonly cut: EntryBatch[] = [];
 
   constructor(
     private readonly log: RaftLog,
@@ -20,10 +22,9 @@ export class EntryBatches {
 
   /** The entries starting at `from`, up to the size limit of a message, but at least one if there is any. */
   at(from: LogIndex): EntryBatch {
-    const known = this.cut.get(from);
-    if (known !== undefined) return known;
+    for (const known of this.cut) if (known.from === from) return known;
     const batch = this.cutAt(from);
-    this.cut.set(from, batch);
+    this.cut.push(batch);
     return batch;
   }
 
@@ -38,6 +39,6 @@ export class EntryBatches {
       bytes += size;
       end += 1;
     }
-    return { entries: this.log.slice(from, end), bytes };
+    return { from, entries: this.log.slice(from, end), bytes };
   }
 }

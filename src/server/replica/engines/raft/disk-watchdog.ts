@@ -45,7 +45,7 @@ export class DiskWatchdog {
     invariant(bytes !== undefined, 'the disk finished a write that never began');
     this.bytes -= bytes;
     this.slowestMs = Math.max(this.limitMs - this.leftMs - bytes / BYTES_PER_MS_MIN, this.slowestMs / 2);
-    this.restartLimit();
+    if (this.pending.size > 0) this.restartLimit();
   }
 
   get isIdle(): boolean {

@@ -22,7 +22,7 @@ export interface Read {
 }
 
 interface ReadBatch {
-  readonly reads: Read[];
+  reads: readonly Read[];
   readonly startedMs: number;
   /** When confirmation was last requested; lost requests are repeated. */
   askedMs: number;
@@ -170,7 +170,10 @@ export class LinearizableReads {
   private answerAll(batch: ReadBatch): void {
     invariant(!this.unconfirmed.has(batch), 'a read is answered without a confirmation');
     invariant(batch.index <= this.ports.appliedIndex(), 'a read is answered before its index is applied');
-    this.ports.answer(batch.reads);
+    const { reads } = batch;
+    // Outdated tables of `unconfirmed` and `asked` still refer to the batch, and would keep its requests until a full garbage collection.
+    batch.reads = [];
+    this.ports.answer(reads);
   }
 
   private gaveUp(batch: ReadBatch, excuses: Excuses | undefined): boolean {
