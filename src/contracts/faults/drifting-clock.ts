@@ -13,6 +13,7 @@ export class DriftingClock {
 
   /** How much time this clock has gained; negative if it has lost some. */
   gainedMs(): number {
+    if (this.currentRate === 1) return this.anchorMs - this.anchorTrueMs;
     const trueMs = this.trueMs();
     return this.at(trueMs) - trueMs;
   }

@@ -16,8 +16,10 @@ import type { NodeOrder, StartedEndpoint, StartedProcess } from '../machine.js';
  * early saves memory and costs next to nothing.
  */
 const MEMORY_FLAGS = ['--min-semi-space-size=8', '--max-semi-space-size=8', '--initial-old-space-size=32'];
+/** Little survives in the young generation, so waiting for other threads takes longer than collecting it alone. */
+const COLLECTOR_FLAGS = ['--no-parallel-scavenge'];
 /** Warnings about the libraries of a node are of no interest to those who read its log. */
-const NODE_FLAGS = [...MEMORY_FLAGS, '--no-deprecation'];
+const NODE_FLAGS = [...MEMORY_FLAGS, ...COLLECTOR_FLAGS, '--no-deprecation'];
 /**
  * Only glibc reads these settings. Keys, logs and messages are outside the JavaScript heap. With huge pages they cause
  * fewer page faults, which are slow on virtual machines. Large buffers go back to the system when they are freed, while

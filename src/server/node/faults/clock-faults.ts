@@ -28,7 +28,7 @@ export class ClockFaults {
   }
 
   /** Monotonic milliseconds. */
-  readonly nowMs = (): number => this.clock.nowMs();
+  readonly nowMs: () => number = this.clock.nowMs;
 
   /** The time of `performance.now()` at which this clock would have shown `shownMs`, at its present speed. */
   trueTimeOf(shownMs: number): number {

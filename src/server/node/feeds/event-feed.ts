@@ -64,12 +64,9 @@ export class EventFeed {
     if (event.type === 'leaderChanged' && event.shard === undefined)
       this.lastLeader = event.leader ?? this.lastLeader;
     this.sequence += 1;
-    const placed: ClusterEvent = {
-      ...event,
-      time: this.wallMs(),
-      node: this.node,
-      sequence: this.sequence,
-    };
+    const place = { time: this.wallMs(), node: this.node, sequence: this.sequence };
+    // A busy node has an event for every tick, and V8 takes microseconds to add fields after a spread.
+    const placed: ClusterEvent = Object.assign({}, event, place);
     const kept = isSample(event) ? this.samples : this.story;
     kept.push(placed);
     if (kept.length > 2 * KEPT_EVENTS_MAX) kept.splice(0, KEPT_EVENTS_MAX);

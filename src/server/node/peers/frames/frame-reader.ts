@@ -6,7 +6,8 @@ import { InputBuffer } from '../../../../base/bytes/input-buffer.js';
 import { FRAME_LENGTH_BYTES } from './frame-codec.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
 
-const LONG_FRAME_BYTES_MIN = 256 * 1024;
+/** A longer frame always arrives in several chunks. */
+const LONG_FRAME_BYTES_MIN = 64 * 1024;
 /** Keeping a smaller chunk separately would cost more than its bytes. */
 const CHUNK_BYTES_MIN = 4096;
 
