@@ -6,7 +6,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { alternately, BenchmarkCluster, program, report, requireProgram, timed } from './harness.js';
+import { alternately, BenchmarkCluster, report, requireProgram, timed } from './harness.js';
 import { endpointGapMs, failoverMs } from './load/failover-time.js';
 import { commandsPerSecond, hasBullMq, jobsPerSecond } from './load/rates.js';
 
@@ -82,7 +82,7 @@ async function compareAll(own: BenchmarkCluster, other: BenchmarkCluster): Promi
     'memory of all nodes',
     'MB',
     'at most 1',
-    async (cluster) => (await total(cluster, 'used_memory_rss')) / 2 ** 20,
+    async (cluster) => (await cluster.total('used_memory_rss')) / 2 ** 20,
     1,
   );
   await compare('down of an idle cluster', 'ms', 'at most 1.1', downMs);
@@ -96,20 +96,8 @@ async function downMs(cluster: BenchmarkCluster): Promise<number> {
 }
 
 async function idleCpu(cluster: BenchmarkCluster): Promise<number> {
-  const cpuSeconds = async (): Promise<number> =>
-    (await total(cluster, 'used_cpu_user')) + (await total(cluster, 'used_cpu_sys'));
   await sleep(IDLE_MS);
-  const before = await cpuSeconds();
+  const before = await cluster.cpuSeconds();
   await sleep(IDLE_MS);
-  return (1e6 * ((await cpuSeconds()) - before)) / IDLE_MS;
-}
-
-/** The sum of a field of INFO over all nodes. */
-async function total(cluster: BenchmarkCluster, field: string): Promise<number> {
-  let sum = 0;
-  for (const { clientPort } of cluster.members) {
-    const info = await program('redis-cli', ['-p', String(clientPort), 'INFO', 'cpu', 'memory']);
-    sum += Number(new RegExp(`^${field}:([\\d.]+)`, 'm').exec(info)?.[1]);
-  }
-  return sum;
+  return (1e6 * ((await cluster.cpuSeconds()) - before)) / IDLE_MS;
 }

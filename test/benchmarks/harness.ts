@@ -128,6 +128,21 @@ export class BenchmarkCluster {
     return this.members.find((member) => member.id === id)?.clientPort ?? 0;
   }
 
+  /** The sum of these fields of INFO over all nodes. It needs redis-cli. */
+  async total(...fields: string[]): Promise<number> {
+    let sum = 0;
+    for (const { clientPort } of this.members) {
+      const info = await program('redis-cli', ['-p', String(clientPort), 'INFO', 'cpu', 'memory']);
+      for (const field of fields) sum += Number(new RegExp(`^${field}:([\\d.]+)`, 'm').exec(info)?.[1]);
+    }
+    return sum;
+  }
+
+  /** The processor time of all nodes since their start. */
+  cpuSeconds(): Promise<number> {
+    return this.total('used_cpu_user', 'used_cpu_sys');
+  }
+
   async events(): Promise<readonly ClusterEvent[]> {
     return JSON.parse(await this.conclave('events', '--count', '10000', '--json'));
   }
