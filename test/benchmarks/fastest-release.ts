@@ -38,7 +38,7 @@ const { positionals, values } = parseArgs({
 });
 
 for (const name of ['redis-benchmark', 'redis-cli']) requireProgram(name);
-if (positionals.length === 0) console.log(`Preparing ${RELEASE}. The first time, that takes a few minutes.`);
+if (positionals.length === 0) console.log(`The other build is ${RELEASE}. It is built first if need be.`);
 const launcher = positionals[0] ?? join(await buildRelease(RELEASE), 'bin/run.js');
 await BenchmarkCluster.run((own) => BenchmarkCluster.run((other) => compareAll(own, other), launcher));
 
