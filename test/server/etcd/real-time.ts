@@ -5,16 +5,26 @@ import { Random } from '../../../src/base/random/random.js';
 import type { Host } from '../../../src/server/replica/contract/host.js';
 import { TEST_SEED } from '../../seed.js';
 
-export const REAL_TIME = {
+const ignore = () => undefined;
+
+/** A gateway has no files and no peers, and the test drives its ticks. The compiler demands all the rest, which a slow run may need. */
+type GatewayHost = Omit<
+  Host,
+  'clusterVersion' | 'every' | 'failed' | 'fileSystem' | 'record' | 'send' | 'steps'
+>;
+
+const HOST: GatewayHost = {
   after: (delayMs: number, action: () => void) => {
     const timer = setTimeout(action, delayMs).unref();
     return () => clearTimeout(timer);
   },
   defer: setImmediate,
-  flush: () => undefined,
-  log: { warn: () => undefined },
+  flush: ignore,
+  log: { info: ignore, warn: ignore, error: ignore },
   nowMs: () => performance.now(),
   random: new Random(TEST_SEED, 'gateway').next,
   randomBytes,
   wallMs: Date.now,
-} as unknown as Host;
+};
+
+export const REAL_TIME = HOST as Host;

@@ -1,9 +1,11 @@
 /** How a client logs in to members that do not all know the same tokens. */
+
 import { expect, it, onTestFinished } from 'vitest';
 import { METHODS } from '../../../../src/contracts/etcd/messages.js';
 import { type CallFailure, failureOf } from '../../../../src/server/etcd/client/call-failure.js';
 import { EtcdClient } from '../../../../src/server/etcd/client/etcd-client.js';
 import { eventually } from '../../../eventually.js';
+import { REAL_TIME } from '../real-time.js';
 import { type ReceivedCall, respond, startServer } from './grpc-server.js';
 
 const EMPTY = Buffer.alloc(0);
@@ -22,17 +24,7 @@ async function startMember(tokens: ReadonlySet<string>): Promise<string> {
 
 function clientOf(endpoints: readonly string[]): EtcdClient {
   const access = { endpoints, prefix: '', user: 'app', password: 'secret', certificates: {} };
-  const host = {
-    after: (delayMs: number, action: () => void) => setTimeout(action, delayMs),
-    defer: setImmediate,
-    log: { warn: () => undefined },
-    nowMs: () => performance.now(),
-  };
-  const client = new EtcdClient(
-    access,
-    { id: null, save: () => undefined },
-    host as unknown as ConstructorParameters<typeof EtcdClient>[2],
-  );
+  const client = new EtcdClient(access, { id: null, save: () => undefined }, REAL_TIME);
   onTestFinished(() => client.close());
   return client;
 }

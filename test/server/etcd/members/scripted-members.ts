@@ -6,6 +6,7 @@ import type { MemberMetrics } from '../../../../src/server/etcd/client/member-me
 import type { Connection, Transport } from '../../../../src/server/etcd/client/transport.js';
 import { Members } from '../../../../src/server/etcd/members/members.js';
 import type { Host } from '../../../../src/server/replica/contract/host.js';
+import { REAL_TIME } from '../real-time.js';
 
 export const urlOf = (member: number): string => `http://m${member}:2379`;
 
@@ -33,7 +34,7 @@ export class ScriptedMembers {
     onTestFinished(() => void vi.useRealTimers());
     const after = (delayMs: number, action: () => void): unknown => setTimeout(action, delayMs);
     const defer = (action: () => void): unknown => after(0, action);
-    const host = { after, defer, log: { warn: vi.fn() }, nowMs: Date.now } as unknown as Host;
+    const host = { after, defer, log: REAL_TIME.log, nowMs: Date.now } as unknown as Host;
     const access = {
       endpoints: [1, 2, 3].slice(0, count).map(urlOf),
       prefix: '',
