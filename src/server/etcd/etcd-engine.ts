@@ -284,7 +284,12 @@ export class EtcdEngine implements EtcdNodeEngine {
           resolve(),
         );
       }, isRoutine);
-    }).then(() => answer(this.status()));
+    }).then(() => {
+      const status = this.status();
+      // A tool would take the quorum of a later term as a confirmation of the former leader.
+      const isMisleading = !isRoutine && status.quorum !== 'lost' && this.members.isOutdated;
+      answer(isMisleading ? { ...status, leader: null, quorum: 'unknown' } : status);
+    });
   }
 
   checkCertificates(): void {

@@ -53,11 +53,18 @@ export class Members {
     return this.known.isProxied;
   }
 
+  /** Whether etcd has served a call in a later term than any member has reported. */
+  get isOutdated(): boolean {
+    const servedTerm = this.client.decidedHeader?.raftTerm ?? 0;
+    const answering = this.reports.filter(({ reachable }) => reachable);
+    return answering.length > 0 && answering.every(({ term }) => term < servedTerm);
+  }
+
   /** Brings the health of the members up to date. */
   async checkHealth(isRoutine: boolean): Promise<void> {
     await this.client.health.checkAll(isRoutine);
     // A check that waited for an election proves a quorum, but not for the lost leader that the members named before.
-    if (!isRoutine) await new Promise<void>((asked) => this.askIfLeaderIsSilent(asked));
+    if (!isRoutine) await new Promise<void>((asked) => this.askIfLeaderIsDoubtful(asked));
     this.report();
   }
 
@@ -132,10 +139,11 @@ export class Members {
     return this.known.members.find((member) => member.name === name)?.id ?? null;
   }
 
-  private askIfLeaderIsSilent(done: () => void): void {
+  private askIfLeaderIsDoubtful(done: () => void): void {
     const answering = this.reports.filter(({ reachable }) => reachable);
     const names = answering.map(({ name }) => name);
-    if (answering.some(({ leader }) => leader !== null && !names.includes(leader))) this.ask(done, false);
+    const isSilent = answering.some(({ leader }) => leader !== null && !names.includes(leader));
+    if (isSilent || this.isOutdated) this.ask(done, false);
     else done();
   }
 

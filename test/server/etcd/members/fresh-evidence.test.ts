@@ -30,3 +30,23 @@ test('a check that has waited for an election does not confirm the leader that w
     const { leader, quorum } = await probe();
     expect([quorum, leader === lost]).toEqual(['confirmed', false]);
   }));
+
+test.each([
+  ['names the new leader', /^$/, { leader: 'e2', quorum: 'confirmed' }],
+  ['confirms nothing if another check uses up its time', /3/, { leader: null, quorum: 'unknown' }],
+])('after an election between the survey and a check, the status %s', (_, hanging, expected) =>
+  simulate(async (world) => {
+    const gateway = world.gateway();
+    const probe = () => new Promise<EtcdStatus>((done) => gateway.engine.probe(done));
+    await gateway.ask('SET a 1');
+    const { term } = await probe();
+    gateway.intercept = async (call) => {
+      if (!call.text.includes('keysOnly')) return call.send();
+      await world.sleep(50);
+      world.etcd.leader = 2n;
+      world.etcd.term = term + 1;
+      return hanging.test(String(call.member.id)) || call.send();
+    };
+    expect(await probe()).toMatchObject(expected);
+  }),
+);
