@@ -42,11 +42,12 @@ export async function missingRound(
   if (shards !== null) {
     return scope === 'leader' ? null : missingReads(home, record, nodes, shards, readMsOf(record, nodes));
   }
-  const leader = findLeader(nodes);
-  const asked = nodes.filter((node) => (scope !== 'leader' || node === leader) && !isVouchedFor(node, nodes));
-  const rounds = await Promise.all(
-    asked.map((node) => isConfirmed(home, record, node, readMsOf(record, nodes))),
+  // If etcd does not show its leader, a round of any member proves that there is one.
+  const first = findLeader(nodes) ?? nodes.find(({ report }) => report !== null);
+  const asked = nodes.filter(
+    (node) => node === first || (scope !== 'leader' && !isSilentMember(node, nodes)),
   );
+  const rounds = await Promise.all(asked.map((node) => isConfirmed(home, record, node, nodes)));
   const cutOff = asked.filter((_, position) => rounds[position] === false).map(({ member }) => member.id);
   if (cutOff.length === 0) return null;
   return `${cutOff.join(', ')} ${cutOff.length === 1 ? 'does' : 'do'} not reach a majority`;
@@ -70,14 +71,10 @@ export async function confirmedLeader(
       const group = shard === undefined ? undefined : shardGroups(record, nodes)[shard];
       const voters = group?.nodes ?? nodes;
       const node = findLeader(voters);
-      const term = ledReportOf(node?.report ?? null)?.term;
-      if (node !== null && isVouchedFor(node, nodes))
-        return { leader: node.member.id, term: leadershipOf(nodes.map(asSeen)).term ?? 0 };
-      if (node !== null && term !== undefined) {
+      const term = node && termLedBy(node, voters);
+      if (node !== null && term !== null) {
         const canRead = record.sharding === undefined && applyingOf(node) === null;
-        const holds = canRead
-          ? await isConfirmed(home, record, node, readMsOf(record, nodes))
-          : isFollowed(voters);
+        const holds = canRead ? await isConfirmed(home, record, node, nodes) : isFollowed(voters);
         if (holds) return { leader: node.member.id, term };
       }
       hasSeenLeader ||= node !== null;
@@ -103,13 +100,24 @@ export function isFollowed(nodes: readonly ObservedNode[]): boolean {
   return hasQuorum(nodes, following);
 }
 
-/** A member of etcd that cannot be asked needs no round, if the gateway has just made one for its report. */
-function isVouchedFor({ report }: ObservedNode, nodes: readonly ObservedNode[]): boolean {
+/** The term in which the node leads, by its own report or, for a silent member of etcd, by those of the others. Null if it does not lead. */
+function termLedBy(node: ObservedNode, nodes: readonly ObservedNode[]): number | null {
+  const own = ledReportOf(node.report);
+  if (own !== null) return own.role === 'leader' ? own.term : null;
+  const { leader, term } = leadershipOf(nodes.map(asSeen));
+  return isSilentMember(node, nodes) && leader === node.member.id ? term : null;
+}
+
+/** Whether a member of a working etcd gives the gateway no status. It may be behind a tunnel, or it may just have ended. */
+function isSilentMember({ report }: ObservedNode, nodes: readonly ObservedNode[]): boolean {
   return report === null && provenQuorum(nodes) === 'confirmed';
 }
 
 /** How long a read may take. */
-function readMsOf({ messageDelayMs = 0 }: ClusterRecord, nodes: readonly ObservedNode[]): number {
+function readMsOf(record: ClusterRecord, nodes: readonly ObservedNode[]): number {
+  // An attached etcd that has just served may be far away.
+  if (provenQuorum(nodes) === 'confirmed') return answerTimeoutMs(record);
+  const { messageDelayMs = 0 } = record;
   const hasSlowLinks = nodes.some(({ report }) =>
     report?.peers.some(({ receiving, sending }) =>
       [sending, receiving].some((link) => link === 'slow' || link === 'lossy'),
@@ -122,18 +130,19 @@ function readMsOf({ messageDelayMs = 0 }: ClusterRecord, nodes: readonly Observe
 async function isConfirmed(
   home: Home,
   record: ClusterRecord,
-  { member, report }: ObservedNode,
-  readMs: number,
+  node: ObservedNode,
+  nodes: readonly ObservedNode[],
 ): Promise<boolean> {
+  const { member, report } = node;
   const later = await withConnection(home, record, member, {}, async (connection) => {
-    const reply = await connection.call(quorumRead(record.engine), readMs);
+    const reply = await connection.call(quorumRead(record.engine), readMsOf(record, nodes));
     return reply instanceof ErrorReply
       ? null
       : nodeReport(connection, record.engine, answerTimeoutMs(record));
   }).catch(() => null);
-  if (later?.clusterId !== record.clusterId || report === null) return false;
-  const [before, after] = [ledReportOf(report), ledReportOf(later)];
-  return before?.role !== 'leader' || (after?.leader === before.leader && after.term === before.term);
+  if (later?.clusterId !== record.clusterId) return false;
+  const [term, after] = [termLedBy(node, nodes), ledReportOf(later)];
+  return term === null ? report !== null : after?.leader === member.id && after.term === term;
 }
 
 /** Null if each of `nodes` can read a key of each of `shards`, which takes a majority of that shard. Else what is missing. */
