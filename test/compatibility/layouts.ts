@@ -330,6 +330,14 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
     payload: salt,
     order: { incarnation: 3, firstOpen: 4, wantsIds: true },
   }),
+  'message forward, with a generation': encodedFrame({
+    type: 'forward',
+    requestId: 1,
+    term: 2,
+    payload: salt,
+    order: { incarnation: 3, firstOpen: 4, wantsIds: true },
+    generation: 5,
+  }),
   'message forwardReminder': encodedFrame({
     type: 'forwardReminder',
     requestId: 1,

@@ -25,6 +25,13 @@ export function greetingOf(
   ].map((words) => encodeRequest(words));
 }
 
+/** It comes first, so that a node runs nothing of a connection that is fenced. */
+export function withGeneration(greeting: readonly Buffer[], generation: number | null): readonly Buffer[] {
+  return generation === null
+    ? greeting
+    : [encodeRequest(['ENDPOINT', 'GENERATION', String(generation)]), ...greeting];
+}
+
 /** Each reply is one line. During an upgrade, it is the error of a node that does not know the command yet. */
 export class GreetingReplies {
   private line = '';

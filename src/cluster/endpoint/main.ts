@@ -5,7 +5,7 @@
 
 import { createServer, type Server, type Socket } from 'node:net';
 import { basename, dirname, resolve } from 'node:path';
-import { systemErrorCode, UserError } from '../../base/errors/user-error.js';
+import { errorMessage, systemErrorCode, UserError } from '../../base/errors/user-error.js';
 import { closeLeakedDescriptors } from '../../base/process/inherited-descriptors.js';
 import { takeSocketLock } from '../../base/process/socket-lock.js';
 import { isExposed } from '../../base/system/bind-address.js';
@@ -14,6 +14,7 @@ import { pollUntil } from '../../base/system/poll.js';
 import { IncidentFile } from '../../contracts/journal/incident-file.js';
 import { progressedAtMs, witnessCluster } from '../../contracts/liveness/cluster-witness.js';
 import { DRAIN_TIMES } from '../../contracts/liveness/draining.js';
+import { beginGeneration } from '../../contracts/liveness/generations.js';
 import { killScripts } from '../../contracts/liveness/script-files.js';
 import {
   clientPassword,
@@ -191,7 +192,21 @@ function readCluster(): ServedCluster {
     requestTimeoutMs,
     isRestarting: () => isRestartingNodes(home, name),
     progressedAtMs: (id) => progressedAtMs(home.nodeFolder(name, id)),
+    beginGeneration: tryGeneration,
   };
+}
+
+/** A full disk must not keep clients from a node that serves. */
+function tryGeneration(id: string): number | null {
+  try {
+    return beginGeneration(clusterFolder, id);
+  } catch (error) {
+    if (systemErrorCode(error) === null) throw error;
+    log(
+      `cannot fence the connections to ${id}, so their writes may take effect late: ${errorMessage(error)}`,
+    );
+    return null;
+  }
 }
 
 function log(message: string): void {

@@ -23,6 +23,8 @@ export interface ServedCluster extends ClusterIdentity {
   progressedAtMs(id: string): number;
   /** Whether a command is stopping or starting nodes. */
   isRestarting(): boolean;
+  /** See `generations.ts`. Null if the generation cannot be stored. */
+  beginGeneration(id: string): number | null;
 }
 
 /** All times are those of `performance.now()`. */

@@ -2,12 +2,11 @@
  * Passes the bytes of a client to one node and back. It never parses or keeps them, and a connection never moves to another
  * node, so no command can be repeated. The node checks the password.
  */
-import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { SLOW_MACHINE } from '../../base/progress/timeouts.js';
 import { timeouts } from '../../base/system/process-timeouts.js';
 import type { IncidentFile } from '../../contracts/journal/incident-file.js';
-import { GreetingReplies } from './greeting.js';
+import { GreetingReplies, withGeneration } from './greeting.js';
 import type { Route, Router } from './router.js';
 
 const NO_NODE = '-CLUSTERDOWN No node of the cluster accepts connections. See: conclave status\r\n';
@@ -39,7 +38,7 @@ export async function relay(
       incidents.report('outage', 'The endpoint refused a connection, because no node answered');
       return void client.resume().end(NO_NODE, () => client.destroy());
     }
-    if (await join(client, route, greeting, incidents)) return;
+    if (await join(client, route, withGeneration(greeting, route.generation), incidents)) return;
     refused.add(route);
   }
 }
@@ -47,12 +46,13 @@ export async function relay(
 /** False if the node did not accept the connection; then it has received nothing. */
 async function join(
   client: Socket,
-  { check: { address }, clients, requests }: Route,
+  { check: { address }, clients, links, requests }: Route,
   greeting: readonly Buffer[],
   incidents: IncidentFile,
 ): Promise<boolean> {
   const hidden = new GreetingReplies(greeting.length);
   const receive = (bytes: number): boolean => {
+    if (client.destroyed) return true;
     if (hidden.isDone) requests.answered(client, replies);
     if (hidden.isDone && bytes <= TEXT_BYTES_MAX)
       return send(client, client, replies.toString('latin1', 0, bytes));
@@ -66,20 +66,18 @@ async function join(
     // Returning false pauses the node until the client has caught up.
     onread: { buffer: replies, callback: receive },
   });
-  const leave = (): void => {
+  links.add(node);
+  node.on('error', () => undefined).once('close', () => links.delete(node));
+  const isConnected = await new Promise<boolean>((resolve) => {
+    node.once('connect', () => resolve(true)).once('close', () => resolve(false));
+  });
+  if (!isConnected || client.destroyed) {
     clients.delete(client);
     node.destroy();
-  };
-  client.once('close', leave);
-  node.on('error', () => undefined);
-  try {
-    await once(node, 'connect');
-  } catch {
-    client.off('close', leave);
-    leave();
     return false;
   }
   node.write(Buffer.concat(greeting));
+  client.once('close', () => node.resume().end());
   client.on('drain', () => node.resume());
   node.on('close', (hasFailed) => {
     if (client.readable) incidents.wakeReader();

@@ -6,6 +6,8 @@
  *
  * It ticks only while a request waits, a connection needs a node, or a node with clients is in doubt. A node that passes a check after a
  * request has arrived is expected to keep that waiting, as for BLPOP. Such clients and subscribers rely on the routine checks.
+ *
+ * Before a client can go on at another node, the earlier connections are fenced: see `contracts/liveness/generations.ts`.
  */
 
 import { EventEmitter, once } from 'node:events';
@@ -31,7 +33,14 @@ const RETURN_MS_MAX = 60_000;
 
 export interface Route {
   readonly check: NodeCheck;
+  /** A client that has left stays here until the node has ended its connection, because its last writes may still be running. */
   readonly clients: Set<Socket>;
+  /** The endpoint's own connections to the node, one for each client. */
+  readonly links: Set<Socket>;
+  /** The generation of new connections; null if it could not be stored. */
+  generation: number | null;
+  /** Whether the node has no connection that is not fenced. A new endpoint does not know what its predecessor has left behind. */
+  isFenced: boolean;
   /** When it last went from no client to one. */
   occupiedMs: number;
   readonly requests: OpenRequests;
@@ -56,13 +65,6 @@ function longestOccupied(routes: readonly Route[]): Route | undefined {
     .sort((one, other) => one.occupiedMs - other.occupiedMs)[0];
 }
 
-/** The client counts at once, so that those which wait with it get the same node. */
-function admit(client: Socket, route: Route): Route {
-  if (route.clients.size === 0) route.occupiedMs = performance.now();
-  route.clients.add(client);
-  return route;
-}
-
 export class Router {
   private readonly routes = new Map<string, Route>();
   private readonly news = new EventEmitter().setMaxListeners(0);
@@ -84,6 +86,7 @@ export class Router {
     const nodes = new Map(cluster.nodes.map((node) => [`${node.id} ${node.host}:${node.clientPort}`, node]));
     for (const [key, route] of this.routes) {
       if (nodes.has(key)) continue;
+      this.fence(route);
       this.disconnect(route, 'is no longer a member');
       route.check.close();
       this.routes.delete(key);
@@ -182,20 +185,37 @@ export class Router {
         // The wait ends either way: a node that stays silent, or fails while another one serves, loses its clients.
         const isLastResort = serving === undefined && isLate && this.answers(occupied);
         const isBusy = ageMs(sinceMs) > TICK_MS && this.isWorking(occupied);
-        if (occupied.check.servedMs >= sinceMs || isLastResort || isBusy) return admit(client, occupied);
+        if (occupied.check.servedMs >= sinceMs || isLastResort || isBusy) return this.admit(client, occupied);
         continue;
       }
       if (routes.some(({ check }) => check.isFirst && ageMs(check.doubtedMs) < FIRST_CHECK_MS)) continue;
       const preferred = routes.find(({ check }) => !check.isUnreachable && ageMs(check.doubtedMs) < TICK_MS);
       if (serving !== undefined) {
-        if (serving === preferred) return admit(client, serving);
+        if (serving === preferred) return this.admit(client, serving);
         preferenceEndMs = Math.min(preferenceEndMs, performance.now() + PREFERENCE_MS);
       }
       if (!isLate) continue;
       const route =
         serving ?? routes.find((one) => this.answers(one)) ?? routes.find((one) => this.isWorking(one));
-      return route === undefined ? null : admit(client, route);
+      return route === undefined ? null : this.admit(client, route);
     }
+  }
+
+  /** The client counts at once, so that those which wait with it get the same node. */
+  private admit(client: Socket, route: Route): Route {
+    for (const other of this.routes.values())
+      if (other !== route && other.clients.size === 0) this.fence(other);
+    route.generation ??= this.cluster.beginGeneration(route.check.address.id);
+    route.isFenced = false;
+    if (route.clients.size === 0) route.occupiedMs = performance.now();
+    route.clients.add(client);
+    return route;
+  }
+
+  private fence(route: Route): void {
+    if (route.isFenced) return;
+    route.generation = this.cluster.beginGeneration(route.check.address.id);
+    route.isFenced = true;
   }
 
   /** A node that answers may wait for one that is starved. While no node serves, it may also wait for the long work of its leader. */
@@ -256,6 +276,9 @@ export class Router {
         () => this.mostSlots(),
       ),
       clients: new Set(),
+      links: new Set(),
+      generation: null,
+      isFenced: false,
       occupiedMs: 0,
       // Ticks keep a fixed rhythm, so the first request after a rest waits only half a tick for its check, on average.
       requests: new OpenRequests(() => this.planTick(TICK_MS - (Date.now() % TICK_MS))),
@@ -265,9 +288,12 @@ export class Router {
     return route;
   }
 
-  private disconnect({ check, clients }: Route, reason: string): void {
+  /** A client that has closed its side by itself may want its last write done. That can happen until another client gets another node. */
+  private disconnect(route: Route, reason: string): void {
+    const { check, clients, links } = route;
+    if ([...clients].some((client) => !client.readableEnded && !client.destroyed)) this.fence(route);
     if (clients.size > 0) this.log(`${check.address.id} ${reason}; connections closed: ${clients.size}`);
-    for (const client of clients) client.destroy();
+    for (const socket of [...clients, ...links]) socket.destroy();
     clients.clear();
   }
 }

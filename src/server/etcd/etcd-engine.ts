@@ -9,7 +9,7 @@ import { type EtcdStatus, isServing } from '../../contracts/report/etcd-report.j
 import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
 import type { Answer, EtcdNodeEngine, KeyCopy } from '../replica/contract/engine.js';
 import { asReadReply, stopping } from '../replica/contract/error-replies.js';
-import type { Host } from '../replica/contract/host.js';
+import { type Host, isLeftBehind } from '../replica/contract/host.js';
 import { RequestBatcher, Turns } from '../replica/shared/batcher.js';
 import { SharedScripts } from '../replica/shared/shared-scripts.js';
 import { SlowScriptGate } from '../replica/shared/slow-script-gate.js';
@@ -377,10 +377,11 @@ export class EtcdEngine implements EtcdNodeEngine {
     place?: Place,
   ): void {
     const close = this.open.add(command, this.guard.clock.nowMs());
+    const generation = command.requester?.generation;
     const write: Write = {
       command,
       deletes,
-      isWanted,
+      isWanted: () => !isLeftBehind(this.host, this.settings.id, generation) && isWanted?.() !== false,
       place,
       answer: this.counted((reply) => {
         close(write.trial);

@@ -16,6 +16,7 @@ import {
 import { JOURNALS_FOLDER } from '../../contracts/faults/journal.js';
 import { IncidentFile } from '../../contracts/journal/incident-file.js';
 import { ClusterWitness } from '../../contracts/liveness/cluster-witness.js';
+import { Generations } from '../../contracts/liveness/generations.js';
 import { killScripts, removeScriptFiles } from '../../contracts/liveness/script-files.js';
 import { RECORDING_FOLDER } from '../../contracts/recording/recording.js';
 import { ENGINES, hasPast } from '../../contracts/report/engines.js';
@@ -111,6 +112,7 @@ export class ClusterNode {
   private readonly lifeSigns: LifeSigns;
   private readonly unsupported: UnsupportedCommands;
   private readonly interpreter: Interpreter;
+  private readonly generations: Generations;
   private lock: FolderLock | null = null;
   private etcd: EtcdProcess | null = null;
   private parts: RunningParts | null = null;
@@ -153,6 +155,7 @@ export class ClusterNode {
       mark: () => markProgress(folder),
       afterTurn: configuration.adaptiveHeartbeat ? setImmediate : undefined,
     });
+    this.generations = new Generations(join(folder, '..'));
     this.unsupported = new UnsupportedCommands(join(folder, '..', UNSUPPORTED_FILE));
     this.interpreter = createInterpreter({
       log: (level, text) => log[level]({ text }, 'a script logs'),
@@ -222,6 +225,7 @@ export class ClusterNode {
       await stopServing({ ...parts, transport, etcd, folder, isAnnounced }, configuration);
     } else await etcd?.stop(configuration.electionTimeoutMs);
     this.faults.close();
+    this.generations.close();
     onProgress(null);
     await lock?.release();
   }
@@ -268,6 +272,7 @@ export class ClusterNode {
       },
       steps,
       workContinues: this.lifeSigns.workContinues,
+      isFenced: this.generations.isFenced,
       freeMemory: () => this.collectGarbageSoon(),
       failed,
     };
@@ -418,6 +423,7 @@ export class ClusterNode {
       messages,
       log,
       killScripts: () => killScripts(join(this.folder, '..')),
+      isFenced: (generation) => this.generations.isFenced(self.id, generation),
       expectLongWork: () => this.parts?.replica.noteActivity?.(configuration.nodeId),
       faults,
       clientFaults,

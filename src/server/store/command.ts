@@ -11,8 +11,17 @@ export interface WriteId {
   readonly firstOpen: number;
 }
 
-/** What any command may have that comes from conclave's own client. */
+/** The connection from which a write has come. It is never stored. */
+export interface Requester {
+  /** Undefined unless the connection has come through the endpoint: see `contracts/liveness/generations.ts`. */
+  readonly generation: number | undefined;
+  /** Whether its client may have given the write up and gone on elsewhere. Such a write is attempted once, but never sent again. */
+  readonly hasLeft: boolean;
+}
+
+/** What a command may say of its origin. Only conclave's own client gives ids. */
 interface Identified {
+  readonly requester?: Requester | undefined;
   readonly id?: WriteId;
   /** The command itself does not run. It only selects the log in which to ask about the earlier write with this `id`. */
   readonly isInquiry?: true;

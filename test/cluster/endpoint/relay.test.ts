@@ -27,6 +27,8 @@ async function relayedClient(allowHalfOpen: boolean) {
   const route = {
     check: { address: { host: '127.0.0.1', clientPort: node.port } },
     clients: new Set(),
+    links: new Set(),
+    generation: null,
     requests: new OpenRequests(() => undefined),
   };
   const relayed = await endpoint.accepted;
@@ -36,7 +38,7 @@ async function relayedClient(allowHalfOpen: boolean) {
     [],
     new IncidentFile('/nowhere', Date.now),
   );
-  return { client, node, relayed };
+  return { client, node, relayed, route };
 }
 
 test('a client that only writes learns that its node has reset the connection', async () => {
@@ -58,4 +60,17 @@ test('what a client sends after its node has closed is dropped, and does not res
   await once(relayed, 'finish');
   expect(await new Promise((resolve) => client.write(Buffer.alloc(16 * 1024 * 1024), resolve))).toBeFalsy();
   expect(String(await once(client, 'data'))).toBe(':1\r\n');
+});
+
+test('a client that has reset its connection still counts until the node has ended its last writes', async () => {
+  const { client, node, relayed, route } = await relayedClient(false);
+  route.clients.add(relayed);
+  const link = await node.accepted;
+  client.write('SET k 1\r\n');
+  await once(link, 'data');
+  client.resetAndDestroy();
+  await once(link, 'end');
+  expect(route.clients.size).toBe(1);
+  link.end('+OK\r\n');
+  await eventually(() => expect(route.clients.size).toBe(0));
 });

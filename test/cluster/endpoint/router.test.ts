@@ -40,6 +40,9 @@ async function connected() {
     look: (name) => phase.evidence?.[name] ?? null,
   });
   const spy = vi.spyOn(timeouts, 'leftMs').mockImplementation((...given) => rule.leftMs(...given));
+  /** Each new generation, and whether the first client was still connected then. */
+  const generations: [node: string, isConnected: boolean][] = [];
+  const client = new Socket();
   const cluster = {
     ...({
       clusterId: 'c0ffee',
@@ -49,6 +52,7 @@ async function connected() {
       requestTimeoutMs: 3000,
     } as const),
     nodes: nodes.map(({ address }) => address),
+    beginGeneration: (id: string) => generations.push([id, !client.destroyed]),
     isRestarting: () => phase.isRestarting === true,
     progressedAtMs: (id: string) => (phase.evidence?.[id] === 'work' ? Date.now() : 0),
   };
@@ -59,8 +63,8 @@ async function connected() {
     vi.useRealTimers();
     await Promise.all(nodes.map((node) => node.stop()));
   });
-  const client = new Socket();
   expect((await Promise.all([router.assign(client, new Set()), pass(1000)]))[0]?.check.address.id).toBe('n1');
+  expect(generations.splice(0).map(([id]) => id)).toEqual(['n2', 'n1']);
   const staysFor = async (durationMs: number, next: Phase) => {
     phase = next;
     router.checkRoutinely();
@@ -73,7 +77,7 @@ async function connected() {
     void router.assign(new Socket(), new Set()).then((route) => given.push(route?.check.address.id ?? null));
     return given;
   };
-  return Object.assign(staysFor, { arrive });
+  return Object.assign(staysFor, { arrive, client, generations });
 }
 
 async function pass(durationMs: number): Promise<void> {
@@ -126,4 +130,22 @@ it.each<Phase>([
   expect(given).toEqual([]);
   await staysFor(500, { n1: 'serves', n2: 'refuses' });
   expect(given).toEqual(['n1']);
+});
+
+it('fences the connections to a node before it closes them, and only once', async () => {
+  const staysFor = await connected();
+  await staysFor(1300, { n1: 'is silent' });
+  const given = staysFor.arrive({ n1: 'is silent' });
+  await staysFor(500, { n1: 'is silent' });
+  expect([given, staysFor.generations]).toEqual([['n2'], [['n1', true]]]);
+});
+
+it('fences a client that has left by itself only when another one gets another node', async () => {
+  const staysFor = await connected();
+  staysFor.client.destroy();
+  await staysFor(1300, { n1: 'is silent' });
+  expect(staysFor.generations).toEqual([]);
+  const given = staysFor.arrive({ n1: 'is silent' });
+  await staysFor(500, { n1: 'is silent' });
+  expect([given, staysFor.generations]).toEqual([['n2'], [['n1', false]]]);
 });

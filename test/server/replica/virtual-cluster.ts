@@ -45,6 +45,8 @@ export class VirtualCluster extends ScriptedCluster {
   isLost = (_message: ReplicaMessage): boolean => false;
   /** Nodes whose messages are lost in both directions. */
   readonly isolated = new Set<string>();
+  /** The present generation of the endpoint's connections to each node. */
+  readonly generations = new Map<string, number>();
   /** What each node's replica was last opened with. */
   readonly hosts = new Map<string, Host>();
 
@@ -113,6 +115,7 @@ export class VirtualCluster extends ScriptedCluster {
     const host = {
       ...simulated,
       clusterVersion: () => this.clusterVersion,
+      isFenced: (node: string, generation: number) => generation < (this.generations.get(node) ?? 0),
       ...(interpreter && { interpreter }),
     };
     this.hosts.set(id, host);

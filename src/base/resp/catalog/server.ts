@@ -98,7 +98,7 @@ export const serverCommands = onNode('server', [
     arity: -3,
     flags: ['admin', 'noscript', 'no_auth', 'no_multi'],
     changesNothing: true,
-    syntax: 'CLUSTER|STANDALONE port [host]',
+    syntax: 'CLUSTER|STANDALONE|GENERATION number [host]',
     since: '0.3.0',
     summary: 'Marks a connection as one that the endpoint passes on',
   },

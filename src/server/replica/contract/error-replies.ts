@@ -90,6 +90,12 @@ export function stopping(): ErrorReply {
 
 export const WITHDRAWN = new ErrorReply('TRYAGAIN the client no longer wants the write; nothing was done');
 
+export function leftUnanswered(): ErrorReply {
+  return new ErrorReply(
+    'UNKNOWNOUTCOME the client had closed its side, so the write was not sent again; it may or may not have happened',
+  );
+}
+
 export function changesUnseen(): ErrorReply {
   return new ErrorReply('CLUSTERDOWN this node cannot watch etcd for changes; see its log. Nothing was done');
 }

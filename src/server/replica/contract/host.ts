@@ -58,10 +58,21 @@ export interface Host {
   workContinues?(): void;
   /** Knows which time must not count against a timeout. Use it through `timeouts.ts`. Left out: all time counts. */
   readonly timeouts?: Pick<Timeouts, 'isStarved' | 'leftMs' | 'noteWork' | 'start'> | undefined;
+  /** Whether the endpoint has given up its connections of this generation to `node`. Left out: there is no endpoint. */
+  readonly isFenced?: ((node: NodeId, generation: number) => boolean) | undefined;
   /** Many keys were given up, so their memory can go back to the system. */
   freeMemory?(): void;
   /** The replica cannot continue; its process must end. */
   failed(error: unknown): void;
+}
+
+/** Whether the client of a write has left it behind at `node`, so that it must not take effect any more. */
+export function isLeftBehind(
+  host: Pick<Host, 'isFenced'>,
+  node: NodeId,
+  generation: number | undefined,
+): boolean {
+  return generation !== undefined && host.isFenced?.(node, generation) === true;
 }
 
 /** Leaves room to count up within the range of exact integers in a double. */

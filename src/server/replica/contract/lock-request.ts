@@ -11,6 +11,7 @@ import {
 import type { Reply } from '../../../base/resp/reply.js';
 import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
+import type { Requester } from '../../store/command.js';
 import { parseInteger } from '../../store/commands/integers.js';
 import { SYNTAX_ERROR } from '../../store/errors.js';
 import { Refusal, refuse } from '../../store/refusal.js';
@@ -135,5 +136,5 @@ function integerIn(
 /** What an engine does for LOCK and FENCE. */
 export interface Locks {
   /** Calls `answer` exactly once. The returned function ends a wait as if its time were up. */
-  run(request: LockRequest, answer: (reply: Reply) => void): () => void;
+  run(request: LockRequest, answer: (reply: Reply) => void, requester?: Requester): () => void;
 }

@@ -24,6 +24,8 @@ export interface Forward {
   readonly count?: number;
   /** Nodes before version 5 of the peer protocol neither send nor get it. */
   readonly order?: ForwardOrder;
+  /** See `Requester`. Nodes before version 8 of the peer protocol neither send nor get it. */
+  readonly generation?: number;
 }
 
 /** What the leader needs to restore the order of forwarded writes: see `engines/raft/writes/reorder-buffer.ts`. */

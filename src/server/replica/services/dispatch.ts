@@ -8,7 +8,7 @@ import { isScriptCommand } from '../../../base/resp/catalog/scripts.js';
 import type { CommandSpecification } from '../../../base/resp/catalog/specification.js';
 import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
-import type { SingleCommand, TransactionCommand, WatchedKey } from '../../store/command.js';
+import type { Requester, SingleCommand, TransactionCommand, WatchedKey } from '../../store/command.js';
 import { commandTable } from '../../store/commands/command-table.js';
 import { databaseNumberOf } from '../../store/commands/databases.js';
 import { concernsConsumers } from '../../store/commands/streams/polls.js';
@@ -143,7 +143,7 @@ export function runLockCommand(
   locks: Locks,
   words: Words,
   answer: Answer,
-  isProbe = false,
+  client?: Requester & { readonly isProbe: boolean },
 ): (() => void) | null {
   const request = parseLockRequest(words);
   if (request instanceof ErrorReply) {
@@ -151,9 +151,11 @@ export function runLockCommand(
     return null;
   }
   let isAnswered = false;
-  const end = locks.run(request.type === 'list' ? { ...request, isProbe } : request, (reply) => {
+  const done: Answer = (reply) => {
     isAnswered = true;
     answer(reply);
-  });
+  };
+  const isProbe = client?.isProbe === true;
+  const end = locks.run(request.type === 'list' ? { ...request, isProbe } : request, done, client);
   return !isAnswered && 'waitMs' in request && (request.waitMs ?? 0) > 0 ? end : null;
 }

@@ -60,6 +60,7 @@ export interface HostOptions {
   readonly id?: string;
   readonly clusterVersion?: () => number;
   readonly expectLongWork?: () => void;
+  readonly isFenced?: (generation: number) => boolean;
   readonly limits?: Partial<NodeLimits>;
   readonly configuration?: Partial<NodeConfiguration>;
   readonly password?: string;
@@ -161,6 +162,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
       steps,
       log,
       killScripts: async () => false,
+      isFenced: options.isFenced ?? (() => false),
       expectLongWork: options.expectLongWork ?? (() => {}),
       faults,
       clientFaults,

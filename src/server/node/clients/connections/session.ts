@@ -53,6 +53,7 @@ export class Session implements Client, MemoryHolder {
   database = 0;
   stale = false;
   endpoint: Client['endpoint'] = null;
+  generation: Client['generation'] = undefined;
   shardScope: Client['shardScope'] = 'LED';
   defaultShardScope = this.shardScope;
   readonly writtenShards: Client['writtenShards'] = new Set();
@@ -127,6 +128,11 @@ export class Session implements Client, MemoryHolder {
 
   set authenticated(value: boolean) {
     this.input.authenticated = value;
+  }
+
+  /** The endpoint lets no client go on elsewhere without a fence, so its connections need no guess. */
+  get hasLeft(): boolean {
+    return this.generation === undefined && (this.inputEnded || this.isClosed);
   }
 
   get replyMode(): ReplyMode {
@@ -281,6 +287,10 @@ export class Session implements Client, MemoryHolder {
   /** Takes requests as long as they may start. */
   private pump(): void {
     if (this.isPumping || this.isClosed) return;
+    if (this.generation !== undefined && this.server.isFenced(this.generation)) {
+      this.destroy();
+      return;
+    }
     this.isPumping = true;
     this.awaitsTurn = false;
     let batchSize = QUICK_BATCH_MIN;

@@ -15,7 +15,7 @@ import type { StepFeed } from '../../../replica/contract/step-feed.js';
 import type { BlockedClients } from '../../../replica/services/blocking/blocked-clients.js';
 import type { Tracking } from '../../../replica/services/tracking/tracking.js';
 import type { NodeWatchers } from '../../../replica/services/watch/open-watchers.js';
-import type { SingleCommand, WatchedKey } from '../../../store/command.js';
+import type { Requester, SingleCommand, WatchedKey } from '../../../store/command.js';
 import type { Interpreter } from '../../../store/commands/scripts/interpreter.js';
 import type { SyncCount } from '../../../wal/files/counted-syncs.js';
 import type { ClientFaults } from '../../faults/client-faults.js';
@@ -109,6 +109,8 @@ export interface ClientServerOptions {
   readonly log: NodeLog;
   /** Ends the long scripts of the other nodes, and resolves with whether there were any. */
   killScripts(): Promise<boolean>;
+  /** Whether the endpoint has given up its connections of this generation to this node. */
+  isFenced(generation: number): boolean;
   /** Call this when a long request is arriving: the node may be busy with it for a while. */
   expectLongWork(): void;
 }
@@ -182,7 +184,7 @@ export interface ClientInterceptor {
 export type Viewer = Pick<Client, 'endpoint' | 'interceptor' | 'isTool' | 'server'>;
 
 /** One connected client, as commands see it. */
-export interface Client extends CachingClient {
+export interface Client extends CachingClient, Requester {
   readonly server: ServerContext;
   /** `host:port` of the client, and of this node's end. */
   readonly address: string;
@@ -259,6 +261,7 @@ export interface Client extends CachingClient {
     readonly port: number;
     readonly host: string | undefined;
   } | null;
+  generation: Requester['generation'];
   /** What commands without a key cover (SHARD SELECT). */
   shardScope: ShardScope;
   /** What RESET returns to. */

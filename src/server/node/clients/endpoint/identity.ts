@@ -1,13 +1,13 @@
 /** What a node says that it is. That depends on the way by which a connection has come. */
 
 import { isIP } from 'node:net';
-import { OK } from '../../../../base/resp/reply.js';
+import { OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { isAttached } from '../../../../contracts/configuration/configuration.js';
 import { isLedReport } from '../../../../contracts/report/engines.js';
 import { SYNTAX_ERROR } from '../../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
-import type { Viewer } from '../context/server-context.js';
+import type { Client, Viewer } from '../context/server-context.js';
 
 /** Whether the client is to see one Redis without cluster support. conclave's own tools need READONLY, so they see the node as it is. */
 export function isStandalone({ endpoint, isTool, server }: Viewer): boolean {
@@ -48,12 +48,13 @@ export function isMaster(client: Viewer): boolean {
 
 /**
  * ENDPOINT CLUSTER|STANDALONE port [host]: the endpoint sends it ahead of the requests of each client, so before that authenticates. It
- * changes only how the node describes itself to this connection, and outlasts RESET.
+ * changes only how the node describes itself to this connection, and outlasts RESET. So does ENDPOINT GENERATION number.
  */
 export const endpointCommand: NodeBehaviour = {
   beforeAuthentication: true,
   run: immediately((client, [, given = '', port = '', host, excess]) => {
     const mode = upperCase(given);
+    if (mode === 'GENERATION' && host === undefined) return joinGeneration(client, port);
     if ((mode !== 'CLUSTER' && mode !== 'STANDALONE') || !/^\d{1,5}$/.test(port)) return SYNTAX_ERROR;
     if (excess !== undefined || (host !== undefined && isIP(host) === 0)) return SYNTAX_ERROR;
     client.endpoint = { isStandalone: mode === 'STANDALONE', port: Number(port), host };
@@ -62,3 +63,12 @@ export const endpointCommand: NodeBehaviour = {
     return OK;
   }),
 };
+
+/** A node that was paused may accept a connection long after the endpoint has given it up. */
+function joinGeneration(client: Client, number: string): Reply {
+  if (!/^\d{1,15}$/.test(number)) return SYNTAX_ERROR;
+  client.generation = Number(number);
+  client.lastCommand = 'NULL';
+  if (client.server.isFenced(client.generation)) client.closeWhenAnswered();
+  return OK;
+}

@@ -13,7 +13,7 @@ export const lock: NodeBehaviour = {
         client.awaited = null;
         answer(reply);
       },
-      client.isProbe,
+      client,
     );
     if (end === null) return;
     client.blocked = end;

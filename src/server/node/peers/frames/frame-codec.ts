@@ -82,8 +82,11 @@ const IDENTIFIED_FORWARD_BATCH = 23;
 const FORWARD_REMINDER = 24;
 // From version 7 of the protocol.
 const IDENTITY = 25;
+// From version 8. A frame with forwarded writes follows the generation.
+const GENERATION = 26;
 
 const ORDER_PROTOCOL = 5;
+const GENERATION_PROTOCOL = 8;
 const ANNOUNCEMENT_BYTES = 3;
 /** The kinds of the frame and of the subscription, and the count. The name follows. */
 const COUNT_HEAD_BYTES = 6;
@@ -236,7 +239,11 @@ function writeContent(output: OutputBuffer, frame: ReplicaMessage, protocol: num
 }
 
 function writeForward(output: OutputBuffer, forward: Forward, protocol: number): void {
-  const { count, order, payload, requestId, term } = forward;
+  const { count, generation, order, payload, requestId, term } = forward;
+  if (generation !== undefined && protocol >= GENERATION_PROTOCOL) {
+    output.writeByte(GENERATION);
+    output.writeFloat64(generation);
+  }
   if (order === undefined || protocol < ORDER_PROTOCOL)
     output.writeByte(count === undefined ? FORWARD : FORWARD_BATCH);
   else if (order.wantsIds)
@@ -336,6 +343,8 @@ function readGroupMessage(kind: number, reader: PayloadReader): GroupMessage {
       const isBatch = kind === ORDERED_FORWARD_BATCH || kind === IDENTIFIED_FORWARD_BATCH;
       return Object.assign(readForward(reader, isBatch), { order });
     }
+    case GENERATION:
+      return readWithGeneration(reader);
     case FORWARD_REMINDER: {
       const order = readOrder(reader, true);
       const requestId = readRequestId(reader);
@@ -382,6 +391,14 @@ function readGroupMessage(kind: number, reader: PayloadReader): GroupMessage {
     default:
       throw new MalformedFrameError('unknown frame kind');
   }
+}
+
+function readWithGeneration(reader: PayloadReader): Forward {
+  const generation = readInteger(reader);
+  const kind = reader.readByte();
+  const message = kind === GENERATION ? null : readGroupMessage(kind, reader);
+  if (message?.type !== 'forward') throw new MalformedFrameError('no writes follow the generation');
+  return Object.assign(message, { generation });
 }
 
 function readForward(reader: PayloadReader, isBatch: boolean): Forward {

@@ -47,7 +47,9 @@ import {
   replyToChange,
   stopping,
   unknownOf,
+  WITHDRAWN,
 } from '../../contract/error-replies.js';
+import { isLeftBehind } from '../../contract/host.js';
 import type { Locks } from '../../contract/lock-request.js';
 import { RequestBatcher } from '../../shared/batcher.js';
 import { SharedScripts } from '../../shared/shared-scripts.js';
@@ -336,10 +338,14 @@ export class PaxosEngine implements PaxosNodeEngine {
     this.gate.enter(() => this.core.request(request, register, change), isSlow);
   }
 
-  /** Memory and time are those of this moment: both may have changed while the request waited. */
+  /**
+   * Memory and time are those of this moment: both may have changed while the request waited. So may the fence of its connection. A majority has
+   * promised the ballot by now, so whatever a client writes after a later fence has a higher one, and cannot be overwritten by this result.
+   */
   private change(state: string | null, command: SingleCommand): SingleKeyResult {
-    if (this.lacksMemoryFor(command)) return { state, reply: OUT_OF_MEMORY };
     const { host } = this.parts;
+    if (isLeftBehind(host, this.core.id, command.requester?.generation)) return { state, reply: WITHDRAWN };
+    if (this.lacksMemoryFor(command)) return { state, reply: OUT_OF_MEMORY };
     try {
       return this.machine.run(state, command, host.wallMs());
     } catch (error) {

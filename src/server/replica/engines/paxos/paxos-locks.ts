@@ -4,13 +4,15 @@
  */
 
 import type { BinaryString } from '../../../../base/resp/reply.js';
-import { singleCommand } from '../../../store/command.js';
+import { type Requester, singleCommand } from '../../../store/command.js';
 import { INTERNAL_DATABASE } from '../../../store/keyspace/keyspace.js';
 import { GroupCommand } from '../../../store/locks/handlers.js';
 import { decodeLock, FREE, type Lock } from '../../../store/locks/lock.js';
 import { GROUP_KEYS, groupKeyOf } from '../../../store/locks/lock-group.js';
 import { SingleKeyMachine, type SingleKeyResult } from '../../../store/single-key.js';
 import type { Answer } from '../../contract/engine.js';
+import { WITHDRAWN } from '../../contract/error-replies.js';
+import { isLeftBehind } from '../../contract/host.js';
 import { LeaseTimers } from '../../shared/locks/lease-timers.js';
 import { ReplicatedLocks } from '../../shared/locks/replicated-locks.js';
 import type { PaxosParts } from './paxos-parts.js';
@@ -43,7 +45,7 @@ export class PaxosLocks {
   private polledMs = 0;
 
   constructor(
-    private readonly parts: Pick<PaxosParts, 'host' | 'registers'>,
+    private readonly parts: Pick<PaxosParts, 'core' | 'host' | 'registers'>,
     private readonly decisions: LockDecisions,
   ) {
     const { host, registers } = parts;
@@ -52,7 +54,7 @@ export class PaxosLocks {
       {
         read: (words, answer, isProbe) =>
           this.decide(isProbe ? decisions.probe : decisions.read, words, answer),
-        write: (words, answer) => this.decide(decisions.write, words, answer),
+        write: (words, answer, requester) => this.decide(decisions.write, words, answer, requester),
       },
       host,
     );
@@ -89,10 +91,17 @@ export class PaxosLocks {
   }
 
   /** Leases that are over end in the same change, so none of them is granted or renewed. */
-  private decide(decide: Decide, words: readonly BinaryString[], answer: Answer): void {
+  private decide(
+    decide: Decide,
+    words: readonly BinaryString[],
+    answer: Answer,
+    requester?: Requester,
+  ): void {
+    const { core, host } = this.parts;
     const [command, name = ''] = words;
     const isAboutGroup = command === GroupCommand.List || command === GroupCommand.Floor;
     const change = (state: string | null): SingleKeyResult => {
+      if (isLeftBehind(host, core.id, requester?.generation)) return { state, reply: WITHDRAWN };
       const ending = isAboutGroup ? null : this.timers.ending(name);
       return this.run(ending === null ? state : this.run(state, ending).state, words);
     };

@@ -25,7 +25,16 @@ export interface RaftParts {
   readonly shard?: ScriptShard | undefined;
   readonly host: Pick<
     Host,
-    'after' | 'clusterVersion' | 'defer' | 'interpreter' | 'log' | 'nowMs' | 'random' | 'steps' | 'wallMs'
+    | 'after'
+    | 'clusterVersion'
+    | 'defer'
+    | 'interpreter'
+    | 'isFenced'
+    | 'log'
+    | 'nowMs'
+    | 'random'
+    | 'steps'
+    | 'wallMs'
   >;
   readonly shares: NodeShares;
   readonly turns: Pick<Turns, 'send' | 'wake'>;

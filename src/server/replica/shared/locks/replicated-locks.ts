@@ -2,7 +2,7 @@
 
 import { LOCKS_LISTED_MAX } from '../../../../base/resp/lock-limits.js';
 import { type BinaryString, ErrorReply, MapReply, OK, type Reply } from '../../../../base/resp/reply.js';
-import { singleCommand } from '../../../store/command.js';
+import { type Requester, singleCommand } from '../../../store/command.js';
 import { GroupCommand, LockCommand } from '../../../store/locks/handlers.js';
 import { decodeLock, isHeldWith, type Lock, tokenOf } from '../../../store/locks/lock.js';
 import { GROUP_KEYS } from '../../../store/locks/lock-group.js';
@@ -15,7 +15,7 @@ import { type LockWait, LockWaits, type ReadLock } from './lock-waits.js';
 
 /** Runs the commands of `store/locks/handlers.ts`, all of them linearizably. */
 export interface LockRecords {
-  write(words: readonly BinaryString[], answer: Answer): void;
+  write(words: readonly BinaryString[], answer: Answer, requester?: Requester): void;
   /** `isProbe`: as in `SingleCommand`. */
   read(words: readonly BinaryString[], answer: Answer, isProbe?: boolean): void;
 }
@@ -36,28 +36,33 @@ export class ReplicatedLocks implements Locks {
     private readonly host: Pick<Host, 'after' | 'nowMs' | 'random' | 'wallMs'>,
   ) {}
 
-  run(request: LockRequest, answer: Answer): () => void {
-    if (request.type === 'acquire') return this.acquire(request, answer);
+  run(request: LockRequest, answer: Answer, requester?: Requester): () => void {
+    if (request.type === 'acquire') return this.acquire(request, answer, requester);
     if (request.type === 'observe') return this.observe(request, answer);
-    this.runAtOnce(request, answer);
+    this.runAtOnce(request, answer, requester);
     return NO_WAIT;
   }
 
-  private runAtOnce(request: Exclude<LockRequest, AcquireRequest | ObserveRequest>, answer: Answer): void {
+  private runAtOnce(
+    request: Exclude<LockRequest, AcquireRequest | ObserveRequest>,
+    answer: Answer,
+    requester: Requester | undefined,
+  ): void {
     const { records } = this;
     const look = (name: BinaryString, replyTo: (lock: Lock) => Reply): void =>
       this.readLock(name, (lock) => answer(lock instanceof ErrorReply ? lock : replyTo(lock)));
     switch (request.type) {
       case 'renew':
-        records.write([LockCommand.Renew, request.name, request.owner, this.newStamp()], answer);
+        records.write([LockCommand.Renew, request.name, request.owner, this.newStamp()], answer, requester);
         return;
       case 'release':
-        records.write([LockCommand.Release, request.name, request.owner], answer);
+        records.write([LockCommand.Release, request.name, request.owner], answer, requester);
         return;
       case 'break':
         records.write(
           [LockCommand.Break, request.name, ...(request.token === null ? [] : [String(request.token)])],
           answer,
+          requester,
         );
         return;
       case 'info':
@@ -74,13 +79,17 @@ export class ReplicatedLocks implements Locks {
     }
   }
 
-  private acquire({ name, owner, ttlMs, value, waitMs }: AcquireRequest, answer: Answer): () => void {
+  private acquire(
+    { name, owner, ttlMs, value, waitMs }: AcquireRequest,
+    answer: Answer,
+    requester: Requester | undefined,
+  ): () => void {
     const { host, records, waits } = this;
     const stamp = this.newStamp();
     const mode = waitMs === null ? 'TRY' : 'QUEUE';
     const words = [LockCommand.Acquire, name, owner, stamp, String(ttlMs), value, mode];
     if (waitMs === null || waitMs === 0) {
-      records.write(words, answer);
+      records.write(words, answer, requester);
       return NO_WAIT;
     }
     const leaseEndMs = host.nowMs() + ttlMs;
@@ -115,10 +124,11 @@ export class ReplicatedLocks implements Locks {
     };
     const cancelTimer = host.after(waitMs, end);
     waits.add(name, wait);
-    records.write(words, (reply) => {
+    const written: Answer = (reply) => {
       isWritten = true;
       if (reply !== null || isOver) finish(reply);
-    });
+    };
+    records.write(words, written, requester);
     return end;
   }
 
@@ -176,7 +186,7 @@ export class ReplicatedLocks implements Locks {
 /** The records of a Raft group. */
 export function recordsIn(group: Pick<Engine, 'read' | 'write'>): LockRecords {
   return {
-    write: (words, answer) => group.write(singleCommand(words), answer),
+    write: (words, answer, requester) => group.write({ ...singleCommand(words), requester }, answer),
     read: (words, answer) => group.read(singleCommand(words), 'linearizable', answer),
   };
 }

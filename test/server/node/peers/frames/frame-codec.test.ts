@@ -339,6 +339,14 @@ const frames: fc.Arbitrary<ReplicaMessage> = fc.oneof(
     order: fc.oneof(fc.record({ incarnation: integer, firstOpen: integer }), orderWithIds),
   }),
   fc.record({
+    type: fc.constant('forward' as const),
+    requestId: integer,
+    term: integer,
+    payload: bytes,
+    order: orderWithIds,
+    generation: integer,
+  }),
+  fc.record({
     type: fc.constant('forwardReminder' as const),
     requestId: integer,
     term: integer,

@@ -94,14 +94,18 @@ export class ForwardedWrites {
   }
 
   /** The messages that close a gap. If its writes were given up, the batch behind it tells the leader so. */
-  repeat(leader: NodeId, { count, requestId }: ForwardGap): readonly Forward[] {
+  repeat(
+    leader: NodeId,
+    { count, requestId }: ForwardGap,
+    copyOf = (batch: WriteBatch): WriteBatch => batch,
+  ): readonly Forward[] {
     if (leader !== this.leader) return [];
     const end = requestId + count;
     const missing = this.batches.filter(
       ({ request }, at) => request >= requestId && (request < end || (at === 0 && request === end)),
     );
     for (const open of missing) open.isRepeated = true;
-    return missing.map((open) => this.messageOf(open));
+    return missing.map((open) => this.messageOf({ ...open, batch: copyOf(open.batch) }));
   }
 
   isRepeated(request: number): boolean {
@@ -185,8 +189,11 @@ export class ForwardedWrites {
     const { batch, request: requestId, term } = open;
     const { bytes, count, end, start } = batch;
     const order = this.orderOf(open);
-    return count === 1
-      ? { type: 'forward', requestId, term, order, payload: batch.payload }
-      : { type: 'forward', requestId, term, order, payload: bytes.subarray(start, end), count };
+    const { generation } = batch.waiters;
+    const message: Forward =
+      count === 1
+        ? { type: 'forward', requestId, term, order, payload: batch.payload }
+        : { type: 'forward', requestId, term, order, payload: bytes.subarray(start, end), count };
+    return generation === undefined ? message : Object.assign(message, { generation });
   }
 }

@@ -8,9 +8,9 @@ import { PayloadWriter } from '../../../../../base/bytes/payload-writer.js';
 import { ITEM_LENGTH_BYTES, readItemLength, writeItemLength } from '../../../../../base/bytes/runs.js';
 import { ErrorReply, type Reply } from '../../../../../base/resp/reply.js';
 import type { NodeId, Term } from '../../../../../protocols/consensus/types.js';
-import { writeCommand } from '../../../../store/codec/command-codec.js';
+import { encodeCommand, writeCommand } from '../../../../store/codec/command-codec.js';
 import { appendId, ID_BYTES, Trailer } from '../../../../store/codec/entry-trailer.js';
-import type { WriteCommand } from '../../../../store/command.js';
+import type { Requester, WriteCommand } from '../../../../store/command.js';
 import type { ForwardOrder } from '../../../contract/replica-message.js';
 
 /** Batches share buffers, which grow from the smaller size to the larger one. So only a single command makes a larger batch. */
@@ -36,6 +36,10 @@ export interface Waiters {
   readonly order?: ForwardOrder | undefined;
   /** For a single write: see `Engine.write`. */
   readonly isWanted: (() => boolean) | undefined;
+  /** All writes of a batch have the same generation: see `Requester`. */
+  readonly generation?: number | undefined;
+  /** Only the node that took the writes knows their connections. */
+  readonly requesterOf?: (number: number) => Requester | undefined;
 }
 
 export class WriteBatch {
@@ -55,6 +59,11 @@ export class WriteBatch {
     return this.bytes.subarray(this.start + ITEM_LENGTH_BYTES, this.end);
   }
 
+  /** The connection of its first write. */
+  get requester(): Requester | undefined {
+    return this.waiters.requesterOf?.(this.first);
+  }
+
   answerAll(reply: Reply): void {
     for (let at = 0; at < this.count; at += 1) this.waiters.answer(this.first + at, reply);
   }
@@ -65,6 +74,14 @@ export class WriteBatch {
     const start = this.skip(this.start, from);
     const end = to === this.count ? this.end : this.skip(start, to - from);
     return new WriteBatch(this.bytes, start, end, this.first + from, to - from, this.waiters);
+  }
+
+  /** A copy in which each write that `isVoid` only moves the clock, so that it keeps its number but does nothing. */
+  voiding(isVoid: (write: WriteBatch) => boolean): WriteBatch {
+    const empty = new BatchWriter().copy(encodeCommand({ kind: 'clock' }, 0), undefined, 0, this.waiters);
+    const writes = this.split().map((write) => (isVoid(write) ? empty : write));
+    const run = Buffer.concat(writes.map(({ bytes, end, start }) => bytes.subarray(start, end)));
+    return new WriteBatch(run, 0, run.length, this.first, this.count, this.waiters);
   }
 
   /** A batch for each write. */

@@ -20,7 +20,8 @@ import { encodesScripts } from '../../../../store/commands/scripts/script-entrie
 import { OUT_OF_MEMORY } from '../../../../store/errors.js';
 import { isExpanding } from '../../../../store/growth.js';
 import type { Answer } from '../../../contract/engine.js';
-import { diskIsFull, stopping, tooManyWaiting } from '../../../contract/error-replies.js';
+import { diskIsFull, stopping, tooManyWaiting, WITHDRAWN } from '../../../contract/error-replies.js';
+import { isLeftBehind } from '../../../contract/host.js';
 import type { Forward, ForwardReminder } from '../../../contract/replica-message.js';
 import { hasTimedOut } from '../../../contract/timeouts.js';
 import type { BatchingGroup } from '../../../shared/batcher.js';
@@ -120,13 +121,19 @@ export class WriteProposer {
     return role !== 'leader' || Math.min(this.pending.oldestTerm, this.unlogged.oldestTerm) < term;
   }
 
+  /** From here to the log, no write passes another. So a batch that is not fenced yet stays ahead of all that its clients send elsewhere. */
   add(batch: WriteBatch): void {
+    const { clientNode = this.core.id, generation } = batch.waiters;
+    if (isLeftBehind(this.parts.host, clientNode, generation)) {
+      batch.answerAll(WITHDRAWN);
+      return;
+    }
     this.queued.push(batch);
     this.parts.shares.batcher.add(this.group, batch.end - batch.start, batch.count);
   }
 
   /** Writes that `follower` forwards to the leader of a term. If this node is not that leader, it rejects them and does not forward them. */
-  writeForwarded(follower: NodeId, { count, order, payload, requestId, term }: Forward): void {
+  writeForwarded(follower: NodeId, { count, generation, order, payload, requestId, term }: Forward): void {
     const { host, turns } = this.parts;
     const replies = new ForwardReplies(requestId + (count ?? 1) - 1, host, (message) => {
       turns.send(follower, message);
@@ -145,6 +152,7 @@ export class WriteProposer {
       clientNode: follower,
       order,
       isWanted: undefined,
+      generation,
     };
     const batch = order?.wantsIds
       ? this.forwardedWriter.copyWithIds(payload, count, requestId, waiters, order)

@@ -9,6 +9,8 @@
  *
  * Writes take effect in the order of their arrival here. Within a term, the leader restores that order (`reorder-buffer.ts`). Later
  * writes wait while those of an earlier term are open, and a write gets no other attempt once a later one may have taken effect.
+ *
+ * A lost write is sent again only while its client waits for it. Otherwise it could land on what that client has written since.
  */
 
 import { SLOW_MACHINE } from '../../../../../base/progress/timeouts.js';
@@ -18,7 +20,12 @@ import { invariant } from '../../../../../protocols/consensus/invariant.js';
 import type { LogIndex, NodeId, Term } from '../../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../../protocols/raft/core.js';
 import { commandBytesMax } from '../../../../store/codec/command-codec.js';
-import { type ReadCommand, singleCommand, type WriteCommand } from '../../../../store/command.js';
+import {
+  type ReadCommand,
+  type Requester,
+  singleCommand,
+  type WriteCommand,
+} from '../../../../store/command.js';
 import {
   type ReceiptTable,
   replyOnRecord,
@@ -26,7 +33,13 @@ import {
 } from '../../../../store/receipts/receipt-table.js';
 import { RECEIPTS_READ, recordIn } from '../../../../store/receipts/receipts.js';
 import type { Answer } from '../../../contract/engine.js';
-import { leaderLost, overwritten, stopping, WITHDRAWN } from '../../../contract/error-replies.js';
+import {
+  leaderLost,
+  leftUnanswered,
+  overwritten,
+  stopping,
+  WITHDRAWN,
+} from '../../../contract/error-replies.js';
 import type { Host } from '../../../contract/host.js';
 import type { ForwardGap, ForwardOutcome, GroupMessage } from '../../../contract/replica-message.js';
 import { excusesUnder, hasTimedOut } from '../../../contract/timeouts.js';
@@ -75,6 +88,9 @@ export class WriteRouter {
   private readonly writer = new BatchWriter();
   /** Of the writes in `writer`. */
   private answers: Answer[] = [];
+  private requesters: (Requester | undefined)[] = [];
+  /** The numbers of the unanswered writes that were repeated as empty entries. */
+  private readonly voided = new Set<number>();
   private arrivals = 0;
   /** The number of the latest arrival that a leader may have carried out. */
   private lastDone = -1;
@@ -140,7 +156,8 @@ export class WriteRouter {
 
   /** Repeats the messages that the leader lacks. It ignores those that were only slow. */
   resend(leader: NodeId, gap: ForwardGap): void {
-    for (const message of this.forwarded.repeat(leader, gap)) this.group.send(leader, message);
+    for (const message of this.forwarded.repeat(leader, gap, (batch) => this.withoutLeft(batch)))
+      this.group.send(leader, message);
   }
 
   /** The leader's answers to forwarded writes, from the one with the number `request` on. */
@@ -241,17 +258,24 @@ export class WriteRouter {
 
   private collect(command: WriteCommand, answer: Answer, isAlone: boolean): void {
     const bytes = commandBytesMax(command);
-    if (isAlone || !this.writer.hasRoom(bytes)) this.flush();
+    const { requester } = command;
+    const isOtherGeneration = requester?.generation !== this.requesters[0]?.generation;
+    if (isAlone || isOtherGeneration || !this.writer.hasRoom(bytes)) this.flush();
     this.writer.add(command, bytes);
+    this.requesters.push(requester);
     this.answers.push(answer);
   }
 
   private takeBatch(origin: string | null, isWanted: Waiters['isWanted']): WriteBatch {
-    const { answers, arrivals: first } = this;
+    const { answers, arrivals: first, requesters, voided } = this;
     this.answers = [];
+    this.requesters = [];
     this.arrivals += answers.length;
     let singles: readonly WriteBatch[] | undefined;
     const answer: Waiters['answer'] = (number, reply) => {
+      // The reply of an empty entry is nil too.
+      if (voided.size > 0 && voided.delete(number) && reply === null)
+        return answers[number - first]?.(leftUnanswered());
       if (reply !== NOT_DONE) return answers[number - first]?.(reply);
       // This node has proposed the write as leader, and another leader's entry took its place.
       if (!this.hasReceipts) return answers[number - first]?.(overwritten());
@@ -260,14 +284,32 @@ export class WriteRouter {
       // The lost entry shares these bytes and may still be on its way to a peer, so it must not get a new time.
       this.sendAgain(new BatchWriter().copy(payload, undefined, number, waiters), this.group.self);
     };
-    const startedMs = this.group.host.nowMs();
-    const batch = this.writer.take(first, { answer, onlyInTerm: null, startedMs, origin, isWanted });
+    const batch = this.writer.take(first, {
+      answer,
+      onlyInTerm: null,
+      startedMs: this.group.host.nowMs(),
+      origin,
+      isWanted,
+      generation: requesters[0]?.generation,
+      requesterOf: (number) => requesters[number - first],
+    });
     return batch;
+  }
+
+  /** The leader needs every number to close its gap. A younger batch may only have been overtaken, so its clients have not given up yet. */
+  private withoutLeft(batch: WriteBatch): WriteBatch {
+    const { electionMs, host } = this.group;
+    if (!this.hasReceipts || host.nowMs() - batch.waiters.startedMs < electionMs) return batch;
+    return batch.voiding(({ first, requester }) => {
+      if (requester?.hasLeft) this.voided.add(first);
+      return this.voided.has(first);
+    });
   }
 
   private sendAgain(write: WriteBatch, formerLeader: NodeId): void {
     this.group.host.steps.writeSettled(write.waiters.origin, formerLeader, false);
-    this.waiting.add(write);
+    if (write.requester?.hasLeft) write.answerAll(WITHDRAWN);
+    else this.waiting.add(write);
   }
 
   /** Decides all forwarded writes. `record`, and `log` if there is one, must include an entry of a later term than theirs. */

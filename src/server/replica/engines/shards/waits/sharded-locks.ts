@@ -3,6 +3,7 @@
 import type { BinaryString, Reply } from '../../../../../base/resp/reply.js';
 import { shardOfKey } from '../../../../../contracts/shards/slots.js';
 import { invariant } from '../../../../../protocols/consensus/invariant.js';
+import type { Requester } from '../../../../store/command.js';
 import { GroupCommand } from '../../../../store/locks/handlers.js';
 import { decodeLock } from '../../../../store/locks/lock.js';
 import type { Answer, Shard } from '../../../contract/engine.js';
@@ -29,14 +30,15 @@ class ShardLocks extends ReplicatedLocks {
     );
   }
 
-  override run(request: LockRequest, answer: Answer): () => void {
-    if (!('waitMs' in request) || (request.waitMs ?? 0) === 0) return super.run(request, answer);
+  override run(request: LockRequest, answer: Answer, requester?: Requester): () => void {
+    if (!('waitMs' in request) || (request.waitMs ?? 0) === 0) return super.run(request, answer, requester);
     // Before the lock is read or written, so that no change falls between the two.
     const release = this.changes.use();
-    return super.run(request, (reply) => {
+    const done: Answer = (reply) => {
       release();
       answer(reply);
-    });
+    };
+    return super.run(request, done, requester);
   }
 }
 
@@ -48,8 +50,8 @@ export class ShardedLocks implements Locks {
     this.all = shards.map((shard) => new ShardLocks(shard, host));
   }
 
-  run(request: LockRequest, answer: Answer): () => void {
-    if ('name' in request) return this.of(request.name).run(request, answer);
+  run(request: LockRequest, answer: Answer, requester?: Requester): () => void {
+    if ('name' in request) return this.of(request.name).run(request, answer, requester);
     if (request.type === 'list') this.list(answer);
     else {
       const highest = (tokens: readonly Reply[]): void => answer(Math.max(...tokens.map(Number)));
