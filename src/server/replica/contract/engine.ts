@@ -20,6 +20,7 @@ import type { ChangeFeed } from '../../store/changes/change.js';
 import type { ReadCommand, SingleCommand, TransactionCommand, WriteCommand } from '../../store/command.js';
 import { VERSION_READ } from '../../store/commands/internal-reads.js';
 import type { Audience } from '../../store/publication.js';
+import type { ReceiptUsage } from '../../store/receipts/receipt-budget.js';
 import type { ChangeHistory } from './history.js';
 import type { Locks } from './lock-request.js';
 import type { Sightings } from './sightings.js';
@@ -87,6 +88,8 @@ interface ReplicatedMachine {
   readonly history: ChangeHistory | null;
   /** Null for an engine without data of its own. */
   readonly memory: DataMemory | null;
+  /** The receipts of all replicas on this node. Left out for an engine that keeps none. */
+  readonly receipts?: ReceiptUsage;
   /** How many keys this node has seen expire since its start. */
   readonly expiredKeys: number;
   /** Null for an engine that cannot order messages. */
@@ -104,7 +107,7 @@ interface ReplicatedMachine {
   readonly replicaCounts: ReplicaCounter | null;
   /** Opens a copy of all keys, for a backup. It contains every write that was answered before. Each shard has its own. */
   readonly copyKeys: ((answer: (copy: KeyCopy | ErrorReply) => void) => void) | null;
-  /** Writes a snapshot of this node's data now, and deletes the log that it covers. */
+  /** Writes a snapshot of this node's data now, and deletes the log that it covers. The snapshot has no value that was deleted before. */
   readonly takeSnapshot: ((answer: (taken: SnapshotReport | ErrorReply) => void) => void) | null;
   /** Accepts no new work; requests in progress are still answered. */
   stopTakingWork(): void;

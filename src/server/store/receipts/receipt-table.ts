@@ -3,11 +3,12 @@
  *
  * Whatever the table forgets, it never claims that a write was not done if it was. Each write has a _position_, which rises with the writes
  * of a sender, and which the sender knows or can bound from below. The table remembers the highest position that it has forgotten.
+ * It can also give up only a reply, and then still knows that the write was done.
  */
 import { readList, writeList } from '../../../base/bytes/composite-fields.js';
 import type { OutputBuffer } from '../../../base/bytes/output-buffer.js';
 import type { PayloadReader } from '../../../base/bytes/payload-reader.js';
-import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import { ErrorReply, type Reply, SimpleString } from '../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../base/resp/reply-size.js';
 import { decodeReply, encodeReply } from '../codec/reply-codec.js';
 import type { WriteId } from '../command.js';
@@ -16,10 +17,14 @@ import type { WriteId } from '../command.js';
 export const RECEIPT_MS = 60_000;
 export const SENDERS_MAX = 2048;
 export const KEPT_REPLY_BYTES_MAX = 4 * 1024 * 1024;
-const TABLE_BYTES_MAX = 32 * 1024 * 1024;
+export const RECEIPT_BYTES_MAX = 32 * 1024 * 1024;
+/** Giving up a shorter reply would free too little. */
+const LONG_REPLY_BYTES_MIN = 512;
+/** Making room visits all receipts, so it frees a part of the bound at once. */
+const SHRUNK_SHARE = 3 / 4;
 
 export const REPLY_NOT_KEPT = new ErrorReply(
-  `UNKNOWNOUTCOME the write was done, but its reply was lost with a node. Only replies of up to ${KEPT_REPLY_BYTES_MAX} bytes are kept`,
+  'UNKNOWNOUTCOME the write was done, but its reply was lost with a node, and the cluster has not kept it',
 );
 export const RECEIPT_EXPIRED = new ErrorReply(
   'UNKNOWNOUTCOME the cluster no longer remembers the write; it may or may not have happened',
@@ -56,11 +61,12 @@ export class ReceiptTable {
   /** The highest position that an expired record had. */
   horizon = 0;
   /** No record expires before this time. */
-  nextExpiryMs: number = Number.POSITIVE_INFINITY;
+  private nextExpiryMs: number = Number.POSITIVE_INFINITY;
   /** The sender that wrote last comes last. */
   private readonly records = new Map<number, SenderRecord>();
   private newest: SenderRecord | undefined;
-  private bytes = 0;
+  /** The size of all replies, by `replyBytesMax`. */
+  bytes = 0;
 
   /** Throws `MalformedBytesError`. */
   static read(reader: PayloadReader): ReceiptTable {
@@ -71,6 +77,7 @@ export class ReceiptTable {
       () => [reader.readFloat64(), readRecord(reader)] as const,
     )) {
       table.records.set(sender, record);
+      table.newest = record;
       table.nextExpiryMs = Math.min(table.nextExpiryMs, record.timeMs + RECEIPT_MS);
       for (const { bytes } of record.receipts) table.bytes += bytes;
     }
@@ -79,6 +86,14 @@ export class ReceiptTable {
 
   get isUnused(): boolean {
     return this.horizon === 0 && this.records.size === 0;
+  }
+
+  get isEmpty(): boolean {
+    return this.records.size === 0;
+  }
+
+  get hasValues(): boolean {
+    return [...this.records.values()].some(({ receipts }) => receipts.some(({ reply }) => hasValue(reply)));
   }
 
   recordOf(sender: number): SenderRecord {
@@ -94,6 +109,7 @@ export class ReceiptTable {
   }
 
   keep({ firstOpen, number, sender }: WriteId, position: number, reply: Reply, timeMs: number): void {
+    if (timeMs < (this.newest?.timeMs ?? 0)) this.expire(timeMs);
     const record = this.recordOf(sender);
     if (record !== this.newest) {
       this.records.delete(sender);
@@ -109,21 +125,45 @@ export class ReceiptTable {
     record.timeMs = timeMs;
     this.bytes += receipt.bytes;
     this.nextExpiryMs = Math.min(this.nextExpiryMs, timeMs + RECEIPT_MS);
-    if (this.bytes > TABLE_BYTES_MAX || this.records.size > SENDERS_MAX) this.expire(timeMs);
+    if (this.records.size > SENDERS_MAX) this.forgetSenders(() => this.records.size > SENDERS_MAX);
+    if (this.bytes > RECEIPT_BYTES_MAX) shrink([this], RECEIPT_BYTES_MAX);
   }
 
-  /** Forgets the senders that have been silent the longest, until the table is within its bounds. */
+  /** `timeMs` is the log's clock. If that was set back, the receipts would otherwise stay until it has caught up. */
   expire(timeMs: number): void {
+    if (this.newest !== undefined && this.newest.timeMs > timeMs)
+      for (const record of this.records.values()) record.timeMs = Math.min(record.timeMs, timeMs);
+    else if (timeMs < this.nextExpiryMs) return;
+    this.forgetSenders((record) => timeMs >= record.timeMs + RECEIPT_MS);
+  }
+
+  /** Forgets the senders that have been silent the longest, as long as `isDue`. */
+  forgetSenders(isDue: (record: SenderRecord) => boolean): void {
     for (const [sender, record] of this.records) {
       this.nextExpiryMs = record.timeMs + RECEIPT_MS;
-      const isFull = this.bytes > TABLE_BYTES_MAX || this.records.size > SENDERS_MAX;
-      if (!isFull && timeMs < this.nextExpiryMs) return;
+      if (!isDue(record)) return;
       this.release(record, Number.POSITIVE_INFINITY);
       this.records.delete(sender);
       this.horizon = Math.max(this.horizon, record.position);
     }
     this.newest = undefined;
     this.nextExpiryMs = Number.POSITIVE_INFINITY;
+  }
+
+  /** Gives up the replies that are due, beginning with those of the senders that have been silent the longest. */
+  forgetReplies(isDue: (receipt: Receipt) => boolean): void {
+    for (const { receipts } of this.records.values()) {
+      for (const [at, receipt] of receipts.entries()) {
+        if (!isDue(receipt)) continue;
+        const kept = receiptOf(receipt.number, REPLY_NOT_KEPT);
+        receipts[at] = kept;
+        this.bytes += kept.bytes - receipt.bytes;
+      }
+    }
+  }
+
+  forgetValues(): void {
+    this.forgetReplies(({ reply }) => hasValue(reply));
   }
 
   write(output: OutputBuffer): void {
@@ -144,6 +184,28 @@ export class ReceiptTable {
     receipts.splice(0, count);
     record.firstOpen = firstOpen;
   }
+}
+
+/** Brings the tables well below a common bound, the largest first. Long replies go before any sender is forgotten. */
+export function shrink(tables: readonly ReceiptTable[], bytesMax: number): void {
+  const largestFirst = tables.toSorted((one, other) => other.bytes - one.bytes);
+  const allowedIn = (table: ReceiptTable): number =>
+    tables.reduce((bytes, other) => (other === table ? bytes : bytes - other.bytes), SHRUNK_SHARE * bytesMax);
+  for (const table of largestFirst) {
+    const allowed = allowedIn(table);
+    table.forgetReplies(({ bytes }) => table.bytes > allowed && bytes >= LONG_REPLY_BYTES_MIN);
+  }
+  for (const table of largestFirst) {
+    const allowed = allowedIn(table);
+    table.forgetSenders(() => table.bytes > allowed);
+  }
+}
+
+/** Whether a reply may have a stored value in it, rather than only counts, statuses and errors. */
+function hasValue(reply: Reply): boolean {
+  if (Array.isArray(reply)) return reply.some(hasValue);
+  if (reply === null || reply instanceof SimpleString || reply instanceof ErrorReply) return false;
+  return typeof reply === 'string' || typeof reply === 'object';
 }
 
 /** A stored format: it is part of snapshots. */

@@ -37,6 +37,23 @@ export class Receipts {
     return new Receipts(ReceiptTable.read(reader), ReceiptTable.read(reader));
   }
 
+  get tables(): readonly ReceiptTable[] {
+    return [this.ofClients, this.ofNodes];
+  }
+
+  get bytes(): number {
+    return this.ofNodes.bytes + this.ofClients.bytes;
+  }
+
+  get isEmpty(): boolean {
+    return this.ofNodes.isEmpty && this.ofClients.isEmpty;
+  }
+
+  /** Whether a reply may have a stored value in it. */
+  get hasValues(): boolean {
+    return this.ofNodes.hasValues || this.ofClients.hasValues;
+  }
+
   /** For a snapshot; null if no write ever had an id. */
   encoded(): Buffer | null {
     if (this.ofNodes.isUnused && this.ofClients.isUnused) return null;
@@ -74,8 +91,8 @@ export class Receipts {
   }
 
   expire(timeMs: number): void {
-    if (timeMs >= this.ofNodes.nextExpiryMs) this.ofNodes.expire(timeMs);
-    if (timeMs >= this.ofClients.nextExpiryMs) this.ofClients.expire(timeMs);
+    this.ofNodes.expire(timeMs);
+    this.ofClients.expire(timeMs);
   }
 
   /** The reply to `RECEIPTS_READ`. */

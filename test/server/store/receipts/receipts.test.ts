@@ -6,8 +6,10 @@ import { NEVER_DONE, NUMBER_TOO_LOW } from '../../../../src/contracts/versions/w
 import { encodeCommand } from '../../../../src/server/store/codec/command-codec.js';
 import { SnapshotLoader } from '../../../../src/server/store/codec/snapshot-loader.js';
 import { singleCommand, type WriteCommand, type WriteId } from '../../../../src/server/store/command.js';
+import { ReceiptBudget } from '../../../../src/server/store/receipts/receipt-budget.js';
 import {
   KEPT_REPLY_BYTES_MAX,
+  RECEIPT_BYTES_MAX,
   RECEIPT_EXPIRED,
   RECEIPT_MS,
   REPLY_NOT_KEPT,
@@ -84,6 +86,19 @@ describe.each([
     expect([log.inquire(idOf(1, 10)), log.inquire(idOf(1, 12, 10))]).toMatchObject([EXPIRED, NOT_DONE]);
   });
 
+  it("a receipt expires in time after the log's clock was set back", () => {
+    const log = new Log(reloads);
+    log.nowMs += 1e8;
+    log.write(idOf(1, 10), 'INCR', 'k');
+    log.nowMs = -START_MS;
+    log.write(null, 'INCR', 'k');
+    log.nowMs = START_MS + RECEIPT_MS - 1;
+    expect(log.inquire(idOf(1, 10))).toBe(1);
+    log.nowMs += 1;
+    log.write(null, 'INCR', 'k');
+    expect(log.inquire(idOf(1, 10))).toMatchObject(EXPIRED);
+  });
+
   it('a late write is refused after the receipt of its inquiry has expired', () => {
     const log = new Log(reloads);
     log.inquire(idOf(1, 10));
@@ -110,8 +125,40 @@ it('long replies are kept only up to a bound for each, and one for all', () => {
   log.write(idOf(1, 1), 'GETDEL', 'long');
   expect(log.inquire(idOf(1, 1))).toMatchObject({ message: REPLY_NOT_KEPT.message });
   for (let sender = 2; sender <= 10; sender += 1) log.write(idOf(sender, sender), 'GETEX', 'kept', 'PERSIST');
-  expect(log.inquire(idOf(2, 2))).toMatchObject(EXPIRED);
-  expect(replyBytesMax(log.inquire(idOf(3, 3)))).toBeGreaterThan(KEPT_REPLY_BYTES_MAX - 100);
+  expect(log.inquire(idOf(2, 2))).toMatchObject({ message: REPLY_NOT_KEPT.message });
+  expect(replyBytesMax(log.inquire(idOf(10, 10)))).toBeGreaterThan(KEPT_REPLY_BYTES_MAX - 100);
+  expect(log.store.receipts.bytes).toBeLessThanOrEqual(RECEIPT_BYTES_MAX);
+});
+
+describe('the stores of a node share one bound', () => {
+  const DATA_BYTES_MAX = 400_000;
+
+  it('for which long replies make room, and not the knowledge that a write was done', () => {
+    const budget = new ReceiptBudget(DATA_BYTES_MAX);
+    const logs = [new Log(false), new Log(false), new Log(false)];
+    for (const log of logs) {
+      log.write(null, 'SETRANGE', 'long', '40000', 'x');
+      log.write(idOf(1, 1), 'INCR', 'k');
+      log.write(idOf(1, 2, 1), 'GETEX', 'long', 'PERSIST');
+      budget.note(log.store);
+    }
+    expect(logs.reduce((bytes, { store }) => bytes + store.receipts.bytes, 0)).toBe(budget.bytes);
+    expect(budget.bytes).toBeLessThan(DATA_BYTES_MAX / 4);
+    expect(logs.map((log) => log.inquire(idOf(1, 1)))).toEqual([1, 1, 1]);
+    expect(logs[0]?.inquire(idOf(1, 2, 1))).toMatchObject({ message: REPLY_NOT_KEPT.message });
+    for (const { store } of logs) budget.remove(store);
+    expect(budget.bytes).toBe(0);
+  });
+
+  it('which also holds for very many short replies', () => {
+    const budget = new ReceiptBudget(DATA_BYTES_MAX);
+    const log = new Log(false);
+    for (let number = 1; number <= 3000; number += 1) log.write(idOf(1, number, 1), 'INCR', 'k');
+    log.write(idOf(2, 4000), 'INCR', 'k');
+    budget.note(log.store);
+    expect([budget.bytes < DATA_BYTES_MAX / 4, budget.clientHorizon]).toEqual([true, 3000]);
+    expect([log.inquire(idOf(1, 5, 1)), log.inquire(idOf(2, 4000))]).toMatchObject([EXPIRED, 3001]);
+  });
 });
 
 it('a store without receipts writes a snapshot that earlier releases read', () => {

@@ -43,6 +43,8 @@ export function memoryFields({ server }: Viewer): readonly (readonly [string, st
     ['client_input_bytes_max', server.configuration.limits.inputBytesTotalMax],
     ['client_output_bytes', server.memory.outputBytes + server.memory.spooledBytes],
     ['client_output_bytes_max', server.configuration.limits.outputBytesTotalMax],
+    ['receipt_bytes', server.engine.receipts?.bytes ?? 0],
+    ['receipt_bytes_max', server.engine.receipts?.bytesMax ?? 0],
     ['used_memory_dataset', dataset],
     ['used_memory_dataset_perc', `${((100 * dataset) / used).toFixed(2)}%`],
     ['used_memory_overhead', Math.max(0, used - dataset)],

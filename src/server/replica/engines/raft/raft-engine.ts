@@ -24,6 +24,7 @@ import type { ChangeFeed } from '../../../store/changes/change.js';
 import type { ReadCommand, WriteCommand } from '../../../store/command.js';
 import { isLongRead, needsStoreAlone } from '../../../store/long-commands.js';
 import type { LongTask } from '../../../store/long-task.js';
+import type { ReceiptBudget } from '../../../store/receipts/receipt-budget.js';
 import { guardTask, requestFailed } from '../../../store/request-bugs.js';
 import type { Store } from '../../../store/store.js';
 import {
@@ -44,6 +45,7 @@ import { MemberChanges, notLeader } from './member-changes.js';
 import { RaftLocks } from './raft-locks.js';
 import type { RaftParts } from './raft-parts.js';
 import { raftStatus, type StatusSettings } from './raft-status.js';
+import { ReceiptKeeper } from './receipt-keeper.js';
 import { countedGroup, ReplicaCounts } from './replica-counts.js';
 import type { SharedMachine } from './shared-machine.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
@@ -92,6 +94,8 @@ export class RaftEngine implements RaftNodeEngine {
   readonly locks: RaftLocks;
   readonly core: RaftCore;
   readonly store: Store;
+  readonly receipts: ReceiptBudget;
+  private readonly receiptKeeper: ReceiptKeeper;
   private readonly pending: PendingWrites;
   readonly reads: LinearizableReads;
   readonly machine: SharedMachine;
@@ -119,6 +123,8 @@ export class RaftEngine implements RaftNodeEngine {
       listen: (audience) => store.listen(audience),
       catchUp: (done) => this.history.confirm((reply) => done(reply instanceof ErrorReply ? reply : null)),
     };
+    this.receipts = parts.shares.receipts;
+    this.receiptKeeper = new ReceiptKeeper(parts);
     this.clockEntries = new ClockEntries(parts);
     this.pending = new PendingWrites(settings.requestMs);
     this.router = parts.router ?? this.ownRouter();
@@ -269,6 +275,7 @@ export class RaftEngine implements RaftNodeEngine {
   }
 
   takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void {
+    this.receipts.forgetValues();
     this.parts.snapshots.take(answer);
   }
 
@@ -313,6 +320,7 @@ export class RaftEngine implements RaftNodeEngine {
     this.reads.applied(index);
     this.proposer.applied();
     this.clockEntries.applied();
+    this.receiptKeeper.changed();
   }
 
   /** A snapshot replaced the machine. */
@@ -323,6 +331,7 @@ export class RaftEngine implements RaftNodeEngine {
     this.termBegan(metadata.index, metadata.term);
     this.reads.applied(this.store.lastApplied);
     this.locks.waits.missed();
+    this.receiptKeeper.changed();
   }
 
   answerRead(read: ReadReady): void {
@@ -352,7 +361,8 @@ export class RaftEngine implements RaftNodeEngine {
 
   /** For how long neither `tick` nor the locks have anything to do, unless an input arrives. */
   get quietMs(): number {
-    return this.hasRequests ? 0 : Math.min(this.clockEntries.quietMs, this.locks.quietMs);
+    if (this.hasRequests) return 0;
+    return Math.min(this.clockEntries.quietMs, this.locks.quietMs, this.receiptKeeper.quietMs);
   }
 
   tick(): void {
@@ -365,6 +375,7 @@ export class RaftEngine implements RaftNodeEngine {
     this.reads.tick(excuses);
     this.replicaCounts.tick();
     this.memberChanges.tick();
+    this.receiptKeeper.tick();
     this.clockEntries.proposeDue();
   }
 

@@ -4,6 +4,7 @@ import type { Configuration, GroupId } from '../../../../protocols/consensus/typ
 import type { RaftCore } from '../../../../protocols/raft/core.js';
 import type { RaftOptions } from '../../../../protocols/raft/options.js';
 import type { ScriptShard } from '../../../store/commands/scripts/script-slots.js';
+import { ReceiptBudget } from '../../../store/receipts/receipt-budget.js';
 import type { Store } from '../../../store/store.js';
 import type { GroupLog } from '../../../wal/group-log.js';
 import type { Host } from '../../contract/host.js';
@@ -34,6 +35,7 @@ export interface RaftParts {
     | 'nowMs'
     | 'random'
     | 'steps'
+    | 'timeouts'
     | 'wallMs'
   >;
   readonly shares: NodeShares;
@@ -50,15 +52,21 @@ export interface NodeShares {
   /** The memory that the keys of the other groups take. */
   otherDataBytes(): number;
   readonly batcher: GroupBatcher;
+  readonly receipts: ReceiptBudget;
   /** Runs `action` ahead of the next tick if ticks are rare, together with those of the other groups. */
   aheadOfTick(action: () => void): void;
 }
 
-export function soleShares(host: Pick<Host, 'after' | 'nowMs'>, wake: () => void): NodeShares {
+export function soleShares(
+  host: Pick<Host, 'after' | 'nowMs'>,
+  wake: () => void,
+  dataBytesMax: number,
+): NodeShares {
   return {
     applyMs: () => APPLY_MS,
     otherDataBytes: () => 0,
     batcher: new GroupBatcher(host, wake, true),
+    receipts: new ReceiptBudget(dataBytesMax),
     aheadOfTick: () => {},
   };
 }

@@ -66,12 +66,12 @@ export class RaftReplica implements NodeReplica {
       () => this.driver.turn(),
       () => this.driver.collect(),
     );
-    this.shares = node?.shares ?? soleShares(host, this.turns.wake);
+    const { dataBytesMax = Number.POSITIVE_INFINITY } = settings;
+    this.shares = node?.shares ?? soleShares(host, this.turns.wake, dataBytesMax);
     const sharedMachine = new SharedMachine(store, host);
     this.keeper = this.createKeeper(sharedMachine);
     const { core, keeper, shares, turns } = this;
     const clock = new LogClock(host, store);
-    const { dataBytesMax = Number.POSITIVE_INFINITY } = settings;
     const times: EngineSettings = {
       tickMs: settings.tickMs,
       heartbeatMs: settings.raft.heartbeatTicks * settings.tickMs,
@@ -251,6 +251,7 @@ export class RaftReplica implements NodeReplica {
   stop(): void {
     this.driver.stop();
     this.barriers.stop();
+    this.engine.receipts.remove(this.engine.store);
   }
 
   async close(): Promise<void> {
@@ -304,6 +305,7 @@ export class RaftReplica implements NodeReplica {
         wal: machine.wal,
         files: machine.snapshots,
         host,
+        writeEmptyEntry: () => this.engine.write({ kind: 'clock' }, () => undefined),
         restored: (metadata) => {
           this.driver.machineReplaced();
           this.engine.restored(metadata);

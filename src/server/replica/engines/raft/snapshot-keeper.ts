@@ -47,6 +47,7 @@ export interface SnapshotKeeperParts {
   readonly host: Host;
   /** The machine was replaced; answer the requests that waited for this. */
   restored(metadata: SnapshotMetadata): void;
+  writeEmptyEntry(): void;
   readonly turns: Pick<Turns, 'wake'>;
   /** Present if the log is synced in the background. */
   readonly barriers?: Pick<Barriers, 'commit'> | undefined;
@@ -67,11 +68,14 @@ export class SnapshotKeeper {
   private loggedDamage: DamagedSnapshotError | null = null;
   /** Durable, but the log is kept for a while, for followers that are only slightly behind. */
   private uncompacted: SnapshotMetadata | null = null;
+  /** Whether the receipts in the newest snapshot may have values, which could be deleted ones. */
+  private hasValuesInReceipts: boolean;
 
   constructor(
     private readonly parts: SnapshotKeeperParts,
     private readonly snapshotLogBytes: number,
   ) {
+    this.hasValuesInReceipts = parts.store.receipts.hasValues;
     parts.files.onDamage((error) => {
       this.replaceDamaged(error).catch((failure: unknown) => parts.host.failed(failure));
     });
@@ -120,6 +124,7 @@ export class SnapshotKeeper {
   private async takeNow(): Promise<SnapshotReport | ErrorReply> {
     const { core, files, host, store, wal } = this.parts;
     const logBytesBefore = wal.bytes;
+    await this.outdateValues();
     const { lastLogIndex } = core;
     await new Promise<void>((resolve) => wal.beginSegment(resolve));
     // Older segments can be deleted once a snapshot covers all of their entries.
@@ -131,6 +136,15 @@ export class SnapshotKeeper {
       return this.refusal === null ? snapshotFailed() : snapshotNotSafe(this.refusal);
     this.compact();
     return { index: core.snapshotIndex, logBytesBefore, logBytesAfter: wal.bytes };
+  }
+
+  /** Only a later entry allows another snapshot. So the log gets an empty one if the newest has values that the store has forgotten. */
+  private async outdateValues(): Promise<void> {
+    const { core, host, store } = this.parts;
+    const isAhead = (): boolean => store.lastApplied > core.snapshotIndex;
+    if (isAhead() || !this.hasValuesInReceipts || store.receipts.hasValues) return;
+    this.parts.writeEmptyEntry();
+    await waitUntil(isAhead, READY_MS_MAX, host);
   }
 
   private get mayWrite(): boolean {
@@ -150,6 +164,7 @@ export class SnapshotKeeper {
     this.bytesSinceSnapshot = 0;
     this.busyMsAtSnapshot = this.busyMs;
     const metadata = core.snapshotMetadataAt(store.lastApplied);
+    const { hasValues } = store.receipts;
     let bytes = 0;
     const chunks = inSlices(store.snapshot('borrowed'), host, (chunkBytes) => {
       bytes += chunkBytes;
@@ -163,6 +178,7 @@ export class SnapshotKeeper {
     this.isWriting = false;
     if (!written) return false;
     this.lastSnapshotBytes = bytes;
+    this.hasValuesInReceipts = hasValues;
     this.uncompacted = metadata;
     core.snapshotTaken(metadata);
     host.record({ type: 'snapshotTaken', term: core.term, index: metadata.index, bytes });
@@ -218,6 +234,7 @@ export class SnapshotKeeper {
         const loader = new SnapshotLoader();
         this.lastSnapshotBytes = await files.read((piece) => loader.add(piece));
         store.replace(loader.finish());
+        this.hasValuesInReceipts = store.receipts.hasValues;
         this.replaceLog(metadata);
       } else core.snapshotRejected(metadata);
     } catch (error) {

@@ -2,6 +2,7 @@
 import type { ShardPlacement } from '../../../../contracts/shards/placement.js';
 import { groupOf, type ShardId } from '../../../../contracts/shards/slots.js';
 import { GROUP_ID } from '../../../../protocols/consensus/types.js';
+import { ReceiptBudget } from '../../../store/receipts/receipt-budget.js';
 import { damageRemedy } from '../../../wal/damage-remedy.js';
 import { withRemedy } from '../../../wal/errors.js';
 import { SharedLog } from '../../../wal/shared/shared-log.js';
@@ -24,6 +25,7 @@ export class NodeGroups {
   /** The memory of the keys of each shard here, as of the last tick. */
   private dataBytes: ReadonlyMap<ShardId | null, number> = new Map();
   private totalDataBytes = 0;
+  private readonly receipts: ReceiptBudget;
 
   private constructor(
     private readonly settings: ShardedSettings,
@@ -31,7 +33,9 @@ export class NodeGroups {
     readonly log: SharedLog,
     private readonly founders: ShardPlacement,
     private readonly makeCore: MakeRaftCore | undefined,
-  ) {}
+  ) {
+    this.receipts = new ReceiptBudget(settings.dataBytesMax ?? Number.POSITIVE_INFINITY);
+  }
 
   /** Throws the errors of the `wal` module. */
   static async open(
@@ -83,7 +87,10 @@ export class NodeGroups {
 
   private sharedWith(shard: ShardId | null, router: WriteRouter | null): SharedNode {
     const storage = this.log.storageOf(shard === null ? GROUP_ID : groupOf(shard));
-    const shares = this.turns.sharesOf(() => this.totalDataBytes - (this.dataBytes.get(shard) ?? 0));
+    const shares = this.turns.sharesOf({
+      otherDataBytes: () => this.totalDataBytes - (this.dataBytes.get(shard) ?? 0),
+      receipts: this.receipts,
+    });
     return { storage, shares, router };
   }
 }

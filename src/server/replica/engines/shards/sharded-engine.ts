@@ -11,6 +11,7 @@ import type { MemberChange } from '../../../../protocols/consensus/member-change
 import type { Configuration, LogEntry, LogIndex, NodeId } from '../../../../protocols/consensus/types.js';
 import type { ChangeFeed, ChangeListener } from '../../../store/changes/change.js';
 import type { ReadCommand, WriteCommand } from '../../../store/command.js';
+import type { ReceiptBudget } from '../../../store/receipts/receipt-budget.js';
 import type {
   Answer,
   DataMemory,
@@ -51,6 +52,7 @@ export class ShardedEngine implements RaftNodeEngine {
   readonly copyKeys = null;
   readonly messages: MessageSource;
   readonly locks: Locks;
+  readonly receipts: ReceiptBudget;
   readonly replicaCounts: ReplicaCounter;
   private readonly cluster: RaftNodeEngine;
 
@@ -59,6 +61,7 @@ export class ShardedEngine implements RaftNodeEngine {
     this.cluster = cluster.engine;
     this.shards = new CommandRouter(dependencies);
     this.messages = cluster.engine.messages;
+    this.receipts = cluster.engine.receipts;
     this.locks = new ShardedLocks(all, host);
     this.changes = new OwnChanges(held);
     this.relay = new MessageRelay(cluster.engine, host, requestMs);
@@ -127,6 +130,7 @@ export class ShardedEngine implements RaftNodeEngine {
   }
 
   takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void {
+    this.receipts.forgetValues();
     this.dependencies.trimmer.take(answer);
   }
 

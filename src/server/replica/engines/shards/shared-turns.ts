@@ -75,10 +75,10 @@ export class SharedTurns {
     };
   }
 
-  sharesOf(otherDataBytes: () => number): NodeShares {
+  sharesOf(memory: Pick<NodeShares, 'otherDataBytes' | 'receipts'>): NodeShares {
     return {
+      ...memory,
       applyMs: () => Math.max(this.beganMs + APPLY_MS - this.host.nowMs(), APPLY_MS_MIN),
-      otherDataBytes,
       batcher: this.batcher,
       aheadOfTick: (action) => this.soon(action),
     };

@@ -17,6 +17,9 @@ import { KEPT_REPLY_BYTES_MAX, REPLY_NOT_KEPT } from '../../receipts/receipt-tab
 import { EFFECTS_MARK } from '../internal-commands.js';
 import type { Interpreter } from './interpreter.js';
 
+/** By `replyBytesMax`, which counts 52 bytes for a number. */
+const READ_REPLY_BYTES_MAX = 256;
+
 /** Whether a command, or one in a transaction, needs the interpreter or the cache of scripts. */
 export function hasScripts(command: WriteCommand): boolean {
   if (command.kind === 'transaction') return command.commands.some(hasScripts);
@@ -63,10 +66,15 @@ export function encodeEffects(
   return encodeCommand({ kind: 'transaction', watched: [], commands: [mark, ...effects] }, 0);
 }
 
-/** The entry with the effects of a request. If the request has an id, the entry also carries its reply, which no replica could work out. */
+/**
+ * The entry with the effects of a request. If the request has an id, the entry also carries its reply, which no replica could work out.
+ * A request without effects may simply run again, so with a reply that is longer than a status or a few numbers, it gets no receipt.
+ */
 export function carryingReply(effects: Uint8Array, reply: Reply, request: Uint8Array): Uint8Array {
   if (trailerOf(request) === 0) return effects;
-  return withReply(effects, replyBytesMax(reply) > KEPT_REPLY_BYTES_MAX ? REPLY_NOT_KEPT : reply, request);
+  const bytes = replyBytesMax(reply);
+  if (bytes > READ_REPLY_BYTES_MAX && openCommand(effects).command.kind === 'clock') return effects;
+  return withReply(effects, bytes > KEPT_REPLY_BYTES_MAX ? REPLY_NOT_KEPT : reply, request);
 }
 
 /** The fingerprint of the request whose effects an entry has; null for any other entry. */

@@ -109,7 +109,7 @@ class Rig {
         clock: new LogClock(host, this.store),
         dataBytesMax,
         host,
-        shares: soleShares(host, () => undefined),
+        shares: soleShares(host, () => undefined, Number.POSITIVE_INFINITY),
         machine: new SharedMachine(this.store, host),
         snapshots: { take: () => expect.unreachable() },
         router: null,

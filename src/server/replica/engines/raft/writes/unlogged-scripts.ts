@@ -5,11 +5,12 @@
  * entry is of the same term. Otherwise no later write of that term was done either, so the script may run again without losing its place.
  *
  * A forwarding node cannot see that for itself. If it lost the reply while its next write was done, the script could not run again in its
- * order. So if that write comes before the reply has arrived, an entry with the reply goes ahead of it.
+ * order. So if that write comes before the reply has arrived, an entry with the reply goes ahead of it, unless the reply is too long for one.
  */
 import { ErrorReply, type Reply } from '../../../../../base/resp/reply.js';
 import type { LogIndex, Term } from '../../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../../protocols/raft/core.js';
+import { trailerOf } from '../../../../store/codec/entry-trailer.js';
 import type { Answer } from '../../../contract/engine.js';
 import { overwritten } from '../../../contract/error-replies.js';
 import { type BatchWriter, NOT_DONE, type WriteBatch } from './write-batch.js';
@@ -53,7 +54,7 @@ export class UnloggedScripts {
       term: this.core.term,
       nextIndex: this.core.lastLogIndex + 1,
     };
-    if (order?.wantsIds) this.unrecorded.set(order.incarnation, { write, entry });
+    if (order?.wantsIds && trailerOf(entry) !== 0) this.unrecorded.set(order.incarnation, { write, entry });
     this.unconfirmed.add(script);
     // A read of a later term is answered only after `termBegan`.
     this.confirm(origin, (confirmed) => {

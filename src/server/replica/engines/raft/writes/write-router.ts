@@ -8,7 +8,7 @@
  * node without a replica reads the receipts from one that has it.
  *
  * Writes take effect in the order of their arrival here. Within a term, the leader restores that order (`reorder-buffer.ts`). Later
- * writes wait while those of an earlier term are open, and a write gets no other attempt once a later one may have taken effect.
+ * writes wait while those of an earlier term are open, and a write gets no other attempt once a later one may have taken effect (`done-writes.ts`).
  *
  * A lost write is sent again only while its client waits for it. Otherwise it could land on what that client has written since.
  */
@@ -44,6 +44,7 @@ import type { Host } from '../../../contract/host.js';
 import type { ForwardGap, ForwardOutcome, GroupMessage } from '../../../contract/replica-message.js';
 import { excusesUnder, hasTimedOut } from '../../../contract/timeouts.js';
 import { type CommittedLog, CommittedWrites } from './committed-writes.js';
+import { DoneWrites } from './done-writes.js';
 import { ForwardedWrites } from './forwarded-writes.js';
 import { WaitingWrites } from './waiting-writes.js';
 import { BatchWriter, NOT_DONE, type Waiters, type WriteBatch } from './write-batch.js';
@@ -92,8 +93,7 @@ export class WriteRouter {
   /** The numbers of the unanswered writes that were repeated as empty entries. */
   private readonly voided = new Set<number>();
   private arrivals = 0;
-  /** The number of the latest arrival that a leader may have carried out. */
-  private lastDone = -1;
+  private readonly done = new DoneWrites();
   /** Since when a later term than that of the forwarded writes is known. */
   private supersededMs: number | null = null;
   /** Whether another node is being asked for the receipts. */
@@ -148,7 +148,7 @@ export class WriteRouter {
     this.supersededMs = null;
     group.host.steps.forwarded(batch.waiters.origin, message.requestId);
     // If this batch does not wait for the replica's own writes, as when that has left the group, they must not be sent again behind it.
-    if (group.replica()?.proposer.hasUndecidedWrites) this.noteDone(batch.first);
+    if (group.replica()?.proposer.hasUndecidedWrites) this.done.noteAny(batch.first);
     if (group.send(leader, message)) return;
     forwarded.removeNewest();
     this.waiting.add(batch);
@@ -172,7 +172,7 @@ export class WriteRouter {
       for (const [at, write] of batch.split().entries()) if (outcomes[at] === null) this.waiting.add(write);
     outcomes.forEach((outcome, at) => {
       if (outcome === null) return;
-      if (!isError(outcome.value, 'TRYAGAIN')) this.noteDone(batch.first + at);
+      if (!isError(outcome.value, 'TRYAGAIN')) this.done.note(batch, at);
       batch.waiters.answer(batch.first + at, outcome.value);
     });
     // The node that has just refused is asked again only at the next tick.
@@ -184,7 +184,7 @@ export class WriteRouter {
     if (this.waiting.isEmpty || this.isInDoubt) return;
     for (const batch of this.waiting.takeAll()) {
       if (batch.waiters.isWanted?.() === false) batch.answerAll(WITHDRAWN);
-      else if (batch.first < this.lastDone) batch.answerAll(overwritten());
+      else if (this.done.hasOvertaken(batch)) batch.answerAll(overwritten());
       else this.send(batch);
     }
   }
@@ -250,10 +250,6 @@ export class WriteRouter {
 
   private get isSuperseded(): boolean {
     return (this.group.known()?.term ?? 0) > this.forwarded.term;
-  }
-
-  private noteDone(arrival: number): void {
-    this.lastDone = Math.max(this.lastDone, arrival);
   }
 
   private collect(command: WriteCommand, answer: Answer, isAlone: boolean): void {
@@ -328,7 +324,7 @@ export class WriteRouter {
         else {
           if (!isError(reply, 'UNKNOWNOUTCOME'))
             this.group.host.steps.writeSettled(write.waiters.origin, leader, true);
-          this.noteDone(write.first);
+          this.done.note(write, 0);
           answered.push([write, reply]);
         }
       }
@@ -353,7 +349,7 @@ export class WriteRouter {
       this.forward(batch);
     } else if (this.mustWait) this.waiting.add(batch);
     else {
-      if (serving.proposer.hasUndecidedWrites) this.noteDone(batch.first);
+      if (serving.proposer.hasUndecidedWrites) this.done.noteAny(batch.first);
       serving.proposer.add(batch);
     }
   }

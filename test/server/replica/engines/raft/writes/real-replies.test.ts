@@ -67,7 +67,7 @@ it('a follower that catches up from a snapshot finds its receipts there', async 
   await cluster.pass(20);
   await cluster.lead('n3');
   await cluster.send('n3', 'SET other 1');
-  await cluster.call('n3', (engine, done) => engine.takeSnapshot?.(() => done(null)));
+  await cluster.call('n3', (_, done) => cluster.node('n3').raft?.keeper.take(() => done(null)));
   // A restarted leader has no entries from before its snapshot.
   for (const id of ['n1', 'n3']) cluster.node(id).kill();
   for (const id of ['n1', 'n3']) cluster.node(id).deploy();
@@ -110,6 +110,32 @@ describe('a script that has only read', () => {
     await cluster.until(() => read.length + write.length === 2);
     expect([read, write]).toEqual([['none'], [1]]);
   });
+
+  it.each([
+    ['another', ['x'.repeat(999), 1]],
+    ['its own', [expect.stringContaining('TRYAGAIN the leader changed'), 1]],
+  ])(
+    'has no long reply in the log, and keeps its place before a write of %s connection',
+    async (whose, replies) => {
+      const cluster = await start();
+      await cluster.send('n1', `SET long ${'x'.repeat(999)}`);
+      const { lastLogIndex } = engineOf(cluster, 'n1').status();
+      const requester = { generation: undefined, hasLeft: false };
+      cluster.isLost = isAnswer;
+      const got = cluster.post(
+        'n2',
+        { ...script(READ, 'long'), requester },
+        { ...single('INCR k'), requester: whose === 'its own' ? requester : { ...requester } },
+      );
+      await cluster.pass(20);
+      const entries = engineOf(cluster, 'n3').log(lastLogIndex + 1, 10);
+      expect(entries.map(({ dataBytes }) => dataBytes < 100)).toEqual([true, true]);
+      cluster.node('n1').kill();
+      cluster.isLost = () => false;
+      await cluster.until(() => Object.keys(got).length === 2);
+      expect(got).toEqual(replies);
+    },
+  );
 
   it('runs again if its deposed leader has seen old keys', async () => {
     const cluster = await start();
