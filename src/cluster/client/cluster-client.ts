@@ -1,17 +1,11 @@
 /**
  * Runs commands on any live node of a cluster. A command is sent to another node only if it certainly had no
  * effect on the first, so nothing ever happens twice. Under Raft, another node can tell: see `identified-writes.ts`.
+ * Commands take effect in the order of the calls: see `call-order.ts`.
  */
 
-import { setMaxListeners } from 'node:events';
-import { delaysOf } from '../../base/progress/timeouts.js';
 import { blockingMsOf } from '../../base/resp/blocking-time.js';
-import { describedCommand } from '../../base/resp/catalog/catalog.js';
-import { keysOf } from '../../base/resp/catalog/command-keys.js';
-import { changesNothing, readsKeys } from '../../base/resp/catalog/read-commands.js';
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../base/resp/reply.js';
-import { unlessExplicit } from '../../base/system/process-timeouts.js';
-import { TOOL_NAME } from '../../contracts/faults/tool-commands.js';
 import { shardOfKey } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import type { ChangesRequest, KeyChange } from '../api/changes.js';
@@ -25,35 +19,20 @@ import {
 } from '../api/connection-commands.js';
 import type { CallOptions, CallWatcher, Following, Outcome } from '../api/keys.js';
 import { type ApplicationNode, findApplicationNode } from './application-node.js';
-import { connectToAny } from './connect-to-any.js';
-import {
-  Attempt,
-  type ClusterClientOptions,
-  clientClosed,
-  databaseOf,
-  handshakeOf,
-  resultOf,
-  settlesWithin,
-} from './failover.js';
+import { callOf, firstKeyOf } from './call-kinds.js';
+import { Call, CallOrder } from './call-order.js';
+import { ClientConnections } from './client-connections.js';
+import { Attempt, type ClusterClientOptions, databaseOf, resultOf, settlesWithin } from './failover.js';
 import { followCommand } from './follow-command.js';
 import { IdentifiedWrites, LostWrite } from './identified-writes.js';
 import type { NodeConnection } from './node-connection.js';
-import { quorumRead } from './quorum-read.js';
+import { QuorumCheck } from './quorum-check.js';
 import { clusterError, refusedBy } from './translate-errors.js';
 import { watchChanges } from './watch/watch-changes.js';
 
-/** After this long without data on a connection, its node may have been paused. */
-const SILENT_MS_MAX = 1000;
-/**
- * How long such a node may take to answer a PING, and any node to answer a read, before another node is
- * tried.
- */
-const PROBE_MS_MAX = 200;
+/** How long a node may take to answer a read before another node is tried. */
 const READ_HEDGE_MS = 1000;
 const OTHER_NODE_MS_MAX = 1000;
-
-/** For the round trip to the node on a busy machine. */
-const PATIENCE_MARGIN_MS = 300;
 
 /** The endpoint and the nodes may each take this share of a command's time to say where the application is. */
 const SEARCH_SHARE = 1 / 3;
@@ -64,34 +43,34 @@ const SEARCH_PAUSE_MS = 250;
 /** The longest delay of a timer: 24 days. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
+interface Request extends CallOptions {
+  readonly command: readonly BinaryString[];
+  readonly attempt: Attempt;
+}
+
 export class ClusterClient {
   /** Null: calls are not watched. */
   watcher: CallWatcher | null = null;
-  private connection: NodeConnection | null = null;
-  /** Connections that accept no more calls, and close once the pending ones are answered. */
-  private retired: NodeConnection[] = [];
-  /** Resolves once the attempt to connect has ended, in whichever way; null if there is none. */
-  private opening: Promise<void> | null = null;
-  /** The version of the settings that each connection has. One with an older version gets no more commands. */
-  private readonly versions = new WeakMap<NodeConnection, number | undefined>();
-  private readonly closing = new AbortController();
+  private readonly connections: ClientConnections;
   private readonly writes: IdentifiedWrites;
+  private readonly order = new CallOrder();
+  private readonly quorum: QuorumCheck;
   private searchedMs = Number.NEGATIVE_INFINITY;
 
   /** Connects on the first command. */
   constructor(private readonly options: ClusterClientOptions) {
-    // Calls that start at the same time may all connect. Node.js would warn of more than ten listeners.
-    setMaxListeners(0, this.closing.signal);
+    this.connections = new ClientConnections(options);
+    this.quorum = new QuorumCheck(options);
     this.writes = new IdentifiedWrites(
       options.members,
-      (nodes, timeoutMs) => this.open(new Attempt(options.members, timeoutMs), nodes),
-      this.closing.signal,
+      (nodes, timeoutMs) => this.connections.open(new Attempt(options.members, timeoutMs), nodes),
+      this.connections.closed,
     );
   }
 
   /** The node that received the last command, while its connection is open. */
   get connectedTo(): NodeAddress | null {
-    return this.connection?.isOpen === true ? this.connection.address : null;
+    return this.connections.current?.isOpen === true ? this.connections.current.address : null;
   }
 
   /**
@@ -104,49 +83,145 @@ export class ClusterClient {
   ): Promise<Reply> {
     if (isBound && this.connectedTo === null) throw connectionGone();
     if (!isBound && isScriptKill(commandArguments) && (await this.options.killScripts?.())) return OK;
-    // RESET must clear the settings even if no node accepts them any more.
-    if (isReset(commandArguments)) this.options.settings?.reset();
     const attempt = new Attempt(this.options.members, this.options.timeoutMs);
     const joined =
       !isBound && this.needsSearch(commandArguments) ? await this.joinApplication(attempt) : null;
-    for (;;) {
-      const isJoined = joined !== null && joined === this.usable(attempt);
-      const connection = isJoined ? joined : await this.connect(attempt, isBound);
+    const request = { command: commandArguments, attempt, isBound, transaction };
+    // A bound call has only one way, and is never repeated.
+    if (!isBound)
+      return this.inOrder(this.callOf(commandArguments), (call) => this.tryNodes(request, call, joined));
+    this.clearSettingsFor(request);
+    const outcome = await this.send(request, await this.connections.connect(attempt, true));
+    if (outcome instanceof ClientError) throw outcome;
+    return outcome;
+  }
+
+  /** Runs a write that has a connection of its own, after all earlier calls and before all later ones. */
+  alone<Result>(write: () => Promise<Result>): Promise<Result> {
+    return this.inOrder(new Call('alone', () => null), async (call) => {
+      const attempt = new Attempt(this.options.members, this.options.timeoutMs);
+      do await this.awaitTurn(call, attempt);
+      while (!this.order.start(call));
+      return write();
+    });
+  }
+
+  private async inOrder<Result>(call: Call, work: (call: Call) => Promise<Result>): Promise<Result> {
+    try {
+      const result = await work(call);
+      this.order.end(call, 'succeeded');
+      return result;
+    } catch (error) {
+      this.order.end(
+        call,
+        error instanceof ClientError && error.code !== 'UNKNOWN_OUTCOME' ? 'refused' : 'unknown',
+      );
+      throw error;
+    }
+  }
+
+  /** RESET must clear the settings even if no node accepts them any more. */
+  private clearSettingsFor({ command }: Request): void {
+    if (isReset(command)) this.options.settings?.reset();
+  }
+
+  private callOf(command: readonly BinaryString[]): Call {
+    const { cluster, runsRaft, sharding } = this.options;
+    return callOf(
+      command,
+      () => sharding ?? (runsRaft === true || cluster?.().engine === 'raft' ? 'one log' : 'by key'),
+    );
+  }
+
+  /** Sends the command to one node after another, until it has an answer or must not be sent again. */
+  private async tryNodes(request: Request, call: Call, joined: NodeConnection | null): Promise<Reply> {
+    const { attempt } = request;
+    for (let turn = this.awaitTurn(call, attempt); ; ) {
+      await turn;
+      this.clearSettingsFor(request);
+      const isJoined = joined !== null && joined === this.connections.usable(attempt);
+      const connection = isJoined ? joined : await this.connections.connect(attempt, false);
       const askedAt = performance.now();
-      const ask = (): Promise<Reply | ClientError> =>
-        this.writes.carryOut({
-          connection,
-          command: commandArguments,
-          transaction,
-          isBound,
-          attempt,
-          watcher: this.watcher,
-          send: (words) => this.ask(connection, commandArguments, attempt, words),
-          abandon: () => {
-            if (this.connection === connection) this.retire();
-          },
-        });
-      const askOther = (): Promise<Reply | ClientError | null> =>
-        this.askOther(connection, commandArguments, attempt);
-      const mayAskOther = !isBound && readsKeys(commandArguments) && blockingMsOf(commandArguments) === 0;
-      const failure = isBound ? null : await this.quorumFailure(connection, commandArguments, attempt);
-      const outcome =
-        failure ?? (mayAskOther ? await firstAnswer(ask(), READ_HEDGE_MS, askOther) : await ask());
-      if (!(outcome instanceof ClientError)) return outcome;
-      // A node that does not answer may be paused: the next call connects to another one.
-      if (!answered(outcome) && this.connection === connection) this.retire();
-      const { sharding } = this.options;
-      const key = firstKeyOf(commandArguments);
-      if (sharding && key !== undefined) outcome.shard ??= shardOfKey(key, sharding.shards);
-      if (isBound) throw outcome;
-      if (outcome.code === 'OVERLOADED') await attempt.backOff(outcome);
-      else
+      const outcome = await this.tryNode(request, call, connection);
+      if (outcome !== undefined && !(outcome instanceof ClientError)) return outcome;
+      if (outcome !== undefined && outcome.code !== 'OVERLOADED')
         attempt.refused(
           connection.address,
           outcome,
           outcome instanceof LostWrite ? 0 : performance.now() - askedAt,
         );
+      // The calls that come back together pause together.
+      const pause = outcome?.code === 'OVERLOADED' ? attempt.backOff(outcome) : null;
+      turn = Promise.all([this.awaitTurn(call, attempt), pause]).then(() => undefined);
     }
+  }
+
+  /** Undefined if the call has to wait for earlier ones, and needs another turn. */
+  private async tryNode(
+    request: Request,
+    call: Call,
+    connection: NodeConnection,
+  ): Promise<Reply | ClientError | undefined> {
+    const { attempt, command } = request;
+    const failure = await this.quorum.failure(connection, command, attempt);
+    if (failure !== null) return this.failed(connection, command, failure);
+    if (call.kind === 'write' || call.kind === 'alone') await this.writes.prepare(connection, attempt);
+    if (!this.order.start(call, connection)) return undefined;
+    const sent = this.send(request, connection);
+    await call.earlier;
+    if (this.order.mustRepeat(call)) return undefined;
+    if (call.kind !== 'read') return sent;
+    // Once the client has moved on, the reads behind the first need not wait as long again.
+    const hedgeMs = this.connections.current === connection ? READ_HEDGE_MS : 0;
+    return firstAnswer(sent, hedgeMs, () => this.askOther(connection, command, attempt));
+  }
+
+  /** The command leaves before this returns. */
+  private async send(
+    { attempt, command, isBound, transaction }: Request,
+    connection: NodeConnection,
+  ): Promise<Reply | ClientError> {
+    const outcome = await this.writes.carryOut({
+      connection,
+      command,
+      transaction,
+      isBound,
+      attempt,
+      watcher: this.watcher,
+      send: (words) => this.ask(connection, command, attempt, words),
+      abandon: () => {
+        this.order.hold();
+        this.connections.retire(connection);
+      },
+    });
+    return outcome instanceof ClientError ? this.failed(connection, command, outcome) : outcome;
+  }
+
+  private failed(
+    connection: NodeConnection,
+    command: readonly BinaryString[],
+    error: ClientError,
+  ): ClientError {
+    // A node that does not answer may be paused: the next call connects to another one.
+    if (!answered(error)) this.connections.retire(connection);
+    const { sharding } = this.options;
+    const key = firstKeyOf(command);
+    if (sharding && key !== undefined) error.shard ??= shardOfKey(key, sharding.shards);
+    return error;
+  }
+
+  /** A call that was never sent does not lose its time to earlier ones, as long as those succeed. */
+  private async awaitTurn(call: Call, attempt: Attempt): Promise<void> {
+    const hasReturned = call.state === 'running';
+    const turn = this.order.turn(call);
+    const mustWait = call.state !== 'sending';
+    // Only such a call waits for later ones, which have later deadlines.
+    while (hasReturned && !(await settlesWithin(turn, attempt.remainingMs()))) {
+      if (attempt.isOver) throw attempt.refusal ?? waitedTooLong();
+    }
+    const mayBeSent = await turn;
+    if (attempt.refusal === null) attempt.beginAt(this.order.succeededMs);
+    if (!mayBeSent || (mustWait && attempt.isOver)) throw attempt.refusal ?? waitedTooLong();
   }
 
   private needsSearch(command: readonly BinaryString[]): boolean {
@@ -160,7 +235,7 @@ export class ClusterClient {
     const { cluster, entrances, members, password } = this.options;
     if (entrances === undefined || cluster === undefined || members().length === 1) return null;
     const timeoutMs = Math.min(Math.ceil(attempt.remainingMs() * SEARCH_SHARE), SEARCH_MS_MAX);
-    const options = { cluster: cluster(), password, timeoutMs, signal: this.closing.signal };
+    const options = { cluster: cluster(), password, timeoutMs, signal: this.connections.closed };
     return findApplicationNode(await entrances(timeoutMs), options);
   }
 
@@ -170,38 +245,17 @@ export class ClusterClient {
     this.searchedMs = performance.now();
     if (found === null) return null;
     found.reservation?.close();
-    const present = this.usable(attempt);
+    const present = this.connections.usable(attempt);
     if (present?.address.id === found.address.id) return present;
-    const opened = await this.open(attempt, [found.address]).catch(unanswered);
-    if (this.isClosed) opened?.close();
-    else if (opened !== null) this.adopt(opened);
+    const opened = await this.connections.open(attempt, [found.address]).catch(unanswered);
+    if (this.connections.isClosed) opened?.close();
+    else if (opened !== null) this.connections.adopt(opened);
     return opened;
-  }
-
-  /**
-   * If less time is left than a node needs to report a missing quorum, a write could time out with an unknown
-   * outcome. So a read that needs a quorum is sent first: if it fails, the write is never sent. Null: the
-   * write may be sent.
-   */
-  private async quorumFailure(
-    connection: NodeConnection,
-    commandArguments: readonly BinaryString[],
-    attempt: Attempt,
-  ): Promise<ClientError | null> {
-    const { cluster, consistency, patienceMs = 0, sharding } = this.options;
-    if (consistency === 'stale' || changesNothing(commandArguments)) return null;
-    if (attempt.remainingMs() > patienceMs + PATIENCE_MARGIN_MS) return null;
-    const key = firstKeyOf(commandArguments);
-    // With shards, only the state of the command's own shard matters.
-    const shardRead = key === undefined ? null : ['EXISTS', key];
-    const read = sharding ? shardRead : quorumRead(cluster?.().engine);
-    const outcome = read && (await resultOf(connection, read, attempt.remainingMs()));
-    return outcome instanceof ClientError ? outcome : null;
   }
 
   /** See `Keys.pipeline`. */
   async pipeline(commands: readonly (readonly BinaryString[])[]): Promise<readonly Outcome[]> {
-    const { connection } = this;
+    const connection = this.connections.current;
     if (connection?.isOpen !== true) return commands.map(connectionGone);
     const replies = await connection.callAll(commands, Math.min(this.options.timeoutMs, TIMER_MS_MAX));
     return replies.map((reply, place) =>
@@ -217,10 +271,11 @@ export class ClusterClient {
     const found = this.needsSearch(command) ? await this.findApplication(attempt) : null;
     const release = (): void => found?.reservation?.close();
     try {
-      const connection = await this.open(attempt, found === null ? attempt.left : [found.address]);
-      // So that closing the client closes it.
-      this.retired.push(connection);
-      if (this.isClosed) connection.close();
+      const connection = await this.connections.open(
+        attempt,
+        found === null ? attempt.left : [found.address],
+      );
+      this.connections.keep(connection);
       const following = await followCommand(connection, command, attempt.remainingMs(), onReply);
       void following.ended.then(release);
       // A node that the endpoint has given up still gets Pub/Sub messages, but no longer the commands of the application.
@@ -237,60 +292,13 @@ export class ClusterClient {
     return watchChanges(
       this.options,
       { database: databaseOf(this.options), ...request },
-      this.closing.signal,
+      this.connections.closed,
     );
   }
 
   /** Rejects all pending and later calls. */
   close(): void {
-    this.closing.abort();
-    this.retire();
-    for (const connection of this.retired) connection.close();
-  }
-
-  /**
-   * The open connection if `attempt` may still use its node, otherwise a new one to a node that it may use.
-   */
-  private async connect(attempt: Attempt, isBound: boolean): Promise<NodeConnection> {
-    if (this.isClosed) throw clientClosed();
-    const existing = this.usable(attempt);
-    if (existing !== null && (isBound || (await this.isAlive(existing, attempt)))) return existing;
-    if (this.opening !== null) {
-      // A command for each of a thousand keys must not open a thousand connections.
-      await this.opening;
-      const shared = this.usable(attempt);
-      if (shared !== null) return shared;
-    }
-    const connecting = this.connectAnew(attempt);
-    const ended = (): void => {
-      this.opening = null;
-    };
-    this.opening = connecting.then(ended, ended);
-    return connecting;
-  }
-
-  private async connectAnew(attempt: Attempt): Promise<NodeConnection> {
-    if (this.isClosed) throw clientClosed();
-    const opened = await this.open(attempt, attempt.left);
-    // In the meantime another call may have opened a connection too, or the client may have been closed.
-    const other = this.usable(attempt);
-    if (other !== null || this.isClosed) opened.close();
-    if (this.isClosed) throw clientClosed();
-    if (other !== null) return other;
-    this.adopt(opened);
-    return opened;
-  }
-
-  /** Whether the node still answers. Checked only after a long silence, and before the command is sent. */
-  private async isAlive(connection: NodeConnection, attempt: Attempt): Promise<boolean> {
-    if (!connection.isIdleFor(SILENT_MS_MAX) || attempt.left.length === 1) return true;
-    const probeMs = Math.min(PROBE_MS_MAX, attempt.remainingMs());
-    const excuses = unlessExplicit(delaysOf(connection.address.id));
-    const reply = await connection.call(['PING', TOOL_NAME], probeMs, excuses).catch(unanswered);
-    if (reply !== null && clusterError(reply, connection.address) === null) return true;
-    if (this.connection === connection) this.retire();
-    attempt.askLast(connection.address);
-    return false;
+    this.connections.close();
   }
 
   /** `sent` is the command with its id, if it has one. */
@@ -308,21 +316,8 @@ export class ClusterClient {
     const timeoutMs = Math.min(attempt.remainingMs() + blockingMsOf(commandArguments), TIMER_MS_MAX);
     return resultOf(connection, sent, timeoutMs, (reply) => {
       watched?.(reply);
-      this.remember(connection, commandArguments, reply);
+      this.connections.remember(connection, commandArguments, reply);
     });
-  }
-
-  private remember(connection: NodeConnection, command: readonly BinaryString[], reply: Reply): void {
-    const { settings } = this.options;
-    if (settings === undefined) return;
-    // RESET also undoes the handshake, which only a new connection repeats.
-    const staysCurrent = this.hasSettings(connection) && !isReset(command);
-    settings.remember(command, reply);
-    this.versions.set(connection, staysCurrent ? settings.version : undefined);
-  }
-
-  private hasSettings(connection: NodeConnection): boolean {
-    return this.versions.get(connection) === this.options.settings?.version;
   }
 
   /** Tries a node other than that of `silent`, and keeps using it if it answers. */
@@ -331,69 +326,35 @@ export class ClusterClient {
     commandArguments: readonly BinaryString[],
     attempt: Attempt,
   ): Promise<Reply | ClientError> {
+    const present = this.connections.usable(attempt);
+    if (present !== null && present !== silent) return this.ask(present, commandArguments, attempt);
     const others = attempt.left.filter((member) => member.id !== silent.address.id);
     try {
-      const other = await this.open(attempt, others, OTHER_NODE_MS_MAX);
-      // So that closing the client closes it, whatever the outcome.
-      this.retired.push(other);
+      const other = await this.connections.open(attempt, others, OTHER_NODE_MS_MAX);
+      this.connections.keep(other);
       const outcome = await this.ask(other, commandArguments, attempt);
-      if (outcome instanceof ClientError || this.connection !== silent || this.isClosed) other.close();
-      else this.adopt(other);
+      if (
+        outcome instanceof ClientError ||
+        (this.connections.current ?? silent) !== silent ||
+        this.connections.isClosed
+      )
+        other.close();
+      else this.connections.adopt(other);
       return outcome;
     } catch (error) {
       if (error instanceof ClientError) return error;
       throw error;
     }
   }
-
-  private adopt(connection: NodeConnection): void {
-    this.retire();
-    this.connection = connection;
-  }
-
-  private retire(): void {
-    const { connection } = this;
-    this.connection = null;
-    connection?.closeOnceIdle();
-    if (connection !== null) this.retired.push(connection);
-    this.retired = this.retired.filter((one) => one.isOpen);
-  }
-
-  private usable(attempt: Attempt): NodeConnection | null {
-    const { connection } = this;
-    if (connection?.isOpen !== true) return null;
-    return attempt.mayAsk(connection.address) && this.hasSettings(connection) ? connection : null;
-  }
-
-  private get isClosed(): boolean {
-    return this.closing.signal.aborted;
-  }
-
-  private async open(
-    attempt: Attempt,
-    nodes: readonly NodeAddress[],
-    msMax = Infinity,
-  ): Promise<NodeConnection> {
-    const { consistency, settings } = this.options;
-    const version = settings?.version;
-    try {
-      const connection = await connectToAny(nodes, {
-        ...handshakeOf(this.options),
-        stale: consistency === 'stale',
-        setup: settings?.commands,
-        timeoutMs: Math.min(msMax, attempt.remainingMs()),
-        signal: this.closing.signal,
-      });
-      this.versions.set(connection, version);
-      return connection;
-    } catch (error) {
-      throw attempt.refusal ?? error;
-    }
-  }
 }
 
 function connectionGone(): ClientError {
   return new ClientError('UNREACHABLE', 'the connection was lost', 'start again on a new connection');
+}
+
+function waitedTooLong(): ClientError {
+  const message = 'the command has waited too long for earlier ones of this client; nothing was done';
+  return new ClientError('TIMEOUT', message, 'see `conclave status`');
 }
 
 /** Whether the error is an answer of the node. */
@@ -424,10 +385,4 @@ async function firstAnswer<Answer>(
     void first.then(take);
     void second.then(take);
   });
-}
-
-/** The other keys of a valid command are in the same slot. */
-function firstKeyOf(command: readonly BinaryString[]): BinaryString | undefined {
-  const description = describedCommand(command[0] ?? '');
-  return description && keysOf(description, command)[0];
 }

@@ -122,7 +122,7 @@ export class ClusterKeys implements Keys {
         'Use the engine raft or etcd, or let the resource that the lock protects compare tokens.',
       );
     }
-    return sendFenced(this.locks.connections, fence, command);
+    return this.client.alone(() => sendFenced(this.locks.connections, fence, command));
   }
 
   follow(command: readonly BinaryString[], onReply: (reply: Reply) => void): Promise<Following> {

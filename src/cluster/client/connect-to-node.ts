@@ -11,12 +11,12 @@ import { TOOL_NAME } from '../../contracts/faults/tool-commands.js';
 import type { EngineName } from '../../contracts/report/engines.js';
 import { PROBE_NAME } from '../../contracts/report/probe-name.js';
 import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
-import { WRITE_IDS_VERSION } from '../../contracts/versions/write-ids.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError, type ClientErrorCode } from '../api/client-error.js';
+import { IdSupport } from './id-support.js';
 import { describeAddress } from './node-address.js';
 import { type ConnectionHandlers, NodeConnection } from './node-connection.js';
-import { memberReport } from './node-report.js';
+import { memberReport, nodeReport } from './node-report.js';
 import { clusterError } from './translate-errors.js';
 
 /** Identifies a cluster, and says how to ask one of its nodes. */
@@ -36,6 +36,8 @@ export interface ConnectOptions {
   readonly stale?: boolean;
   /** Refuse any other program: the port of a node that is down may belong to another cluster by now. */
   readonly cluster?: ClusterIdentity | undefined;
+  /** For nodes that are known only by their addresses: they run Raft, so they may take writes with ids. */
+  readonly runsRaft?: boolean | undefined;
   /** With shards, the connection covers all of them, and the node never redirects it. */
   readonly sharding?: Sharding | null | undefined;
   /** The shard that status, log, events and messages are about. Only for clusters with shards. */
@@ -69,6 +71,7 @@ export async function connectToNode(
     const checks = [
       ...greetings(options).map((greeting) => greet(connection, greeting, remainingMs)),
       ...(options.cluster === undefined ? [] : [checkMember(connection, options.cluster, remainingMs)]),
+      ...(options.runsRaft ? [checkIds(connection, remainingMs)] : []),
     ];
     const scope = options.shard ?? (options.sharding ? 'ALL' : null);
     const selection = scope === null ? null : greet(connection, ['SHARD', 'SELECT', `${scope}`], remainingMs);
@@ -98,13 +101,21 @@ async function checkMember(
     if (error instanceof ClientError && NOT_A_STATUS.includes(error.code)) return null;
     throw beforeFirstCommand(error);
   });
-  connection.takesIds = cluster.engine === 'raft' && (report?.clusterVersion ?? 0) >= WRITE_IDS_VERSION;
+  if (report?.engine === 'raft') connection.ids = new IdSupport(report);
   if (report !== null) return;
   throw new ClientError(
     'UNREACHABLE',
     `the program at ${describeAddress(connection.address)} is not a node of this cluster`,
     'stop the program that uses the port, then start the node',
   );
+}
+
+/** Asks a node that runs Raft what it needs in the ids of writes. Rejects with ClientError if it does not answer. */
+export async function checkIds(connection: NodeConnection, timeoutMs: number): Promise<void> {
+  const report = await nodeReport(connection, 'raft', timeoutMs).catch((error: unknown) => {
+    throw beforeFirstCommand(error);
+  });
+  connection.ids = new IdSupport(report);
 }
 
 /** The caller's command was not sent yet, so another node may be tried. */

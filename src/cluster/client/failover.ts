@@ -32,6 +32,8 @@ export interface ClusterClientOptions
   readonly password: string | null;
   /** Only nodes of this cluster are used. Called for each connection, since a recovery changes its id. */
   readonly cluster?: () => ClusterIdentity;
+  /** Without `cluster`: see `ConnectOptions`. */
+  readonly runsRaft?: boolean;
   /** Null or left out for a cluster without shards. */
   readonly sharding?: Sharding | null | undefined;
   /** `stale`: the node that is asked answers reads from its own state. */
@@ -44,10 +46,11 @@ export interface ClusterClientOptions
 
 /** What every new connection of a client sends first. */
 export function handshakeOf(options: ClusterClientOptions): Omit<ConnectOptions, 'timeoutMs'> {
-  const { cluster, password, sharding } = options;
+  const { cluster, password, runsRaft, sharding } = options;
   return {
     password,
     cluster: cluster?.(),
+    runsRaft,
     sharding,
     database: databaseOf(options),
     isVisible: options.isProbe !== true,
@@ -73,7 +76,8 @@ export class Attempt {
   private readonly refusing = new Set<string>();
   /** A node that may be paused; null: none. */
   private silent: string | null = null;
-  private readonly sinceMs: number = performance.now();
+  readonly calledMs: number = performance.now();
+  private sinceMs = this.calledMs;
 
   constructor(
     private readonly members: () => readonly NodeAddress[],
@@ -95,9 +99,18 @@ export class Attempt {
     this.silent = address.id;
   }
 
+  /** The time before `sinceMs` does not count. */
+  beginAt(sinceMs: number): void {
+    this.sinceMs = Math.max(this.sinceMs, sinceMs);
+  }
+
   /** At least 1. */
   remainingMs(): number {
     return remainingMsOf(this.sinceMs, this.timeoutMs);
+  }
+
+  get isOver(): boolean {
+    return this.remainingMs() === 1;
   }
 
   /** Returns once an overloaded node may be asked again; throws `error` if no time is left for that. */

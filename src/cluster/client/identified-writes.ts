@@ -8,11 +8,13 @@ import { blockingMsOf } from '../../base/resp/blocking-time.js';
 import { describedCommand } from '../../base/resp/catalog/catalog.js';
 import { REQUEST_ARGUMENTS_MAX } from '../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
+import { replyTimeout } from '../../base/system/process-timeouts.js';
 import { ID_WORDS, NEVER_DONE, NUMBER_TOO_LOW, ONCE, OUTCOME } from '../../contracts/versions/write-ids.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError, unanswered } from '../api/client-error.js';
 import { nameOf } from '../api/connection-commands.js';
 import type { CallWatcher } from '../api/keys.js';
+import { checkIds } from './connect-to-node.js';
 import { type Attempt, settlesWithin } from './failover.js';
 import { describeAddress } from './node-address.js';
 import type { NodeConnection } from './node-connection.js';
@@ -25,7 +27,7 @@ type Result = Reply | ClientError;
 const SILENT_MS = 500;
 const INQUIRY_PAUSE_MS = 50;
 const SENDERS = 2 ** 48 - 1;
-const MICROSECONDS_PER_MILLISECOND = 1000;
+const PREPARE_MS_MAX = 200;
 
 /** Connects to one of `nodes`, with the settings of the client. Rejects with `ClientError`. */
 type Connect = (nodes: readonly NodeAddress[], timeoutMs: number) => Promise<NodeConnection>;
@@ -57,7 +59,8 @@ export class IdentifiedWrites {
   private readonly sender = randomInt(1, SENDERS);
   private lastNumber = 0;
   /** In rising order. */
-  private readonly open = new Set<number>();
+  private readonly open = new Map<number, { readonly connection: NodeConnection; doubt(): void }>();
+  private readonly doubted = new WeakSet<NodeConnection>();
   /** The writes of a connection share one check of its node, and one connection for their inquiries. */
   private readonly checks = new WeakMap<NodeConnection, Promise<boolean>>();
   private shared: Promise<NodeConnection | null> | null = null;
@@ -69,39 +72,74 @@ export class IdentifiedWrites {
     private readonly closed: AbortSignal,
   ) {}
 
-  /** The result of `write.send`. If that is unknown, then what another node says of the write, or `LostWrite`. */
+  /** Call this before a write or a transaction. It asks the node about ids if that is due, but does not wait for one that is slow. */
+  async prepare(connection: NodeConnection, attempt: Attempt): Promise<void> {
+    if (connection.isInTransaction || connection.ids?.takeDue() !== true || this.members().length === 1)
+      return;
+    const checked = checkIds(connection, attempt.remainingMs()).catch(unanswered);
+    await new Promise<void>((resolve) => {
+      const limit = replyTimeout(PREPARE_MS_MAX, resolve);
+      void checked.then(limit.cancel).then(resolve);
+    });
+  }
+
+  /** The result of `write.send`. If that is unknown, then what another node says of the write, or `LostWrite`. The write leaves at once. */
   async carryOut(write: Write): Promise<Result> {
     if (!this.needsId(write)) return write.send(write.command);
-    const number = Math.max(this.lastNumber + 1, Date.now() * MICROSECONDS_PER_MILLISECOND);
+    const { attempt, connection, transaction } = write;
+    const { isWatching } = connection;
+    const result = await this.sendWithId(write);
+    // The caller sends a single write again by itself. A transaction has to be queued anew, which would lose its watched keys.
+    if (!this.noteTooLow(result) || transaction === undefined || isWatching) return result;
+    if (await queue(connection, transaction, attempt).catch(unanswered)) return this.sendWithId(write);
+    write.abandon();
+    return result;
+  }
+
+  private async sendWithId(write: Write): Promise<Result> {
+    const { connection } = write;
+    const number = Math.max(this.lastNumber + 1, connection.ids?.nextNumberMin ?? 0);
     this.lastNumber = number;
-    this.open.add(number);
+    const doubted = new Promise<null>((resolve) => {
+      this.open.set(number, { connection, doubt: () => resolve(null) });
+    });
     try {
       const sent = write.send(this.withId(ONCE, number, write.command));
-      const result = (await this.isAnswered(write, sent)) ? await sent : null;
-      if (result instanceof ClientError && result.code === 'OVERLOADED') this.noteTooLow(result);
-      if (result !== null && !isUnknown(result)) return result;
-      write.abandon();
+      const inquired = doubted
+        .then(() => this.inquire(write, number))
+        .then((found) => (found === undefined ? sent : found));
+      void this.isInDoubt(write, Promise.race([sent, doubted])).then((isSo) => isSo && this.doubtAll(write));
       // The node may yet answer, as when it was only slow.
-      const known = sent.then((late) => (isUnknown(late) ? inquired : late));
-      const inquired = this.inquire(write, number).then((found) => (found === undefined ? sent : found));
-      return await Promise.race([known, inquired]);
+      return await Promise.race([sent.then((result) => (isUnknown(result) ? inquired : result)), inquired]);
     } finally {
       this.open.delete(number);
     }
   }
 
+  /**
+   * Asks about all writes of the connection, the newest first. Its node may still be passing them on in their order. If the oldest were
+   * cancelled first, a later one could get through, and the oldest could not be sent again.
+   */
+  private doubtAll({ abandon, connection }: Write): void {
+    if (this.doubted.has(connection)) return;
+    this.doubted.add(connection);
+    abandon();
+    for (const each of [...this.open.values()].reverse()) if (each.connection === connection) each.doubt();
+  }
+
   /** A client that has only one node can ask nobody, and its writes pay nothing. */
   private needsId({ command, connection, isBound, transaction }: Write): boolean {
-    if (!connection.takesIds || command.length > REQUEST_ARGUMENTS_MAX - ID_WORDS) return false;
+    if (!connection.ids?.takesIds || command.length > REQUEST_ARGUMENTS_MAX - ID_WORDS) return false;
     // A bound command may only be queued, and then runs without its id.
-    const isWrite = isBound
-      ? transaction !== undefined && nameOf(command) === 'EXEC'
-      : describedCommand(command[0] ?? '')?.kind === 'write';
+    const isWrite =
+      isBound || connection.isInTransaction
+        ? transaction !== undefined && nameOf(command) === 'EXEC'
+        : describedCommand(command[0] ?? '')?.kind === 'write';
     return isWrite && blockingMsOf(command) === 0 && this.members().length > 1;
   }
 
   private withId(verb: string, number: number, command: Words): Words {
-    const [firstOpen = number] = this.open;
+    const [firstOpen = number] = this.open.keys();
     return [
       'RAFT',
       verb,
@@ -112,17 +150,20 @@ export class IdentifiedWrites {
     ];
   }
 
-  private noteTooLow({ message }: ClientError): void {
-    const [, least] = message.split(new ErrorReply(NUMBER_TOO_LOW).detail);
+  /** Returns whether the write was refused for its number. */
+  private noteTooLow(result: Result): boolean {
+    if (!(result instanceof ClientError) || result.code !== 'OVERLOADED') return false;
+    const [, least] = result.message.split(new ErrorReply(NUMBER_TOO_LOW).detail);
     if (least !== undefined) this.lastNumber = Math.max(this.lastNumber, Number.parseInt(least, 10));
+    return least !== undefined;
   }
 
-  /** False as soon as the node seems to hang. */
-  private async isAnswered({ connection }: Write, sent: Promise<Result>): Promise<boolean> {
+  /** True as soon as the node seems to hang, or does not know the outcome. */
+  private async isInDoubt({ connection }: Write, sent: Promise<Result>): Promise<boolean> {
     while (!(await settlesWithin(sent, SILENT_MS))) {
-      if (!(await Promise.race([sent.then(() => true), this.isRunning(connection)]))) return false;
+      if (!(await Promise.race([sent.then(() => true), this.isRunning(connection)]))) return true;
     }
-    return true;
+    return isUnknown(await sent);
   }
 
   private isRunning(connection: NodeConnection): Promise<boolean> {
@@ -180,11 +221,8 @@ export class IdentifiedWrites {
     this.closed.addEventListener('abort', close);
     try {
       if (connection === null || this.closed.aborted) return undefined;
-      if (!connection.takesIds) return null;
-      for (const words of transaction ?? []) {
-        // After a refused MULTI, the commands would run.
-        if ((await connection.call(words, attempt.remainingMs())) instanceof ErrorReply) return null;
-      }
+      if (!connection.ids?.takesIds) return null;
+      if (transaction !== undefined && !(await queue(connection, transaction, attempt))) return null;
       const { address, localAddress: client } = connection;
       const watched = watcher?.({ node: address.id, client, command, isInquiry: true });
       const reply = await connection.call(inquiry, attempt.remainingMs());
@@ -199,6 +237,18 @@ export class IdentifiedWrites {
       if (!isShared || this.sharers === 0) close();
     }
   }
+}
+
+/** Returns false if the node refuses a step. Each waits for its answer, because after a refused MULTI the commands would run. */
+async function queue(
+  connection: NodeConnection,
+  transaction: readonly Words[],
+  attempt: Attempt,
+): Promise<boolean> {
+  for (const words of transaction) {
+    if ((await connection.call(words, attempt.remainingMs())) instanceof ErrorReply) return false;
+  }
+  return true;
 }
 
 function isUnknown(result: Result): boolean {

@@ -11,10 +11,13 @@ import { REQUEST_BYTES_MAX } from '../../base/resp/limits.js';
 import { ProtocolError } from '../../base/resp/protocol-error.js';
 import { type BinaryString, PushReply, type Reply } from '../../base/resp/reply.js';
 import { ReplyDecoder } from '../../base/resp/reply-decoder.js';
+import { upperCase } from '../../base/resp/upper-case.js';
 import { replyTimeout } from '../../base/system/process-timeouts.js';
 import { DRAINED } from '../../contracts/liveness/draining.js';
+import { ID_WORDS } from '../../contracts/versions/write-ids.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
+import type { IdSupport } from './id-support.js';
 import { describeAddress } from './node-address.js';
 
 export const REPLY_LIMITS = { replyBytesMax: 1024 * 1024 * 1024, depthMax: 32 };
@@ -35,8 +38,11 @@ interface PendingCall {
 }
 
 export class NodeConnection {
-  /** Whether the node takes writes with ids, as the handshake has shown. */
-  takesIds = false;
+  /** Null unless the handshake has shown that the node runs Raft. */
+  ids: IdSupport | null = null;
+  /** Whether MULTI was sent, and WATCH, and nothing since that ends them. */
+  isInTransaction = false;
+  isWatching = false;
   private readonly decoder = new ReplyDecoder(REPLY_LIMITS);
   private readonly pending: PendingCall[] = [];
   private receivedMs = performance.now();
@@ -114,6 +120,7 @@ export class NodeConnection {
     if (this.ended) return Promise.reject(unreachable(this.address, 'the connection is closed'));
     const request = encodeRequest(commandArguments);
     if (request.length > REQUEST_BYTES_MAX) return Promise.reject(tooLarge(request.length));
+    this.noteTransaction(commandArguments);
     return new Promise((resolve, reject) => {
       const call: PendingCall = {
         isRead: changesNothing(commandArguments),
@@ -159,6 +166,16 @@ export class NodeConnection {
     this.socket.ref();
     if (this.ended) closed();
     else this.write(encodeRequest(command));
+  }
+
+  private noteTransaction(words: readonly BinaryString[]): void {
+    const name = upperCase(words[words[0] === 'RAFT' && words.length > ID_WORDS ? ID_WORDS : 0] ?? '');
+    if (name === 'MULTI') this.isInTransaction = true;
+    else if (name === 'RESET' || (this.isInTransaction && (name === 'EXEC' || name === 'DISCARD'))) {
+      this.isInTransaction = false;
+      this.isWatching = false;
+    } else if (!this.isInTransaction && (name === 'WATCH' || name === 'UNWATCH'))
+      this.isWatching = name === 'WATCH';
   }
 
   /** Requests of the same turn are sent together: a system call for each would take longer than the request. */

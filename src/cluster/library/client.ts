@@ -4,7 +4,7 @@
 export interface ConnectOptions {
   /** Only for addresses: conclave knows the passwords of the clusters that it knows by name. */
   readonly password?: string | undefined;
-  /** How long each operation may take, in milliseconds, apart from waiting for a lock; 10,000 by default. */
+  /** How long each operation may take, in milliseconds, apart from waiting for a lock or for earlier calls that succeed; 10,000 by default. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -90,7 +90,7 @@ export interface Change {
   readonly position?: readonly number[];
 }
 
-/** Uses any node that answers. Every method rejects with a `UserError`. */
+/** Uses any node that answers. Reads and writes take effect in the order of the calls, also without waiting for each. Every method rejects with a `UserError`. */
 export interface ClusterAccess {
   /** Returns false if the condition in `options` does not hold, and nothing was written. */
   put(key: string, value: string, options?: PutOptions): Promise<boolean>;

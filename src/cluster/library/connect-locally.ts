@@ -3,7 +3,6 @@
 import { usageError } from '../../base/errors/user-error.js';
 import { ENGINES } from '../../contracts/report/engines.js';
 import { PORT_MAX } from '../../contracts/settings/cluster-settings.js';
-import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import { checkClusterName } from '../api/clusters.js';
@@ -12,6 +11,7 @@ import { unnamedClusterError } from '../api/settings.js';
 import { ClusterKeys } from '../client/cluster-keys.js';
 import { connectToAny } from '../client/connect-to-any.js';
 import type { ConnectOptions as Handshake } from '../client/connect-to-node.js';
+import type { ClusterClientOptions } from '../client/failover.js';
 import { nodeReport } from '../client/node-report.js';
 import { LocalClusters } from '../local/local-clusters.js';
 import type { ConnectOptions } from './client.js';
@@ -62,19 +62,23 @@ function byAddresses(
   } as const;
   // The engine is not known. Nodes refuse what theirs cannot do.
   const open = async (settings: ConnectionSettings): Promise<ClusterKeys> =>
-    new ClusterKeys({ ...options, settings, sharding: await askSharding(members, options) }, ENGINES.raft);
+    new ClusterKeys({ ...options, settings, ...(await askEngine(members, options)) }, ENGINES.raft);
   return new LocalAccess(open, timeoutMs, null);
 }
 
-/** Null if the cluster has no shards. Rejects with ClientError if no node answers. */
-async function askSharding(nodes: readonly NodeAddress[], options: Handshake): Promise<Sharding | null> {
+/** Rejects with ClientError if no node answers. */
+async function askEngine(
+  nodes: readonly NodeAddress[],
+  options: Handshake,
+): Promise<Pick<ClusterClientOptions, 'runsRaft' | 'sharding'>> {
   const connection = await connectToAny(nodes, options);
   try {
-    return (await nodeReport(connection, 'raft', options.timeoutMs)).sharding;
+    const { sharding } = await nodeReport(connection, 'raft', options.timeoutMs);
+    return { runsRaft: true, sharding };
   } catch (error) {
     // Other engines have no such report.
     if (error instanceof ClientError && (error.code === 'PROTOCOL' || error.code === 'NOT_SUPPORTED'))
-      return null;
+      return {};
     throw error;
   } finally {
     connection.close();

@@ -51,6 +51,8 @@ export const PROCESS_FIELDS = {
   conclaveVersion: orElse(text, '0.1.0'),
   /** Which kinds of entry the cluster may use. It rises once all members support the next one. */
   clusterVersion: orElse(number, 1),
+  /** See `write-ids.ts`. Null for an engine without receipts, and for a node of an older version. */
+  writeNumberMin: optionalNumber,
 };
 
 export type ProcessReport = Described<typeof PROCESS_FIELDS>;

@@ -5,6 +5,8 @@
  * - `RAFT OUTCOME sender number firstOpen command…` is an _inquiry_. It does not run the command, and answers with an array that has the
  *   reply to the write with this id. If that write was not done, it never will be, and the array has `NEVER_DONE`. An error outside
  *   an array leaves the outcome unknown.
+ *
+ * Numbers are times in microseconds, so that those of all clients rise together. A client begins at `writeNumberMin` of its node's status.
  */
 
 /** From this cluster version on, entries may have ids, and snapshots receipts. */
@@ -15,7 +17,9 @@ export const OUTCOME = 'OUTCOME';
 /** The number of words before the command. */
 export const ID_WORDS = 5;
 
-/** A client's numbers come from its clock, which may be behind that of an earlier client. The error ends with the number to exceed. */
+export const NUMBERS_PER_MILLISECOND = 1000;
+
+/** The cluster may have forgotten a write with this number. The error ends with the number to exceed. */
 export const NUMBER_TOO_LOW =
   'TRYAGAIN nothing was done, because the number of the write must be higher than ';
 

@@ -28,6 +28,7 @@ export function sendFenced(
       try {
         return await pool.lend(address, shareMs, over, async (connection) => {
           const transaction = [['MULTI'], ['FENCE', fence.name, String(fence.token)], command];
+          await pool.writes.prepare(connection, attempt);
           await prepare(connection, fence, transaction, shareMs);
           const result = await pool.writes.carryOut({
             connection,

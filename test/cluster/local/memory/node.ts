@@ -208,6 +208,7 @@ export class MemoryNode extends MemoryProcess {
       rssBytes: 0,
       dataBytes: null,
       dataBytesMax: null,
+      writeNumberMin: null,
       longestPauseMs: 0,
       faults: [],
       peers: this.others.map(({ id }) => ({

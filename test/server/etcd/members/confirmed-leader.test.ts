@@ -22,6 +22,7 @@ const PROCESS: ProcessReport = {
   rssBytes: 0,
   dataBytes: null,
   dataBytesMax: null,
+  writeNumberMin: null,
   longestPauseMs: 0,
   faults: [],
   peers: [],

@@ -6,6 +6,7 @@ import { writeFields } from '../../../../contracts/report/fields.js';
 import { PAXOS_FIELDS } from '../../../../contracts/report/paxos-report.js';
 import type { ProcessReport } from '../../../../contracts/report/process-report.js';
 import { RAFT_FIELDS } from '../../../../contracts/report/raft-report.js';
+import { NUMBERS_PER_MILLISECOND } from '../../../../contracts/versions/write-ids.js';
 import type { Client } from '../context/server-context.js';
 
 /** The reply to STATUS, without a digest, and with what a gateway has last heard of etcd. */
@@ -21,6 +22,7 @@ export function presentStatus(client: Pick<Client, 'server'>): Reply {
 export function processReport({ server }: Pick<Client, 'server'>): ProcessReport {
   const { configuration, information, faults } = server;
   const { address } = information;
+  const { receipts } = server.engine;
   return {
     cluster: configuration.clusterName,
     clusterId: configuration.clusterId,
@@ -40,5 +42,9 @@ export function processReport({ server }: Pick<Client, 'server'>): ProcessReport
     faults: faults.names,
     conclaveVersion: information.version,
     clusterVersion: information.clusterVersion(),
+    // The horizon is ahead of the clock if that was set back, or if a client of 0.11.0 had a wrong one.
+    writeNumberMin: receipts
+      ? Math.max(Date.now() * NUMBERS_PER_MILLISECOND, receipts.clientHorizon + 1)
+      : null,
   };
 }

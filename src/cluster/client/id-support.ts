@@ -1,0 +1,41 @@
+/**
+ * What a node has last said about the ids of writes. A client asks again from time to time, because an upgrade may bring receipts while it is
+ * connected, and because its numbers must keep pace with those of other clients.
+ */
+import { NUMBERS_PER_MILLISECOND, WRITE_IDS_VERSION } from '../../contracts/versions/write-ids.js';
+
+/** Far less than the life of a receipt, so no number is that of a write which the cluster has forgotten. */
+const FRESH_MS = 10_000;
+const FRESH_MS_WITHOUT_IDS = 1000;
+
+/** The part of a node's status that this needs. */
+interface IdReport {
+  readonly clusterVersion: number;
+  readonly writeNumberMin: number | null;
+}
+
+export class IdSupport {
+  readonly takesIds: boolean;
+  private readonly numberMin: number;
+  private readonly heardMs = performance.now();
+  private askedMs = this.heardMs;
+
+  constructor({ clusterVersion, writeNumberMin }: IdReport) {
+    this.takesIds = clusterVersion >= WRITE_IDS_VERSION;
+    // Nodes of 0.11.0 name no number, and their other clients go by their own clocks.
+    this.numberMin = writeNumberMin ?? Date.now() * NUMBERS_PER_MILLISECOND;
+  }
+
+  /** It never depends on this process's wall clock, which may be wrong and would then raise the horizon for everyone. */
+  get nextNumberMin(): number {
+    return this.numberMin + Math.floor((performance.now() - this.heardMs) * NUMBERS_PER_MILLISECOND);
+  }
+
+  /** True once for each time that the node should be asked again. */
+  takeDue(): boolean {
+    const nowMs = performance.now();
+    if (nowMs - this.askedMs < (this.takesIds ? FRESH_MS : FRESH_MS_WITHOUT_IDS)) return false;
+    this.askedMs = nowMs;
+    return true;
+  }
+}

@@ -1,0 +1,206 @@
+/** The calls of one client take effect in their order when it loses its node. Two scripted nodes share one log and its receipts. */
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { ErrorReply, MapReply, OK, QUEUED, type Reply } from '../../../src/base/resp/reply.js';
+import { ConnectionSettings } from '../../../src/cluster/api/connection-commands.js';
+import { ClusterClient } from '../../../src/cluster/client/cluster-client.js';
+import type { ClusterClientOptions } from '../../../src/cluster/client/failover.js';
+import { DRAINING } from '../../../src/contracts/liveness/draining.js';
+import { ID_WORDS, NEVER_DONE, NUMBER_TOO_LOW } from '../../../src/contracts/versions/write-ids.js';
+import { eventually } from '../../eventually.js';
+import { type Behaviour, greeting, ListeningNode } from './listening-node.js';
+import { raftStatus } from './raft-status.js';
+
+const BUSY = new ErrorReply('TRYAGAIN busy');
+
+async function start(given: Partial<ClusterClientOptions> = { runsRaft: true }) {
+  const cluster = {
+    /** The commands that took effect. A write answers with their number, and so does a read. */
+    log: [] as string[],
+    /** The verb and the command of each request with an id, and its number. */
+    identified: [] as (readonly [string, number])[],
+    version: 11,
+    numberMin: 5000,
+    horizon: 0,
+    /** Null leaves the request to the cluster. */
+    atN1: ((..._) => null) as (
+      text: string,
+      run: () => Reply,
+      ...rest: Parameters<Behaviour>
+    ) => ReturnType<Behaviour>,
+  };
+  const receipts = new Map<number, Reply>();
+  const carryOut = (request: string[]): Reply => {
+    const [name = '', verb, , number] = request;
+    if (name !== 'RAFT')
+      return name === 'GET'
+        ? cluster.log.length
+        : name === 'MULTI'
+          ? OK
+          : cluster.log.push(request.join(' '));
+    const words = request.slice(ID_WORDS);
+    cluster.identified.push([`${verb} ${words.join(' ')}`, Number(number)]);
+    if (Number(number) <= cluster.horizon) return new ErrorReply(`${NUMBER_TOO_LOW}${cluster.horizon}`);
+    const reply =
+      receipts.get(Number(number)) ?? (verb === 'ONCE' ? carryOut(words) : new ErrorReply(NEVER_DONE));
+    receipts.set(Number(number), reply);
+    return verb === 'ONCE' ? reply : [reply];
+  };
+  const listen = (id: string) =>
+    ListeningNode.start(
+      id,
+      greeting((request, socket) => {
+        if (request[1] === 'STATUS') {
+          const own = [
+            ['clusterversion', cluster.version],
+            ['writenumbermin', cluster.numberMin],
+          ] as const;
+          return new MapReply([...raftStatus().entries, ...own]);
+        }
+        if (request[0] === 'SHARD' || request[0] === 'PING') return OK;
+        const text = request.slice(request[0] === 'RAFT' ? ID_WORDS : 0).join(' ');
+        const answer = id === 'n1' ? cluster.atN1(text, () => carryOut(request), request, socket) : null;
+        return answer === null ? carryOut(request) : answer;
+      }),
+    );
+  const nodes = [await listen('n1'), await listen('n2')];
+  let members = nodes.slice(0, 1);
+  const options = { password: null, consistency: 'linearizable', timeoutMs: 60_000, ...given } as const;
+  const client = new ClusterClient({ ...options, members: () => members.map(({ address }) => address) });
+  onTestFinished(async () => {
+    client.close();
+    await Promise.all(nodes.map((node) => node.stop()));
+  });
+  // Only n1 is offered at first, so that a busy machine cannot make the client begin elsewhere.
+  await client.call(['GET', 'k']);
+  members = nodes;
+  const call = (text: string) => client.call(text.split(' ')).catch((error) => error.code);
+  return Object.assign(cluster, { call, client, all: (...texts: string[]) => Promise.all(texts.map(call)) });
+}
+
+it('writes in doubt are asked about from the newest on, and sent again before later calls', async () => {
+  const cluster = await start();
+  const later: Promise<unknown>[] = [];
+  cluster.atN1 = (text, run, _, socket) => {
+    if (text === 'SET k 1') run();
+    if (text === 'SET k 3') socket.destroy();
+    return undefined;
+  };
+  cluster.client.watcher = ({ isInquiry }) => {
+    if (isInquiry && later.length === 0) later.push(cluster.call('SET k 4'), cluster.call('GET k'));
+    return () => undefined;
+  };
+  expect(await cluster.all('SET k 1', 'SET k 2', 'GET k', 'SET k 3')).toEqual([1, 2, 2, 3]);
+  expect(await Promise.all(later)).toEqual([4, 4]);
+  const inquiries = cluster.identified.map(([text]) => text).filter((text) => text.startsWith('OUTCOME'));
+  expect(inquiries).toEqual(['OUTCOME SET k 3', 'OUTCOME SET k 2', 'OUTCOME SET k 1']);
+});
+
+it('no call moves to another node while its node still has earlier ones', async () => {
+  const cluster = await start({});
+  const held: (() => void)[] = [];
+  cluster.atN1 = (text) =>
+    text === 'SET k 1' ? DRAINING : new Promise((resolve) => held.push(() => resolve(DRAINING)));
+  const refused = new Promise((resolve) => {
+    cluster.client.watcher = () => resolve;
+  });
+  const first = cluster.all('SET k 1', 'SET k 2');
+  await refused;
+  const later = cluster.call('SET k 3');
+  await eventually(() => expect(held).not.toEqual([]));
+  for (const release of held) release();
+  expect([await first, await later]).toEqual([[1, 2], 3]);
+});
+
+it('a read does not keep its reply if an earlier write is sent again', async () => {
+  const cluster = await start();
+  const refusals = [BUSY];
+  cluster.atN1 = () => refusals.pop() ?? null;
+  expect(await cluster.all('SET k 1', 'GET k')).toEqual([1, 1]);
+});
+
+it.each([
+  ['one log', { runsRaft: true }, 'SET b 1', 'OVERLOADED'],
+  [
+    'a shard',
+    { runsRaft: true, sharding: { shards: 4, replicas: 3, redirects: false } },
+    'SET {a}b 1',
+    'OVERLOADED',
+  ],
+  ['another shard', { runsRaft: true, sharding: { shards: 4, replicas: 3, redirects: false } }, 'SET b 1', 2],
+  ['its key', {}, 'SET a 2', 'OVERLOADED'],
+  ['all keys', {}, 'FLUSHALL', 'OVERLOADED'],
+  ['another key, without a log', {}, 'SET b 1', 2],
+])(
+  'a refused write is sent again only if no later one has overtaken it, in %s',
+  async (_, options, later, first) => {
+    const cluster = await start(options);
+    const refusals = [BUSY];
+    cluster.atN1 = () => refusals.pop() ?? null;
+    expect(await cluster.all('SET a 1', later)).toEqual([first, 1]);
+  },
+);
+
+it('SELECT and a fenced write wait for earlier calls, and later calls for them', async () => {
+  const cluster = await start({ runsRaft: true, settings: new ConnectionSettings() });
+  const refusals = [BUSY];
+  cluster.atN1 = () => refusals.pop() ?? null;
+  const fenced = async () =>
+    cluster.log.push(await new Promise((resolve) => setImmediate(resolve, 'fenced')));
+  await Promise.all([
+    cluster.all('SET k 1', 'SELECT 1'),
+    cluster.client.alone(fenced),
+    cluster.call('SET k 2'),
+  ]);
+  expect(cluster.log).toEqual(['SET k 1', 'SELECT 1', 'fenced', 'SET k 2']);
+});
+
+it('writes with little time share one read that shows a quorum', async () => {
+  const cluster = await start({ runsRaft: true, patienceMs: 60_000 });
+  const seen: string[] = [];
+  cluster.atN1 = (text) => (seen.push(text) && text.startsWith('SET') ? null : 0);
+  expect([await cluster.all('SET k 1', 'SET k 2', 'SET k 3'), seen.length]).toEqual([[1, 2, 3], 4]);
+});
+
+describe('the id of a write', () => {
+  const passMs = (durationMs: number): void => {
+    const nowMs = performance.now() + durationMs;
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(nowMs);
+    onTestFinished(() => clock.mockRestore());
+  };
+
+  it("comes from its node, and never from the client's clock", async () => {
+    const cluster = await start();
+    await cluster.call('SET k 1');
+    expect(cluster.identified[0]?.[1]).toSatisfy((number) => number >= 5000 && number < 1e9);
+  });
+
+  it('is given once the cluster has been upgraded, on the same connection', async () => {
+    const cluster = await start();
+    cluster.version = 9;
+    passMs(10_000);
+    await cluster.call('SET k 1');
+    cluster.version = 11;
+    passMs(1000);
+    await cluster.call('SET k 2');
+    expect([cluster.log, cluster.identified.map(([text]) => text)]).toEqual([
+      ['SET k 1', 'SET k 2'],
+      ['ONCE SET k 2'],
+    ]);
+  });
+
+  it.each([
+    [[], 1],
+    [['WATCH k'], 'OVERLOADED'],
+  ])('is raised if it is too low, and a transaction after %j gets %s', async (before, reply) => {
+    const cluster = await start();
+    const transaction = [['MULTI'], ['INCR', 'k']];
+    cluster.atN1 = (text) => (text === 'INCR k' ? QUEUED : text === 'WATCH k' ? OK : null);
+    cluster.horizon = 1e12;
+    for (const text of [...before, 'MULTI']) await cluster.call(text);
+    await cluster.client.call(['INCR', 'k'], { isBound: true });
+    expect(
+      await cluster.client.call(['EXEC'], { isBound: true, transaction }).catch(({ code }) => code),
+    ).toBe(reply);
+    expect(await cluster.call('SET k 1')).toBe(cluster.log.length);
+  });
+});
