@@ -21,6 +21,7 @@ import { EXPIRY_MS, readAllKeys, SAMPLE_KEYS, withClient } from './sample-keys.j
 import { newerSamples, readNewerSamples } from './sample-newer.js';
 import { LARGE_COLLECTIONS, readLargeCollections } from './sample-parts.js';
 import { dumpKeys } from './sample-past.js';
+import { IDENTIFIED_COUNTERS, inquireAboutSamples, readIdentifiedCounters } from './sample-receipts.js';
 import {
   countVisitors,
   LONG_FAULT_MATCHES,
@@ -35,11 +36,12 @@ import { filesLike, storedHome, storedProject, storedTrust } from './stored-home
 
 /** Another release has stored the same formats, so only the campaigns open these. */
 const REPEATED = [
-  /^39aee077-etcd/,
+  /^39aee077-(etcd|shards)/,
   /^(176a9502|9db13796|18e7c9e3|259053bf)-(paxos|etcd|shards)/,
   /^259053bf-project/,
   /^db357d01-(raft|paxos|shards|project|unsynced)/,
   /^7c832f9b-(shards|project|unsynced|stages|trust)/,
+  /^c14345d1-(raft|paxos|etcd|project|unsynced|stages|trust)/,
 ];
 const STORED = storedFolders().filter((name) => IS_CAMPAIGN || !REPEATED.some((one) => one.test(name)));
 const storedAs = (kind: string): readonly string[] => STORED.filter((name) => name.endsWith(`-${kind}`));
@@ -58,11 +60,19 @@ const hasParts = (name: string): boolean =>
   hasPast(name) && !/^(259053bf|db357d01)/.test(name) && name.endsWith('etcd');
 const hasNewerSamples = (name: string): boolean =>
   hasPast(name) && !/^(259053bf|db357d01|7c832f9b)/.test(name);
+const hasReceipts = (name: string): boolean =>
+  hasNewerSamples(name) && !name.startsWith('c14345d1') && !/paxos|etcd/.test(name);
+
+/** A cluster may forget a receipt, but it must never deny a write that it has done, or do it again. */
+async function expectIdentifiedWrites({ home }: Conclave, name: string): Promise<void> {
+  if (!hasReceipts(name)) return;
+  for (const { answer, reply, words } of await inquireAboutSamples(home.folder))
+    expect(answer, words.join(' ')).toBeOneOf([reply, expect.stringMatching(/^UNKNOWNOUTCOME .* remembers/)]);
+  expect(await readIdentifiedCounters(home.folder)).toEqual(IDENTIFIED_COUNTERS);
+}
 
 async function expectNewerSamples({ home }: Conclave, name: string): Promise<void> {
-  const [, engine = ''] = name.split('-');
-  if (hasNewerSamples(name))
-    expect(await readNewerSamples(home.folder, engine)).toEqual(newerSamples(engine));
+  if (hasNewerSamples(name)) expect(await readNewerSamples(home.folder, name)).toEqual(newerSamples(name));
 }
 
 async function expectFaultContinues(conclave: Conclave, name: string): Promise<void> {
@@ -181,6 +191,7 @@ test.for(CLUSTERS)('the cluster %s starts with all its keys, and works', async (
   }
   if (hasParts(name)) expect(await readLargeCollections(conclave.home.folder)).toEqual(LARGE_COLLECTIONS);
   await expectNewerSamples(conclave, name);
+  await expectIdentifiedWrites(conclave, name);
   if (hasCommandFaults(name))
     expect(await countVisitors(conclave.home.folder)).toEqual([VISITORS.length, VISITORS.length]);
   if (hasCommandFaults(name) && name.endsWith('raft')) {
@@ -236,7 +247,7 @@ test.each(CLUSTERS.filter((name) => hasProjects(name) && name.endsWith('raft')))
       SAMPLE_COLLECTIONS.map((reads) => reads.map(notBefore)),
     );
     if (!hasNewerSamples(name)) return;
-    expect(await readNewerSamples(conclave.home.folder, 'raft')).toEqual(newerSamples('raft').map(notBefore));
+    expect(await readNewerSamples(conclave.home.folder, name)).toEqual(newerSamples(name).map(notBefore));
   },
 );
 
@@ -272,6 +283,7 @@ test.each(storedAs('unsynced'))('the cluster %s keeps its mode, its keys and its
   expect(await readAllKeys(folder)).toEqual(SAMPLE_KEYS);
   expect(await readCollections(folder)).toEqual(SAMPLE_COLLECTIONS);
   await expectNewerSamples(conclave, name);
+  await expectIdentifiedWrites(conclave, name);
   const { revisions } = readJson(join(folder, 'revisions.json'));
   expect(revisions).toHaveLength(3);
   expect(await conclave.json('revisions', 'greeting')).toMatchObject({ revisions });

@@ -9,6 +9,7 @@ import { type Phase, withClient, writeSampleKeys } from './sample-keys.js';
 import { writeNewerSamples } from './sample-newer.js';
 import { writeLargeCollections } from './sample-parts.js';
 import { dumpKeys, writeKeysOfPoint, writeLaterKeys } from './sample-past.js';
+import { writeIdentifiedSamples } from './sample-receipts.js';
 import {
   COMMAND_FAULT,
   LONG_FAULT,
@@ -42,6 +43,8 @@ const hasStages = existsSync(join(release, 'src/cluster/transfer/data/stage-rewi
 const hasParts = existsSync(join(release, 'src/server/etcd/parts'));
 /** Geo keys, noted consumers and the present spelling of fractions came with them. */
 const hasExpiringFields = existsSync(join(release, 'src/base/resp/catalog/field-expiry.ts'));
+/** The even placement of shards and the workload `failover` came with them. */
+const hasReceipts = existsSync(join(release, 'src/server/store/receipts'));
 
 /** The first step of a rewind begins its stage, and the second adds a part. */
 const KILL_AFTER_FIRST_PART = `import { subscribe } from 'node:diagnostics_channel';
@@ -154,6 +157,8 @@ async function writeSamples(home: string, phase: Phase, engine = 'raft'): Promis
   if (hasStructures) await writeSampleStructures(home, phase);
   if (hasCommandFaults) await writeVisitors(home, phase);
   if (hasExpiringFields) await writeNewerSamples(home, phase, engine);
+  if (!hasReceipts || engine !== 'raft') return;
+  await writeIdentifiedSamples(home, phase, (line) => run(home, line));
 }
 
 async function fillJournal(home: string): Promise<void> {
@@ -326,6 +331,7 @@ async function recordFiles(home: string): Promise<void> {
       home,
       'sim shrink 1 --workload expiry --bug acknowledge-before-fsync --output expiry-plan.json',
     );
+  if (hasReceipts) await shrink('forward-again-unseen', 18, 'failover-plan.json');
   if (!isFirst) {
     await run(
       home,

@@ -58,11 +58,11 @@ export function readAllKeys(home: string): Promise<readonly Key[]> {
   });
 }
 
-/** Connects to the first node of the default cluster. */
-export async function withClient<T>(home: string, use: (client: Redis) => Promise<T>): Promise<T> {
+/** Connects to a node of the default cluster. `at` is its position among the members. */
+export async function withClient<T>(home: string, use: (client: Redis) => Promise<T>, at = 0): Promise<T> {
   const { members, password, sharding } = readJson(join(home, 'clusters/default/cluster.json'));
   // The views of the releases were recorded in RESP2.
-  const client = new Redis({ host: members[0].host, port: members[0].clientPort, password, protocol: 2 });
+  const client = new Redis({ host: members[at].host, port: members[at].clientPort, password, protocol: 2 });
   try {
     if (sharding !== undefined) await client.call('SHARD', 'SELECT', 'ALL');
     return await use(client);

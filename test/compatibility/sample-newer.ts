@@ -48,6 +48,13 @@ const READS: Readonly<Record<string, unknown>> = {
 /** Under Paxos, no command has two keys. */
 const isPossibleUnder = (engine: string) => (line: string) => engine !== 'paxos' || !line.includes(':pair:');
 
+/** Only c14345d1 has stored the consumers that found nothing. Later releases keep them in memory, and on etcd for a few seconds. */
+function readsOf(storedName: string): readonly string[] {
+  const [release, engine = ''] = storedName.split('-');
+  const isStored = (line: string): boolean => release === 'c14345d1' || !line.startsWith('XINFO');
+  return Object.keys(READS).filter(isPossibleUnder(engine)).filter(isStored);
+}
+
 const wordsOf = (line: string, phase: Phase) =>
   line.replaceAll('@', phase).split(' ') as [string, ...string[]];
 
@@ -58,13 +65,13 @@ export function writeNewerSamples(home: string, phase: Phase, engine: string): P
   });
 }
 
-/** What `readNewerSamples` must find. */
-export function newerSamples(engine: string): readonly unknown[] {
-  const lines = Object.keys(READS).filter(isPossibleUnder(engine));
+/** What `readNewerSamples` must find. `storedName` is a name such as `c14345d1-raft`. */
+export function newerSamples(storedName: string): readonly unknown[] {
+  const lines = readsOf(storedName);
   return PHASES.map(() => lines.map((line) => READS[line]));
 }
 
-export function readNewerSamples(home: string, engine: string): Promise<unknown> {
+export function readNewerSamples(home: string, storedName: string): Promise<unknown> {
   return withClient(home, async (client) => {
     await client.select(STRUCTURES_DATABASE);
     const read = async (line: string, phase: Phase): Promise<unknown> => {
@@ -72,7 +79,7 @@ export function readNewerSamples(home: string, engine: string): Promise<unknown>
       // Only the names of consumers do not depend on the time.
       return line.startsWith('XINFO') ? (reply as string[][]).map(([, name]) => name) : reply;
     };
-    const lines = Object.keys(READS).filter(isPossibleUnder(engine));
+    const lines = readsOf(storedName);
     return Promise.all(PHASES.map((phase) => Promise.all(lines.map((line) => read(line, phase)))));
   });
 }

@@ -28,6 +28,7 @@ const EIGHTH = '259053bf';
 const NINTH = 'db357d01';
 const TENTH = '7c832f9b';
 const ELEVENTH = 'c14345d1';
+const TWELFTH = 'f474347d';
 /** For each release, an effect of a later one. The latest releases have them all. */
 const UNKNOWN_EFFECTS: Readonly<Record<string, string>> = {
   [SECOND]: 'lose-reply',
@@ -36,6 +37,10 @@ const UNKNOWN_EFFECTS: Readonly<Record<string, string>> = {
   [FIFTH]: 'cut-off',
   [SIXTH]: 'forget-scripts',
 };
+const everyKindFrom = (commit: string) => [
+  ...ENGINE_NAMES.map((engine) => [commit, engine, []] as const),
+  [commit, 'raft', ['--shards', '4']] as const,
+];
 /** Each takes long, and most need a build of their own, so only the campaigns run them. The stored data of these releases is in `old-data.long.test.ts`. */
 const FROM_MIDDLE_RELEASES = [
   [THIRD, 'raft', ['--shards', '4']] as const,
@@ -46,8 +51,9 @@ const FROM_MIDDLE_RELEASES = [
   // This is the last release without parts.
   [NINTH, 'etcd', []] as const,
   // This is the last release without fields that expire. Two tests below upgrade it without clients.
-  ...ENGINE_NAMES.map((engine) => [TENTH, engine, []] as const),
-  [TENTH, 'raft', ['--shards', '4']] as const,
+  ...everyKindFrom(TENTH),
+  // This is the last release without receipts and drains.
+  ...everyKindFrom(ELEVENTH),
 ];
 const SCRIPTS_WARNING = 'has Lua scripts';
 const FILL_HASH = "return redis.call('HSET', KEYS[1], 'kept', 1, 'brief', 1)";
@@ -133,8 +139,7 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
   it.for([
     // Every kind of cluster comes from the newest release. The tests below also upgrade Paxos and etcd from the second, without clients.
     ...(IS_CAMPAIGN ? ENGINE_NAMES : (['raft'] as const)).map((engine) => [SECOND, engine, []] as const),
-    ...ENGINE_NAMES.map((engine) => [ELEVENTH, engine, []] as const),
-    [ELEVENTH, 'raft', ['--shards', '4']] as const,
+    ...everyKindFrom(TWELFTH),
     ...(IS_CAMPAIGN ? FROM_MIDDLE_RELEASES : []),
   ])(`from %s keeps serving under %s %j (seed ${SEED})`, async ([commit, engine, flags], { skip }) => {
     skip(engine === 'etcd' && !hasEtcd, 'needs etcd');
@@ -147,7 +152,7 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
       `${ELECTION_TIMEOUT_MS}`,
     );
     await expectAdvice(conclave);
-    const isRecent = commit === TENTH || commit === ELEVENTH;
+    const isRecent = [TENTH, ELEVENTH, TWELFTH].includes(commit);
     if (isRecent) await conclave.output('exec', 'EVAL', FILL_HASH, '1', 'hash');
     const effect = UNKNOWN_EFFECTS[commit];
     if (effect !== undefined)
