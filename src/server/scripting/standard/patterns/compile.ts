@@ -4,6 +4,7 @@
  */
 import { countBytes } from '../../../../base/progress/work-meter.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
+import { type Compiled, CompiledCache } from '../../compiled-cache.js';
 import { MEMORY_BYTES_MAX, outOfMemory } from '../../limits.js';
 import { ANY_BYTE, type ByteSet, byteSetOf } from './byte-sets.js';
 
@@ -36,15 +37,13 @@ export interface Item {
   readonly second: number;
 }
 
-export interface Pattern {
+export interface Pattern extends Compiled {
   readonly items: readonly Item[];
   readonly captures: readonly ('text' | 'position' | 'unfinished')[];
   /** A match begins with one of these bytes. Null if that is not known. */
   readonly firstBytes: ByteSet | null;
   /** The error for the item `Mistake`. */
   readonly mistake: string;
-  /** About how much memory the pattern takes. */
-  readonly sizeBytes: number;
 }
 
 const CAPTURES_MAX = 32;
@@ -190,23 +189,12 @@ class Compiler {
   }
 }
 
-const cache = new Map<BinaryString, Pattern>();
-let cachedBytes = 0;
+const cache = new CompiledCache<Pattern>(CACHE_BYTES_MAX);
 
 /** A `^` at the start is a plain character here, as it is for `gmatch`. In Lua 5.1, a zero byte ends the pattern. */
 export function compiled(text: BinaryString): Pattern {
-  const known = cache.get(text);
+  const known = cache.find(text);
   if (known !== undefined) return known;
   const zeroAt = text.indexOf('\0');
-  const pattern = new Compiler(zeroAt < 0 ? text : text.slice(0, zeroAt)).compile();
-  const entryBytes = DISTINCT_ITEM_BYTES + text.length + pattern.sizeBytes;
-  if (entryBytes > CACHE_BYTES_MAX) return pattern;
-  // Only patterns that are made from data fill the cache, and those seldom return. So it simply starts over.
-  if (cachedBytes + entryBytes > CACHE_BYTES_MAX) {
-    cache.clear();
-    cachedBytes = 0;
-  }
-  cache.set(text, pattern);
-  cachedBytes += entryBytes;
-  return pattern;
+  return cache.keep(text, new Compiler(zeroAt < 0 ? text : text.slice(0, zeroAt)).compile());
 }
