@@ -1,4 +1,5 @@
 /** MessagePack as `cmsgpack.unpack` reads it. The tables that are under construction wait on Lua's stack. */
+import { countStep } from '../../../base/progress/work-meter.js';
 import type { Pointer } from '../machine/c-api.js';
 import type { Stack } from '../machine/stack.js';
 import { ARRAY, type Family, MAP, Mark, SIGNED, STRING, UNSIGNED } from './msgpack-forms.js';
@@ -31,7 +32,15 @@ export class MsgpackReader {
     return this.end - this.at;
   }
 
-  pushValue(): void {
+  /** Returns how many values it has pushed. They are fewer than `countMax` if the bytes end before. */
+  pushValues(countMax: number): number {
+    let count = 0;
+    for (; count < countMax && this.at < this.end; count += 1) this.pushValue();
+    return count;
+  }
+
+  private pushValue(): void {
+    countStep();
     const { lua } = this;
     let table: Unfinished | null = null;
     do {
@@ -90,7 +99,7 @@ export class MsgpackReader {
   }
 
   /** Passes bytes, and returns where they are. */
-  private take(count: number): Pointer {
+  take(count: number): Pointer {
     const { at } = this;
     if (count > this.end - at) this.lua.fail('Missing bytes in input.');
     this.at = at + count;

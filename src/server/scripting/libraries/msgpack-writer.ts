@@ -1,20 +1,31 @@
 /** MessagePack as `cmsgpack.pack` writes it: each value in its shortest form, and nil for what has no form. */
+import { outOfStack } from '../limits.js';
 import { LuaType } from '../machine/c-api.js';
 import type { Stack } from '../machine/stack.js';
 import type { Encoded } from './encoded.js';
 import { ARRAY, type Family, MAP, Mark, SIGNED, STRING, UNSIGNED } from './msgpack-forms.js';
-import { type Notation, PAIRS, positionsOf } from './value-walk.js';
+import { type Notation, PAIRS, positionsOf, SLOTS_PER_LEVEL, walkValue } from './value-walk.js';
 
 /** As in Redis. It also ends a table that contains itself. */
-export const MSGPACK_LEVEL_MAX = 16;
+const LEVEL_MAX = 16;
 
 export class MsgpackWriter implements Notation {
-  readonly levelMax: number = MSGPACK_LEVEL_MAX;
+  readonly levelMax: number = LEVEL_MAX;
 
   constructor(
     private readonly lua: Stack,
     private readonly output: Encoded,
   ) {}
+
+  /** Writes the lowest `count` values of the stack. */
+  addSequence(count: number): void {
+    const { lua } = this;
+    if (!lua.reserve(LEVEL_MAX * SLOTS_PER_LEVEL + 1)) throw outOfStack();
+    for (let index = 1; index <= count; index += 1) {
+      lua.pushCopy(index);
+      walkValue(lua, this);
+    }
+  }
 
   addPlain(type: LuaType): void {
     const { lua, output } = this;
