@@ -9,7 +9,7 @@ import { cjsonLibrary } from './libraries/cjson.js';
 import { cmsgpackLibrary } from './libraries/cmsgpack.js';
 import { random, randomSeed } from './libraries/random.js';
 import { redisLibrary } from './libraries/redis.js';
-import { structLibrary } from './libraries/struct.js';
+import { structLibrary } from './libraries/struct/struct.js';
 import { wideFormat, widePositions, wideToNumber } from './libraries/wide-integers.js';
 import { GLOBALS_INDEX, LuaType, type Pointer } from './machine/c-api.js';
 import type { Library, Native, Override, Stack } from './machine/stack.js';

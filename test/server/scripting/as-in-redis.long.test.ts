@@ -187,10 +187,21 @@ describe.skipIf(!hasRivals)(`beside Redis and Valkey (${NEEDS_RIVALS})`, () => {
     expect(actual).toEqual(expected);
   });
 
-  test('any format of struct works as in Redis', () =>
+  test('any valid format of struct works as in Redis', () =>
     holdsFor(
       `${SHOW} return {show({pcall(struct.pack, ARGV[1], 1, -2, 300, 4, 5, 6, 7, 8)}), show({pcall(struct.size, ARGV[1])}),
        show({pcall(struct.unpack, ARGV[1], '\\2\\1\\255\\0abcdefg\\0\\200hijklmnop')})}`,
-      fc.tuple(piecesOf([...'bBhHlLTiIfdxcs<>! z', 'i3', 'I8', 'Bc0', 'c2', '!4', '!3'])),
+      fc.tuple(piecesOf([...'bBhHlLTiIfdxcs<>! ', 'i3', 'I8', 'Bc0', 'c2', '!4'])),
     ));
+
+  // The values and the data fit these formats, because a call with two mistakes may report either.
+  test('a mistake anywhere in a format of struct gives the error of Redis', () => {
+    const valid = piecesOf([...'bBhHlLTiIfdxc<>! ', 'i3', 'I8', '!4']);
+    return holdsFor(
+      `${SHOW} local format = table.concat(ARGV)
+       return {show({pcall(struct.pack, format, unpack(cjson.decode('[' .. ('1,'):rep(20) .. '1]')))}),
+         show({pcall(struct.size, format)}), show({pcall(struct.unpack, format, ('a'):rep(300))})}`,
+      fc.tuple(valid, fc.constantFrom('z', '#', ' 3', '!3', '!0', 'i33', 'c2147483648'), valid),
+    );
+  });
 });

@@ -133,12 +133,18 @@ return #cmsgpack.unpack('\149\1\192\3\192\5')
 return {cmsgpack.unpack_one('\1\2', 1)}
 cmsgpack.unpack_one('\1', 2)
 cmsgpack.pack()
+return {#cmsgpack.pack(unpack({}, 1, 4000)), pcall(cmsgpack.pack, unpack({}, 1, 4001))}
 return {struct.unpack('Bc0s', '\2abcd\0')}
 struct.pack('c5', 'abc')
 struct.pack('i')
 return {struct.pack('!4 b i3 b i5 b i7 !16 b I16 >i2 x s', 1, -2, 3, 4, 5, 6, 7, 8, 9, 'a'), struct.size('!8 b i6 c3 d')}
 return {struct.unpack('!4 b i3 >i5', ('\200\1\2'):rep(9), 2)}
-struct.pack('b z', 'no number')
+struct.pack('b z', 1)
+struct.pack('b', 'no number')
+struct.pack('b s', 1)
+return {struct.size('b z3'), pcall(struct.unpack, 'b z3', 'a')}
+return {struct.size(('bh'):rep(4e4)), #struct.pack(('x '):rep(7e4) .. 'b', 1), struct.unpack(('x'):rep(7e4) .. 'b', ('a'):rep(8e4))}
+return {select('#', struct.unpack(('b'):rep(7997), ('a'):rep(8000))), pcall(struct.unpack, ('b'):rep(7998), ('a'):rep(8000))}
 struct.size('c2147483648')
 struct.unpack(('b'):rep(8000), ('a'):rep(8000))
 cmsgpack.unpack(('\1'):rep(8000))
