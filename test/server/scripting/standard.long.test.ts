@@ -117,6 +117,9 @@ describe.skipIf(PROGRAM === '')('beside Redis 8 (needs CONCLAVE_CURRENT_REDIS)',
     `local a, b, r = ('1 2 3'):gmatch('%d'), ('x y z'):gmatch('%a'), {}
       for i = 1, 2 do r[#r + 1] = a() .. b() end
       return {r, a(), coroutine.wrap(function() return b() end)()}`,
+    `local r = {}
+      for i = 1, 50 do r[i] = (i .. ' x'):gmatch(i % 2 == 0 and '%d+' or '%a')(); collectgarbage() end
+      return r`,
     "local m = {__lt = function()\nerror('here') end}; table.sort({setmetatable({}, m), setmetatable({}, m)})",
     'table.foreach({1}, string.dump)',
     'return {table.foreachi({5, 6}, math.max), table.foreach({a = 1}, type)}',

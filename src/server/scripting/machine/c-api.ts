@@ -75,6 +75,7 @@ export interface CApi {
   lua_toboolean(state: Pointer, index: number): number;
   lua_tolstring(state: Pointer, index: number, length: Pointer): Pointer;
   lua_tocfunction(state: Pointer, index: number): number;
+  lua_touserdata(state: Pointer, index: number): Pointer;
   lua_topointer(state: Pointer, index: number): Pointer;
   lua_lessthan(state: Pointer, left: number, right: number): number;
   lua_objlen(state: Pointer, index: number): number;
@@ -87,6 +88,7 @@ export interface CApi {
   lua_pushcclosure(state: Pointer, cFunction: number, upvalueCount: number): void;
 
   lua_createtable(state: Pointer, itemCount: number, fieldCount: number): void;
+  lua_newuserdata(state: Pointer, bytes: number): Pointer;
   lua_gettable(state: Pointer, index: number): void;
   lua_rawget(state: Pointer, index: number): void;
   lua_rawgeti(state: Pointer, index: number, position: number): void;

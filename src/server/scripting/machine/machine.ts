@@ -54,6 +54,8 @@ export class Machine {
   readonly api: CApi;
   /** All memory. Whatever allocates may replace this view. */
   bytes: Buffer;
+  /** The same memory as pointers, by a quarter of their address. */
+  pointers: Int32Array;
   /** Lua has copied many bytes, as it does when it creates a long string. */
   onLargeCopy: () => void = () => undefined;
   /** See `Stack.addOperator`. */
@@ -74,6 +76,7 @@ export class Machine {
     });
     this.api = instance.exports as CApi;
     this.bytes = Buffer.from(this.api.memory.buffer);
+    this.pointers = new Int32Array(this.api.memory.buffer);
     this.api.emscripten_stack_init();
     this.api.__wasm_call_ctors();
     this.sourceReader = this.addToTable(this.modules.readerAdapter, this.readSource);
@@ -167,6 +170,7 @@ export class Machine {
     );
     this.api.memory.grow(Math.ceil((target - length) / PAGE_BYTES));
     this.bytes = Buffer.from(this.api.memory.buffer);
+    this.pointers = new Int32Array(this.api.memory.buffer);
     return 1;
   }
 }

@@ -3,10 +3,15 @@
  * leaves a choice on a stack, and after a mismatch the loop resumes from the latest choice. All positions are addresses.
  */
 import { countBytes, reportProgress } from '../../../../base/progress/work-meter.js';
+import type { BinaryString } from '../../../../base/resp/reply.js';
 import type { Pointer } from '../../machine/c-api.js';
 import type { Stack } from '../../machine/stack.js';
+import type { TextBuilder } from '../../machine/text-builder.js';
 import type { ByteSet } from './byte-sets.js';
-import { BAD_CAPTURE_INDEX, type Item, Kind, type Pattern } from './compile.js';
+import { BAD_CAPTURE_INDEX, compiled, type Item, Kind, type Pattern } from './compile.js';
+
+/** In place of the number of a capture. */
+export const WHOLE_MATCH = -1;
 
 const NONE = -1;
 const OPERATIONS_PER_COUNT = 4096;
@@ -20,6 +25,12 @@ function endOfRun(bytes: Uint8Array, set: ByteSet, wanted: number, from: Pointer
     if ((at & REPORT_MASK) === 0) reportProgress();
   }
   return at;
+}
+
+/** A search of the string at an index of the stack. */
+export function searchIn(lua: Stack, index: number, pattern: BinaryString): Search {
+  const start = lua.bytesAt(index);
+  return new Search(lua, compiled(pattern), start, start + lua.lengthAt(index));
 }
 
 export class Search {
@@ -42,6 +53,11 @@ export class Search {
 
   get captureCount(): number {
     return this.pattern.captures.length;
+  }
+
+  /** Where to look for the match after the latest one. After an empty match, that is a byte later. */
+  get nextStart(): Pointer {
+    return Math.max(this.end, this.start + 1);
   }
 
   /** Looks for the first match that begins at `from`, or unless it is anchored, later. */
@@ -73,6 +89,18 @@ export class Search {
     else if (type === 'unfinished') lua.fail('unfinished capture');
     else if (capture === 0) lua.pushRange(this.start, this.end - this.start);
     else lua.fail(BAD_CAPTURE_INDEX);
+  }
+
+  /** Like `pushCapture`, but a text goes straight to the result, without becoming a string of its own. */
+  copyCapture(capture: number, result: TextBuilder): void {
+    const { bounds } = this;
+    if (capture === WHOLE_MATCH) result.addRange(this.start, this.end);
+    else if (this.pattern.captures[capture] === 'text')
+      result.addRange(bounds[2 * capture] as Pointer, bounds[2 * capture + 1] as Pointer);
+    else {
+      this.pushCapture(capture);
+      result.addValue();
+    }
   }
 
   /** Returns how many values it has pushed. */
