@@ -1,6 +1,6 @@
 /**
- * The order in which a search finds members, which unsorted replies and COUNT ANY show. Redis's manual leaves it open, so the numbers
- * here are measured from the replies of Redis 8. Logs are replayed with them: a change of any result needs a new cluster version.
+ * The order in which a search finds members, which unsorted replies and COUNT ANY show. Redis's manual leaves it open, so the rules
+ * here follow the replies of Redis 8, and the constants are Redis's. Logs are replayed with them: a change of any result needs a new cluster version.
  *
  * Members come sector by sector, and by score within each. The sectors are the cell of the center and those around it, on a level of the
  * grid where a cell is about as large as the area. `search.ts` finds out which of their members are in the area. In extreme cases,
@@ -23,7 +23,10 @@ const DIRECTIONS = [
   [-1, -1],
 ] as const;
 
-/** A level is for radii below this many meters, divided by its number of columns and by the factor for the latitude. */
+/**
+ * A level is for radii below this many meters, divided by its number of columns and by the factor for the latitude. The number is Redis's
+ * `MERCATOR_MAX` from `geohash_helper.c`: about half of the equator.
+ */
 const RADIUS_LIMIT = 20_037_726.37;
 const LATITUDE_FACTORS = [
   { above: 80, factor: 4 },
