@@ -61,6 +61,7 @@ it('parses every field with its type', async () => {
     votesGranted: ['n1'],
     isPreCandidate: null,
     votesRefused: [],
+    writeNumberMin: null,
     pid: 4242,
     uptimeMs: 90_210,
     rssBytes: 61_000_000,

@@ -34,6 +34,19 @@ test.for([
   expect(await (await cluster.connect()).redis.incr('count')).toBe(2);
 });
 
+test('a node that returns from a pause drops the write that its client has left behind', async () => {
+  const cluster = new EndpointCluster();
+  await cluster.up('--endpoint');
+  const { node, redis } = await cluster.connect();
+  await cluster.output('node', 'pause', node);
+  await expect(redis.set('order', 'paid')).rejects.toThrow('Connection is closed');
+  await (await cluster.connect()).redis.set('order', 'shipped');
+  await cluster.output('node', 'resume', node);
+  // A node keeps the order of its writes, so the old one is decided once this one is.
+  await cluster.output('put', 'later', '1', '--at', node);
+  expect(await cluster.output('get', 'order')).toBe('shipped\n');
+});
+
 test('without a majority, connections stay and get errors; without a node, new ones learn why', async () => {
   const cluster = new EndpointCluster();
   const { host, port } = await cluster.up('--endpoint');

@@ -428,7 +428,7 @@ it('forget-scripts hides every script from the engine until it is loaded again, 
   const isKnown = async (script: string): Promise<boolean> => {
     const sha = createHash('sha1').update(script).digest('hex');
     await client.call(`EVALSHA ${sha} 0`);
-    return JSON.stringify(write.mock.lastCall).includes(sha);
+    return JSON.stringify({ ...write.mock.lastCall?.[0], requester: null }).includes(sha);
   };
   expect([await isKnown('return 1'), await isKnown('return 1')]).toEqual([true, false]);
   await client.call(['SCRIPT', 'LOAD', 'return 1']);
