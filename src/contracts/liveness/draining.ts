@@ -2,16 +2,21 @@
 
 import { ErrorReply, type Reply } from '../../base/resp/reply.js';
 
-/** All in milliseconds. */
+/**
+ * All in milliseconds. A slow machine gives a node more time to finish what has arrived. It never extends the time for which a reply is held
+ * back, or for which a client may go on sending.
+ */
 export interface DrainTimes {
   /** A client that has sent nothing for this long has finished its pipeline. A thread of Ruby can pause for 100 ms between two commands. */
   readonly silenceMs: number;
-  /** After this, a connection ends between any two transactions, and WAIT and LOCK wait no longer. */
+  /** After this, no reply is held back, a connection ends between any two transactions, and WAIT and LOCK wait no longer. */
   readonly patienceMs: number;
   /** How long a client may be silent in the middle of a request or a transaction. */
   readonly midwayMs: number;
   /** After this, no command starts, not even the rest of a pipeline. */
   readonly inputMs: number;
+  /** How long a client may take to read a reply. */
+  readonly readMs: number;
   /** The bound of the whole drain. */
   readonly totalMs: number;
 }
@@ -21,6 +26,7 @@ export const DRAIN_TIMES: DrainTimes = {
   patienceMs: 400,
   midwayMs: 1000,
   inputMs: 3000,
+  readMs: 4000,
   totalMs: 4000,
 };
 

@@ -25,6 +25,7 @@ import { IncidentFile } from '../../../../src/contracts/journal/incident-file.js
 import type { DrainTimes } from '../../../../src/contracts/liveness/draining.js';
 import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { ClientServer } from '../../../../src/server/node/clients/connections/client-server.js';
+import type { DrainClock } from '../../../../src/server/node/clients/connections/connection-drain.js';
 import type { NodeInformation } from '../../../../src/server/node/clients/context/server-context.js';
 import { UnsupportedCommands } from '../../../../src/server/node/clients/monitoring/unsupported-commands.js';
 import { ClientFaults } from '../../../../src/server/node/faults/client-faults.js';
@@ -75,6 +76,7 @@ export interface HostOptions {
   readonly clusterFolder?: string;
   readonly unsupportedFile?: string;
   readonly drainTimes?: DrainTimes;
+  readonly drainClock?: DrainClock;
 }
 
 export class Host {
@@ -192,6 +194,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
       },
     },
     options.drainTimes,
+    options.drainClock,
   );
   started = server;
   await server.listen('127.0.0.1', port);

@@ -1,10 +1,10 @@
 /** The drains of a node's clients: the one before it stops, and those that tools ask for with DRAIN. */
 
 import { setImmediate as afterInput } from 'node:timers/promises';
-import { pollUntil } from '../../../../base/system/poll.js';
+import { Deadline, pollUntil } from '../../../../base/system/poll.js';
 import type { DrainTimes } from '../../../../contracts/liveness/draining.js';
 import type { Client } from '../context/server-context.js';
-import { ConnectionDrain, type DrainedClient } from './connection-drain.js';
+import { ConnectionDrain, type DrainClock, type DrainedClient } from './connection-drain.js';
 
 interface Connection extends DrainedClient {
   drain: ConnectionDrain | null;
@@ -17,6 +17,7 @@ export class ClientDrains {
   constructor(
     private readonly connections: ReadonlySet<Connection>,
     private readonly times: DrainTimes,
+    private readonly clock: DrainClock,
   ) {}
 
   /** Serves no application until the connection of `holder` closes. Resolves once all that had begun is answered, or at the bound. */
@@ -31,7 +32,8 @@ export class ClientDrains {
   }
 
   opened(connection: Connection): void {
-    if (this.holders.size > 0) connection.drain = new ConnectionDrain(connection, this.times, true);
+    if (this.holders.size > 0)
+      connection.drain = new ConnectionDrain(connection, this.times, this.clock, true);
   }
 
   /** Once the last holder is gone, the connections that have not ended yet are served again. */
@@ -45,8 +47,8 @@ export class ClientDrains {
   }
 
   private async drain(connections: readonly Connection[]): Promise<void> {
-    for (const each of connections) each.drain ??= new ConnectionDrain(each, this.times, false);
-    await pollUntil({ timeoutMs: this.times.totalMs }, async () => {
+    for (const each of connections) each.drain ??= new ConnectionDrain(each, this.times, this.clock, false);
+    await pollUntil({ deadline: new Deadline(this.times.totalMs, this.clock) }, async () => {
       // After a stall, timers run first, and a client would seem silent although its bytes have arrived.
       await afterInput();
       for (const { drain } of connections) drain?.advance();

@@ -19,6 +19,8 @@ export class ClientInput extends RequestDecoder {
   receivedMs = performance.now();
   /** How many bytes were pending then. */
   receivedBytes = 0;
+  /** All bytes that have arrived. */
+  totalBytes = 0;
   /** No complete request is left. */
   needsMore = true;
   /** A request that was returned once and taken back, to be returned again. */
@@ -41,6 +43,7 @@ export class ClientInput extends RequestDecoder {
   receive(chunk: Buffer, nowMs: number): void {
     this.push(chunk);
     this.receivedMs = nowMs;
+    this.totalBytes += chunk.length;
     this.receivedBytes = this.pendingBytes;
     this.needsMore = false;
   }

@@ -46,6 +46,7 @@ import { announceFailovers } from '../sentinel/failover-news.js';
 import { resetStatistics } from '../settings/config.js';
 import { ClientDrains } from './client-drains.js';
 import { ClientPort } from './client-port.js';
+import type { DrainClock } from './connection-drain.js';
 import { Session } from './session.js';
 
 const SWEEP_MS = 250;
@@ -117,10 +118,14 @@ export class ClientServer {
   private readonly recorder: TrafficRecorder;
   readonly withSightings: WithSightings;
 
-  constructor(options: ClientServerOptions, drainTimes: DrainTimes = DRAIN_TIMES) {
+  constructor(
+    options: ClientServerOptions,
+    drainTimes: DrainTimes = DRAIN_TIMES,
+    drainClock: DrainClock = timeouts,
+  ) {
     const subscriptions = new Subscriptions(options.log, options.information.subscribersOf());
     this.withSightings = sightingsForScripts(options);
-    this.drains = new ClientDrains(this.sessions, drainTimes);
+    this.drains = new ClientDrains(this.sessions, drainTimes, drainClock);
     const notes = new SharedNotes(options);
     this.recorder = new TrafficRecorder(options.log, (keepsClients) => {
       if (keepsClients) for (const session of this.sessions) session.interceptor?.failures.regainMaster();

@@ -195,7 +195,11 @@ export class Session implements Client, MemoryHolder {
   }
 
   get isStuck(): boolean {
-    return this.output.spool.isFull && this.socket.isPaused();
+    return this.output.spool.isFull && !this.isReading;
+  }
+
+  get isReading(): boolean {
+    return !this.socket.isPaused();
   }
 
   /** The connection and its greeting were counted before it could say what it is. */
@@ -416,6 +420,7 @@ export class Session implements Client, MemoryHolder {
   afterFlush(): void {
     this.runner.flushed();
     if (this.isHolding || !this.input.needsMore) this.pump();
+    this.drain?.flushed();
     const { blocking } = this.interpreter;
     if (this.output.isLost && this.inputEnded && blocking.isWaiting) blocking.leave();
     const hasAllInput = this.isClosing || (this.inputEnded && this.input.needsMore && !this.isHolding);

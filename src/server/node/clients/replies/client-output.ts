@@ -59,6 +59,8 @@ export class ClientOutput implements OutputHolder {
   isLost = false;
   /** The last flush sent nothing, because of `holdsReplies`. */
   isHeld = false;
+  /** When a reply was last passed to the socket. */
+  sentMs = Number.NEGATIVE_INFINITY;
   /** The bytes of this connection that are counted in the memory of all connections. */
   private notedBytes = 0;
   private notedBuiltBytes = 0;
@@ -121,6 +123,11 @@ export class ClientOutput implements OutputHolder {
 
   get isUnread(): boolean {
     return this.bytes > UNREAD_BYTES_PAUSE;
+  }
+
+  /** Whether the socket takes no more until the client reads. */
+  get awaitsReader(): boolean {
+    return this.socket.writableNeedDrain;
   }
 
   /** Whether requests must wait. */
@@ -239,6 +246,7 @@ export class ClientOutput implements OutputHolder {
         this.server.statistics.bytesSent += piece.length;
         this.server.statistics.writes += 1;
       }
+      this.sentMs = performance.now();
       if (!this.socket.write(piece, 'latin1')) this.waitForReader();
     }
     if (this.socket.writableNeedDrain && this.owner.hasBacklog)

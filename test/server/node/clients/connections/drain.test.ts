@@ -1,19 +1,34 @@
 /** A node that drains ends each connection so that a command is either answered, or has done nothing. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { encodeRequest } from '../../../../../src/base/resp/encode-request.js';
+import { timeouts } from '../../../../../src/base/system/process-timeouts.js';
 import { NodeConnection } from '../../../../../src/cluster/client/node-connection.js';
 import { DRAINING, type DrainTimes } from '../../../../../src/contracts/liveness/draining.js';
+import type { DrainClock } from '../../../../../src/server/node/clients/connections/connection-drain.js';
 import { eventually } from '../../../../eventually.js';
 import { type Host, startHost, type TestClient, turns, until } from '../harness.js';
 import { LocalEngine } from '../local-engine.js';
 
 const NEVER = 3_600_000;
+const OVER = -1;
 const AS_TOOL = 'HELLO 3 SETNAME conclave-tool';
 
 /** A time ends only if the test names it. Clients count as silent at once. */
-function start(times: Partial<DrainTimes> = {}, engine = new LocalEngine()): Promise<Host> {
-  const endless = { patienceMs: NEVER, midwayMs: NEVER, inputMs: NEVER, totalMs: NEVER };
-  return startHost({ engine, drainTimes: { silenceMs: 0, ...endless, ...times } });
+function start(
+  times: Partial<DrainTimes> = {},
+  engine = new LocalEngine(),
+  drainClock: DrainClock = timeouts,
+): Promise<Host> {
+  const endless = { patienceMs: NEVER, midwayMs: NEVER, inputMs: NEVER, readMs: NEVER, totalMs: NEVER };
+  return startHost({ engine, drainClock, drainTimes: { silenceMs: 0, ...endless, ...times } });
+}
+
+/** The machine is so slow that no timeout ever ends, unless it is `OVER`. */
+function startSlowly(times: Partial<DrainTimes>, engine?: LocalEngine): Promise<Host> {
+  return start(times, engine, {
+    nowMs: () => performance.now(),
+    leftMs: (_, timeoutMs) => (timeoutMs === OVER ? 0 : 1),
+  });
 }
 
 async function served(host: Host, greeting = 'PING'): Promise<TestClient> {
@@ -120,6 +135,85 @@ describe('the connection of an application', () => {
 
   it('does not hold up the drain for ever by reading nothing', async () => {
     const host = await start({ totalMs: 50 });
+    const client = await host.connect();
+    await client.call(['SET', 'k', 'x'.repeat(1_000_000)]);
+    client.socket.pause();
+    client.send(...Array<string>(100).fill('GET k'));
+    await until(() => host.engine.asked.length > 1);
+    await host.server.drain();
+    expect(client.replies).toHaveLength(1);
+  });
+});
+
+describe('on a slow machine', () => {
+  it.each([{ silenceMs: 1 }, { silenceMs: NEVER, patienceMs: 1 }])(
+    'a client gets its reply after %o',
+    async (times) => {
+      const host = await startSlowly(times, new LocalEngine('manually'));
+      const client = await host.connect();
+      client.send('INCR n');
+      await until(() => host.engine.open === 1);
+      const done = host.server.drain();
+      host.engine.release();
+      expect(await client.next(2)).toEqual([1]);
+      await done;
+    },
+  );
+
+  /** The first INCR is answered, the GET runs, and the other requests have not started. */
+  async function midPipeline(times: Partial<DrainTimes>, ...rest: readonly string[]) {
+    const host = await startSlowly({ patienceMs: 0, ...times }, new LocalEngine('manually'));
+    const client = await host.connect();
+    client.send('INCR n', 'GET n', 'INCR n', ...rest);
+    await until(() => host.engine.open === 1);
+    await beginDrain(host);
+    host.engine.release();
+    expect(await client.next(1)).toEqual([1]);
+    const sendMore = async (...requests: readonly string[]): Promise<void> => {
+      await new Promise((resolve) => client.socket.write(`${requests.join('\r\n')}\r\n`, resolve));
+      await turns();
+    };
+    const finish = (): void => {
+      host.engine.answers = 'soon';
+      host.engine.release();
+    };
+    return { client, finish, sendMore };
+  }
+
+  it.each([
+    ['has fallen silent', {}],
+    ['is never silent', { silenceMs: NEVER, inputMs: 0 }],
+  ])('a client that %s gets its pipeline finished, but not what it sends meanwhile', async (_, times) => {
+    const { client, finish, sendMore } = await midPipeline(times);
+    await sendMore('INCR n');
+    finish();
+    expect(await client.next(3)).toEqual(['1', 2]);
+  });
+
+  it('a pipeline that ends within a transaction may still be continued', async () => {
+    const { client, finish, sendMore } = await midPipeline({}, 'MULTI');
+    await sendMore('INCR n', 'EXEC', 'INCR n');
+    finish();
+    expect(await client.next(6)).toEqual(['1', 2, 'OK', 'QUEUED', [3]]);
+  });
+
+  it('a client that answers its last reply with the next request cannot go on', async () => {
+    // The drain looks only once, so it cannot find the gap by chance.
+    const { client, finish } = await midPipeline({ silenceMs: NEVER, totalMs: OVER }, 'PING');
+    client.socket.on('data', () => client.received.endsWith('PONG\r\n') && client.send('PING'));
+    finish();
+    expect(await client.next(4)).toEqual(['1', 2, 'PONG']);
+  });
+
+  it('a transaction that stays open does not prolong the drain', async () => {
+    const host = await startSlowly({ inputMs: 1 });
+    const client = await served(host, 'WATCH n');
+    await host.server.drain();
+    await until(() => client.ended);
+  });
+
+  it('a client that reads nothing does not prolong the drain', async () => {
+    const host = await startSlowly({ readMs: 1 });
     const client = await host.connect();
     await client.call(['SET', 'k', 'x'.repeat(1_000_000)]);
     client.socket.pause();
