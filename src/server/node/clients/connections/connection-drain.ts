@@ -93,9 +93,11 @@ export class ConnectionDrain {
     if (!this.isBarred && this.mayEnd) this.bar();
     if (this.hasAllInput) this.lastByte ??= client.input.totalBytes;
     if (client.output.isHeld && !this.holdsReplies) client.output.flushSoon();
-    // WAIT and LOCK may have done something, so they are answered, as if their time were up.
-    if (this.isBarred && !client.interpreter.blocking.isRunning && !this.isPatient)
-      client.blocked?.('TIMEOUT');
+    // The reply for a timeout would make the application give up. Without a reply, its client asks again.
+    if (this.isBarred && this.hasWaitedInVain) {
+      client.closeWhenAnswered();
+      client.blocked?.('LEFT');
+    }
   }
 
   /** Call this when replies have left. Once they are no longer held, this is the only moment between two pipelines of a busy client. */
@@ -123,7 +125,7 @@ export class ConnectionDrain {
       return true;
     // What follows would wait for a fault or a pause to end, or for an element.
     if (input.isPostponed || blocking.isWaiting) return true;
-    if (client.blocked !== null) return !this.isPatient;
+    if (client.blocked !== null) return this.hasWaitedInVain;
     if (this.hasUnstarted || blocking.isRunning) return false;
     if (this.isInTransaction || input.isHalfRequestPending)
       return this.isOverdue || this.hasTimedOut(times.midwayMs, input.receivedMs);
@@ -142,6 +144,13 @@ export class ConnectionDrain {
     const { pendingBytes, totalBytes } = this.client.input;
     if (this.lastByte === null || totalBytes - pendingBytes <= this.lastByte) return false;
     return !this.isInTransaction || this.isOverdue;
+  }
+
+  /** WAIT and LOCK often end soon, and the client then gets the replies to its whole pipeline. */
+  private get hasWaitedInVain(): boolean {
+    const { blocked, blockedAtMs, interpreter } = this.client;
+    if (blocked === null || interpreter.blocking.isRunning) return false;
+    return this.hasPassed(this.times.patienceMs, Math.max(blockedAtMs, this.sinceMs));
   }
 
   private get hasUnstarted(): boolean {

@@ -231,8 +231,11 @@ export interface Client extends CachingClient, Requester {
   inputEnded: boolean;
   /** EXEC is running its commands: none of them may wait for others. */
   isExecuting: boolean;
-  /** Ends the command that is blocking; null if nothing is blocking. */
-  blocked: ((reason: 'TIMEOUT' | 'ERROR') => void) | null;
+  /**
+   * Ends the command that is blocking; null if nothing is blocking. After `LEFT`, which is only for a connection that is closing, the
+   * command gets no reply unless it has what it waited for.
+   */
+  blocked: ((reason: 'TIMEOUT' | 'ERROR' | 'LEFT') => void) | null;
   /** When a command last began to block, by `performance.now()`. */
   readonly blockedAtMs: number;
   /** The keys or the lock that it is blocked on; null if there are none. */

@@ -5,11 +5,12 @@ import { waitOf } from '../../../replica/services/blocking/parse-wait.js';
 import { isNothing } from '../../../replica/services/blocking/wait.js';
 import { UNBLOCKED } from '../../../replica/services/blocking/waiting-room.js';
 import type { KeyWrite } from '../../../replica/services/dry-runs/dry-run.js';
-import type { Request } from '../context/request.js';
+import { NO_REPLY, type Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 import { answerWith, asLoneTask, rehearse } from './rehearsal.js';
 
 const POLL_MS = 50;
+const ENDINGS = { TIMEOUT: NULL_ARRAY, ERROR: UNBLOCKED, LEFT: NO_REPLY } as const;
 
 export class LosableWrite {
   /** Undefined unless the write is lost. */
@@ -61,7 +62,7 @@ export class LosableWrite {
         if (client.blocked === unblock) client.blocked = null;
         resolve(reply);
       };
-      const unblock: Client['blocked'] = (reason) => end(reason === 'ERROR' ? UNBLOCKED : NULL_ARRAY);
+      const unblock: Client['blocked'] = (reason) => end(ENDINGS[reason]);
       const look = async (): Promise<void> => {
         const { reply } = await rehearse(client, write);
         if (client.blocked !== unblock) return;

@@ -2,21 +2,27 @@
 import { OK } from '../../../../base/resp/reply.js';
 import { runLockCommand } from '../../../replica/services/dispatch.js';
 import type { NodeBehaviour } from '../context/node-command.js';
+import { NO_REPLY } from '../context/request.js';
 
 export const lock: NodeBehaviour = {
   run: (client, commandArguments, answer) => {
+    let hasLeft = false;
     const end = runLockCommand(
       client.server.engine.locks,
       commandArguments,
       (reply) => {
         client.blocked = null;
         client.awaited = null;
-        answer(reply);
+        // The owner keeps its place in the queue, so its client can ask again for anything but a token.
+        answer(hasLeft && typeof reply !== 'number' ? NO_REPLY : reply);
       },
       client,
     );
     if (end === null) return;
-    client.blocked = end;
+    client.blocked = (reason) => {
+      hasLeft ||= reason === 'LEFT';
+      end();
+    };
     client.awaited = { command: 'LOCK', keys: commandArguments.slice(2, 3) };
   },
 };

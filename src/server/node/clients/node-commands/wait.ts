@@ -12,6 +12,7 @@ import { UNBLOCKED } from '../../../replica/services/blocking/waiting-room.js';
 import { type Integer, parseInteger } from '../../../store/commands/integers.js';
 import { NOT_AN_INTEGER } from '../../../store/errors.js';
 import type { NodeBehaviour } from '../context/node-command.js';
+import { NO_REPLY } from '../context/request.js';
 import type { Client, ServerContext } from '../context/server-context.js';
 import { NOT_SYNCED, syncedCounts } from '../context/synced-counts.js';
 import { timeoutOf } from './timeout-argument.js';
@@ -114,11 +115,12 @@ function poll(client: Client, replicas: ReplicaCount, parsed: Wait, answer: Answ
   // A lost leader must not block a client that already has enough replicas.
   const askedUntilMs = performance.now() + client.server.configuration.electionTimeoutMs;
   let timer: NodeJS.Timeout | null = null;
-  const end = (reason: 'TIMEOUT' | 'ERROR'): void => {
+  const end = (reason: 'TIMEOUT' | 'ERROR' | 'LEFT'): void => {
     if (timer !== null) clearTimeout(timer);
     client.blocked = null;
     replicas.end();
-    answer(reason === 'ERROR' ? UNBLOCKED : replyOf(parsed, replicas.now()));
+    if (reason === 'LEFT' && replicas.now() < wanted) answer(NO_REPLY);
+    else answer(reason === 'ERROR' ? UNBLOCKED : replyOf(parsed, replicas.now()));
   };
   const look = (): void => {
     const nowMs = performance.now();

@@ -252,13 +252,30 @@ describe('a client that waits', () => {
     expect(await waiter.next(2)).toEqual([['q', 'a']]);
   });
 
-  it('for replicas gets their present number', async () => {
-    const host = await start({ patienceMs: 1 });
-    const [waiter, observer] = [await host.connect(), await host.connect()];
-    waiter.send('WAIT 5 0');
+  it.each([
+    ['WAIT 5 0', 'PING'],
+    ['WAITAOF 0 5 0', 'PING'],
+    [`LOCK ACQUIRE job second 90000 WAIT ${NEVER}`, 'PING'],
+    [`LOCK ACQUIRE job second 90000 WAIT ${NEVER}`, AS_TOOL],
+    [`LOCK OBSERVE job TOKEN ${NEVER}`, 'PING'],
+  ])('in %s after %s is not told that its time is up', async (request, greeting) => {
+    const host = await startSlowly({ patienceMs: 1 });
+    const [waiter, observer] = [await served(host, greeting), await host.connect()];
+    const token = await observer.call('LOCK ACQUIRE job first 90000');
+    waiter.send(request.replace('TOKEN', `${token}`), 'PING');
     await untilBlocked(observer);
     await host.server.drain();
-    expect(await waiter.next(2)).toEqual([0]);
+    expect(await waiter.next(1)).toEqual([]);
+  });
+
+  it('for a lock gets the token that it is just taking', async () => {
+    const host = await start({ patienceMs: 0 }, new LocalEngine('manually'));
+    const waiter = await host.connect();
+    waiter.send(`LOCK ACQUIRE job first 90000 WAIT ${NEVER}`);
+    await until(() => host.engine.open === 1);
+    await beginDrain(host);
+    host.engine.release();
+    expect(await waiter.next(2)).toEqual([expect.any(Number)]);
   });
 
   it('for a majority to subscribe gets no error', async () => {

@@ -7,6 +7,7 @@ import { expect, it, vi } from 'vitest';
 import { NULL_ARRAY } from '../../../../../src/base/resp/reply.js';
 import { faultWordsOf } from '../../../../../src/contracts/faults/fault-words.js';
 import { planFault } from '../../../../../src/contracts/faults/plan-fault.js';
+import { DRAIN_TIMES } from '../../../../../src/contracts/liveness/draining.js';
 import {
   decodeRecording,
   ORDER_FILE,
@@ -359,6 +360,17 @@ it.each<[string, number, string, unknown]>([
 ])('a stale read %s', async (_, skip, requests, reply) => {
   const [, client] = await hostWith(`@read stale-read --skip ${skip}`);
   expect((await client.ask(...requests.split(', '))).at(-1)).toEqual(reply);
+});
+
+it('a drain does not tell a blocked command whose write is lost that its time is up', async () => {
+  const host = await startHost({ drainTimes: { ...DRAIN_TIMES, patienceMs: 0 } });
+  await begin(host, 'BLPOP lose-write');
+  const [client, observer] = [await host.connect(), await host.connect()];
+  client.send('BLPOP q 0');
+  await eventually(async () => expect(await observer.call('INFO clients')).toContain('blocked_clients:1\r'));
+  await host.server.drain();
+  await until(() => client.ended);
+  expect(client.received).toBe('');
 });
 
 it('refuses an effect that does not fit the command', async () => {
