@@ -22,6 +22,9 @@ export const ANY_DELAY: Excuses = () => true;
 /** For a wait that the long work of a node does not explain, such as that for a leader. */
 export const SLOW_MACHINE: Excuses = (cause) => cause !== 'work';
 
+/** For a wait on a client that may never act, and would use up all the time that a busy machine adds. */
+export const OWN_STALLS: Excuses = (cause) => cause === 'stall';
+
 /** For a wait on one node, so that the delays of another do not hide that it hangs. */
 export function delaysOf(node: string): Excuses {
   return (_, name) => name === node || name === SELF;

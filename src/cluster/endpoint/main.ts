@@ -10,12 +10,13 @@ import { closeLeakedDescriptors } from '../../base/process/inherited-descriptors
 import { takeSocketLock } from '../../base/process/socket-lock.js';
 import { isExposed } from '../../base/system/bind-address.js';
 import { FileChanges } from '../../base/system/file-changes.js';
-import { pollUntil } from '../../base/system/poll.js';
+import { Deadline } from '../../base/system/poll.js';
 import { IncidentFile } from '../../contracts/journal/incident-file.js';
 import { progressedAtMs, witnessCluster } from '../../contracts/liveness/cluster-witness.js';
 import { DRAIN_TIMES } from '../../contracts/liveness/draining.js';
 import { beginGeneration } from '../../contracts/liveness/generations.js';
 import { killScripts } from '../../contracts/liveness/script-files.js';
+import { awaitReaders } from '../../contracts/liveness/unread-replies.js';
 import {
   clientPassword,
   endpointFile,
@@ -32,7 +33,7 @@ import {
 } from '../local/for-endpoint.js';
 import { greetingOf } from './greeting.js';
 import type { ServedCluster } from './node-check.js';
-import { relay } from './relay.js';
+import { readerOf, relay } from './relay.js';
 import { Router } from './router.js';
 
 /** How often an endpoint without waiting requests looks at its files and nodes. */
@@ -41,7 +42,7 @@ const ROUTINE_MS = 1000;
 const IDLE_ROUTINE_MS = 2000;
 /** A client that is silent for this long is no health check, and gets its node. */
 const FIRST_BYTES_MS = 50;
-/** How long a stopping endpoint waits for clients to close their side. */
+/** How long a stopping endpoint waits for its clients after the nodes' drain has reached its bound. */
 const CLOSE_MS = 500;
 const SCRIPT_KILL = /^(\*2\r\n\$6\r\nSCRIPT\r\n\$4\r\nKILL\r\n|SCRIPT KILL\r?\n)$/i;
 const SCRIPT_KILL_BYTES_MAX = 32;
@@ -104,16 +105,9 @@ async function lockFolder(): Promise<void> {
 async function drain(): Promise<void> {
   for (const server of listeners.splice(0)) server.close();
   for (const client of clients) if (!client.writableEnded && !router.hasAdmitted(client)) client.destroy();
-  const bytesOf = ({ bytesRead, bytesWritten }: Socket): number => bytesRead + bytesWritten;
-  const before = new Map([...clients].map((client) => [client, bytesOf(client)]));
   router.drain();
-  await pollUntil({ timeoutMs: DRAIN_TIMES.totalMs }, () =>
-    [...clients].every((one) => one.writableFinished),
-  );
-  // The exit resets a connection on which more arrives. One that was idle has no replies to lose by that.
-  await pollUntil({ timeoutMs: CLOSE_MS }, () =>
-    [...clients].every((one) => bytesOf(one) === before.get(one)),
-  );
+  const readers = [...clients].flatMap((client) => readerOf(client) ?? []);
+  await awaitReaders(readers, DRAIN_TIMES.readMs, new Deadline(DRAIN_TIMES.totalMs + CLOSE_MS));
 }
 
 function newServer(): Server {

@@ -6,13 +6,12 @@ import { connect, type Socket } from 'node:net';
 import { SLOW_MACHINE } from '../../base/progress/timeouts.js';
 import { timeouts } from '../../base/system/process-timeouts.js';
 import type { IncidentFile } from '../../contracts/journal/incident-file.js';
+import { DRAIN_TIMES } from '../../contracts/liveness/draining.js';
+import type { Reader } from '../../contracts/liveness/unread-replies.js';
 import { GreetingReplies, withGeneration } from './greeting.js';
 import type { Route, Router } from './router.js';
 
 const NO_NODE = '-CLUSTERDOWN No node of the cluster accepts connections. See: conclave status\r\n';
-
-/** How long a client may take to close its side after the last reply. */
-const LINGER_MS = 1000;
 
 /** Shared by all connections: allocating a buffer for each read costs more than copying a short reply. */
 const replies = Buffer.allocUnsafe(256 * 1024);
@@ -22,6 +21,12 @@ const corked: Socket[] = [];
 const TEXT_BYTES_MAX = 16 * 1024;
 /** The client that the latest bytes came from or went to. */
 let lastClient: Socket | null = null;
+const readers = new WeakMap<Socket, Reader>();
+
+/** Undefined unless the client has been given a node. */
+export function readerOf(client: Socket): Reader | undefined {
+  return readers.get(client);
+}
 
 /** `client` must allow half-open connections: it may end its requests and still wait for the replies. The caller handles its errors. */
 export async function relay(
@@ -51,8 +56,11 @@ async function join(
   incidents: IncidentFile,
 ): Promise<boolean> {
   const hidden = new GreetingReplies(greeting.length);
+  const reader = { socket: client, sentMs: Number.NEGATIVE_INFINITY };
+  readers.set(client, reader);
   const receive = (bytes: number): boolean => {
     if (client.destroyed) return true;
+    reader.sentMs = performance.now();
     if (hidden.isDone) requests.answered(client, replies);
     if (hidden.isDone && bytes <= TEXT_BYTES_MAX)
       return send(client, client, replies.toString('latin1', 0, bytes));
@@ -103,7 +111,7 @@ function endGently(client: Socket): void {
   client.removeAllListeners('data').resume();
   client.end(() => {
     if (client.destroyed) return;
-    const linger = timeouts.start(LINGER_MS, () => client.destroy(), { excuses: SLOW_MACHINE });
+    const linger = timeouts.start(DRAIN_TIMES.readMs, () => client.destroy(), { excuses: SLOW_MACHINE });
     client.once('close', () => linger.cancel());
   });
 }

@@ -33,8 +33,9 @@ export async function stopServing(node: ServingNode, configuration: NodeConfigur
   replica.stop();
   await transport.close();
   await replica.close();
-  if (etcd === null) return;
   // A member of etcd hands over by itself when it stops.
   const staying = members.filter(({ id }) => id !== nodeId && !stopping.includes(id));
-  await withGatewaysHeld(staying, password, (release) => etcd.stop(electionTimeoutMs, release));
+  if (etcd !== null)
+    await withGatewaysHeld(staying, password, (release) => etcd.stop(electionTimeoutMs, release));
+  await clients.awaitReaders(deadline);
 }

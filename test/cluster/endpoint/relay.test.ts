@@ -1,11 +1,15 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { Deadline } from '../../../src/base/system/poll.js';
 import { timeouts } from '../../../src/base/system/process-timeouts.js';
 import { OpenRequests } from '../../../src/cluster/endpoint/open-requests.js';
-import { relay } from '../../../src/cluster/endpoint/relay.js';
+import { readerOf, relay } from '../../../src/cluster/endpoint/relay.js';
 import type { Router } from '../../../src/cluster/endpoint/router.js';
 import { IncidentFile } from '../../../src/contracts/journal/incident-file.js';
+import { DRAIN_TIMES } from '../../../src/contracts/liveness/draining.js';
+import { awaitReaders } from '../../../src/contracts/liveness/unread-replies.js';
 import { eventually } from '../../eventually.js';
 
 async function listen() {
@@ -60,6 +64,20 @@ test('what a client sends after its node has closed is dropped, and does not res
   await once(relayed, 'finish');
   expect(await new Promise((resolve) => client.write(Buffer.alloc(16 * 1024 * 1024), resolve))).toBeFalsy();
   expect(String(await once(client, 'data'))).toBe(':1\r\n');
+  expect(linger.mock.calls.map(([timeoutMs]) => timeoutMs)).toEqual([DRAIN_TIMES.readMs]);
+});
+
+test('an endpoint that stops waits for a client that got a reply just before, until that closes', async () => {
+  const NEVER = 3_600_000;
+  const { client, node, relayed } = await relayedClient(true);
+  (await node.accepted).resume().end(':1\r\n');
+  await once(relayed, 'finish');
+  const readers = [readerOf(relayed)!];
+  await awaitReaders(readers, 0, new Deadline(NEVER));
+  const done = awaitReaders(readers, NEVER, new Deadline(NEVER));
+  expect(await Promise.race([done.then(() => 'done'), nextTurn()])).toBeUndefined();
+  client.end();
+  await done;
 });
 
 test('a client that has reset its connection still counts until the node has ended its last writes', async () => {

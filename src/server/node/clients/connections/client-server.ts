@@ -1,12 +1,14 @@
 /** Serves clients: accepts connections up to a limit, and closes those that send half a request and stop. */
 
 import type { Socket } from 'node:net';
-import { SLOW_MACHINE } from '../../../../base/progress/timeouts.js';
+import { OWN_STALLS } from '../../../../base/progress/timeouts.js';
 import { TOO_MANY_CLIENTS } from '../../../../base/resp/error-code.js';
 import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import type { Deadline } from '../../../../base/system/poll.js';
 import { timeouts } from '../../../../base/system/process-timeouts.js';
 import { isAttached } from '../../../../contracts/configuration/configuration.js';
 import { DRAIN_TIMES, type DrainTimes } from '../../../../contracts/liveness/draining.js';
+import { awaitReaders, type Reader } from '../../../../contracts/liveness/unread-replies.js';
 import type { Host } from '../../../replica/contract/host.js';
 import { BlockedClients } from '../../../replica/services/blocking/blocked-clients.js';
 import { DEFAULT_KEYS_MAX } from '../../../replica/services/tracking/tracked-keys.js';
@@ -53,7 +55,7 @@ const SWEEP_MS = 250;
 const IDLE_SWEEP_MS = 1000;
 /** The endpoint's checks alone stay below this. */
 const IDLE_COMMANDS_PER_SECOND = 5;
-/** How long a node that has drained waits for clients to close their side. */
+/** How long a node that has drained waits for the last replies, and for idle clients to close their side. */
 const CLOSE_MS = 500;
 const POLL_MS = 5;
 /** How long a rejected client may take to read the error. */
@@ -112,6 +114,8 @@ export class ClientServer {
   private port: ClientPort | null = null;
   private readonly sessions = new Set<Session>();
   private readonly drains: ClientDrains;
+  /** The clients that had not closed their side at the end of `close`. */
+  private readonly readers: Reader[] = [];
   private readonly context: ServerContext;
   private sweepTimer: NodeJS.Timeout | null = null;
   private accepted = 0;
@@ -120,7 +124,7 @@ export class ClientServer {
 
   constructor(
     options: ClientServerOptions,
-    drainTimes: DrainTimes = DRAIN_TIMES,
+    private readonly drainTimes: DrainTimes = DRAIN_TIMES,
     drainClock: DrainClock = timeouts,
   ) {
     const subscriptions = new Subscriptions(options.log, options.information.subscribersOf());
@@ -207,17 +211,22 @@ export class ClientServer {
     return this.drains.all(null);
   }
 
-  /** Ends every connection once its replies are written, and resolves when all are closed. */
+  /** Ends every connection once its replies are written, and resolves when none needs the engine any more. */
   async close(): Promise<void> {
     this.stopListening();
-    const destroyAll = (): void => {
-      for (const session of this.sessions) session.destroy();
+    const releaseAll = (): void => {
+      for (const session of this.sessions) this.readers.push(session.release());
     };
-    const timeout = timeouts.start(CLOSE_MS, destroyAll, { excuses: SLOW_MACHINE });
+    const timeout = timeouts.start(CLOSE_MS, releaseAll, { excuses: OWN_STALLS });
     for (const session of this.sessions) session.closeWhenAnswered();
     this.context.pause.end();
     while (this.sessions.size > 0) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     timeout.cancel();
+  }
+
+  /** Call this after `close`. Once it resolves, the process may end, which closes the sockets that are left. */
+  awaitReaders(deadline: Deadline): Promise<void> {
+    return awaitReaders(this.readers, this.drainTimes.readMs, deadline);
   }
 
   /** Between two runs of a command. The checks of the endpoint keep their connections. */

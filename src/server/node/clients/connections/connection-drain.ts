@@ -74,6 +74,10 @@ export class ConnectionDrain {
     return client.isTool && client.protocol === 3 && !isFollowing ? DRAINED_PUSH : '';
   }
 
+  get lingerMs(): number {
+    return this.times.readMs;
+  }
+
   /** Returns whether a request must not start. It then ends the connection. */
   stops(name: BinaryString): boolean {
     if (this.isBeyondLastByte) this.isBarred = true;

@@ -7,6 +7,7 @@ import type { Socket } from 'node:net';
 import { ProtocolError } from '../../../../base/resp/protocol-error.js';
 import { type BinaryString, ErrorReply, PushReply, type Reply } from '../../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
+import type { Reader } from '../../../../contracts/liveness/unread-replies.js';
 import { ID_WORDS } from '../../../../contracts/versions/write-ids.js';
 import { requestFailed } from '../../../store/request-bugs.js';
 import { ClientCache } from '../context/client-cache.js';
@@ -257,6 +258,13 @@ export class Session implements Client, MemoryHolder {
     this.socket.destroy();
   }
 
+  /** Ends the session, but leaves its socket open for the replies that it has been passed. */
+  release(): Reader {
+    this.socket.end();
+    this.cleanUp();
+    return { socket: this.socket, sentMs: this.output.sentMs };
+  }
+
   get blocked(): Client['blocked'] {
     return this.endBlocking;
   }
@@ -427,7 +435,7 @@ export class Session implements Client, MemoryHolder {
     if (hasAllInput && this.output.isDone) {
       this.isClosing = true;
       this.cache.stop();
-      this.output.end(this.drain?.lastWords);
+      this.output.end(this.drain?.lastWords, this.drain?.lingerMs);
     } else if (!this.isClosing && this.socket.isPaused()) this.regulateInput();
     this.note();
   }

@@ -208,12 +208,12 @@ export class ClientOutput implements OutputHolder {
     if (change !== 0 || builtChange !== 0) this.server.memory.changeOutput(change, builtChange);
   }
 
-  /** `last` follows all replies. */
-  end(last = ''): void {
+  /** `last` follows all replies. The client may then take `lingerMs` to close its side. */
+  end(last = '', lingerMs = LINGER_MS): void {
     if (this.socket.writableEnded) return;
     this.socket.end(last, () => {
       if (!this.closed)
-        this.lingerTimer = timeouts.start(LINGER_MS, () => this.socket.destroy(), { excuses: SLOW_MACHINE });
+        this.lingerTimer = timeouts.start(lingerMs, () => this.socket.destroy(), { excuses: SLOW_MACHINE });
     });
     // Further input is read and dropped: closing with unread bytes would reset the connection, and the client
     // might never see its last reply.

@@ -1,6 +1,7 @@
 /** A node that drains ends each connection so that a command is either answered, or has done nothing. */
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { encodeRequest } from '../../../../../src/base/resp/encode-request.js';
+import { Deadline } from '../../../../../src/base/system/poll.js';
 import { timeouts } from '../../../../../src/base/system/process-timeouts.js';
 import { NodeConnection } from '../../../../../src/cluster/client/node-connection.js';
 import { DRAINING, type DrainTimes } from '../../../../../src/contracts/liveness/draining.js';
@@ -142,6 +143,44 @@ describe('the connection of an application', () => {
     await until(() => host.engine.asked.length > 1);
     await host.server.drain();
     expect(client.replies).toHaveLength(1);
+  });
+});
+
+describe('a client that has not closed its side', () => {
+  /** Returns a function that ends the timeouts of this process which are shorter than an hour. */
+  function holdTimeouts(): () => void {
+    const start = vi.spyOn(timeouts, 'start').mockReturnValue({ cancel: () => {}, restart: () => {} });
+    onTestFinished(() => start.mockRestore());
+    return () => {
+      for (const [timeoutMs, expired] of start.mock.calls) if (timeoutMs < NEVER) expired();
+    };
+  }
+
+  async function closeBeside(host: Host, client: TestClient): Promise<void> {
+    const endTimeouts = holdTimeouts();
+    await host.server.drain();
+    const closed = host.server.close();
+    await until(() => client.ended);
+    await turns();
+    endTimeouts();
+    await closed;
+  }
+
+  it.each(['PING', AS_TOOL])('may write after %s without a reset, until it closes', async (greeting) => {
+    const host = await start();
+    const client = await served(host, greeting);
+    await closeBeside(host, client);
+    const done = host.server.awaitReaders(new Deadline(NEVER));
+    expect(await new Promise((resolve) => client.socket.write(Buffer.alloc(8_000_000), resolve))).toBeFalsy();
+    expect(await Promise.race([done.then(() => 'done'), turns()])).toBeUndefined();
+    client.socket.end();
+    await done;
+  });
+
+  it('is not awaited if its last reply is old, however slow the machine is', async () => {
+    const host = await startSlowly({ readMs: 0 });
+    await closeBeside(host, await served(host));
+    await host.server.awaitReaders(new Deadline(NEVER));
   });
 });
 
