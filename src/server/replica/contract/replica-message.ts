@@ -64,6 +64,12 @@ export interface ForwardReply {
 /** The answer to a forwarded write; null if the receiver is not the leader and did nothing. */
 export type ForwardOutcome = { readonly value: Reply } | null;
 
+/**
+ * With this request number, which no other question has, it is the leader that asks a follower. The `commitIndex` of the answer is then the
+ * last entry that the follower has applied. Earlier releases do not answer.
+ */
+export const APPLIED_QUESTION = -1;
+
 /** Asks the leader of `term` for its followers' progress. Any other node does not answer. */
 interface ProgressQuestion {
   readonly type: 'progressQuestion';

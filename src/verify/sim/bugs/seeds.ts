@@ -76,5 +76,5 @@ export const BUG_SEEDS: Readonly<Record<string, BugSeed>> = {
   'tombstone-dropped-early': { seed: 2, invariant: 'promises are kept' },
   'dropped-before-commit': { seed: 5, invariant: 'committed entries survive moves' },
   'former-replica-reads': { seed: 4, invariant: 'linearizability' },
-  'old-placement-followed': { seed: 5, invariant: 'placements never go back' },
+  'old-placement-followed': { seed: 6, invariant: 'placements never go back' },
 };

@@ -13,12 +13,12 @@ import { LostWritesError } from '../../../wal/errors.js';
 import type { GroupStorage } from '../../../wal/group-log.js';
 import { forgetLoss, type Loss } from '../../../wal/loss.js';
 import type { Host } from '../../contract/host.js';
-import { type GroupRole, type NodeReplica, waitUntil } from '../../contract/node-replica.js';
-import { outcomesIn, type ReplicaMessage } from '../../contract/replica-message.js';
+import type { GroupRole, NodeReplica } from '../../contract/node-replica.js';
+import { APPLIED_QUESTION, outcomesIn, type ReplicaMessage } from '../../contract/replica-message.js';
 import { Turns } from '../../shared/batcher.js';
 import { runOffline } from '../../shared/data-folder.js';
 import { Barriers } from './background-sync.js';
-import { handOverLeadership } from './hand-over.js';
+import { HandOver } from './hand-over.js';
 import { LogClock } from './log-clock.js';
 import { RaftDriver } from './raft-driver.js';
 import { type EngineSettings, RaftEngine } from './raft-engine.js';
@@ -49,6 +49,7 @@ export class RaftReplica implements NodeReplica {
   readonly shares: NodeShares;
   private readonly turns: Turns;
   private readonly driver: RaftDriver;
+  private readonly leaving: HandOver;
   private readonly barriers = new Barriers((command, answer) => this.engine.write(command, answer));
   private forgetting: Promise<void> = Promise.resolve();
 
@@ -102,6 +103,7 @@ export class RaftReplica implements NodeReplica {
     const { engine } = this;
     const recoveryEnded = (): void => this.forgetLoss();
     this.driver = new RaftDriver({ core, wal, engine, keeper, host, shares, turns, recoveryEnded }, times);
+    this.leaving = new HandOver(core, engine, host, turns);
   }
 
   /**
@@ -189,10 +191,12 @@ export class RaftReplica implements NodeReplica {
         router.forwardAnswered(from, message.requestId, outcomesIn(message));
         return;
       case 'progressQuestion':
-        replicaCounts.asked(from, message.term, message.requestId);
+        if (message.requestId === APPLIED_QUESTION) this.leaving.asked(from);
+        else replicaCounts.asked(from, message.term, message.requestId);
         return;
       case 'progressAnswer':
-        replicaCounts.answered(message.term, message.requestId, message);
+        if (message.requestId === APPLIED_QUESTION) this.leaving.answered(from, message);
+        else replicaCounts.answered(message.term, message.requestId, message);
         return;
     }
   }
@@ -242,10 +246,8 @@ export class RaftReplica implements NodeReplica {
     this.machine.wal.checkDisk();
   }
 
-  async handOver(isConnected: (peer: NodeId) => boolean, timeoutMs: number): Promise<void> {
-    const { core, engine, host } = this;
-    await waitUntil(() => engine.unansweredWrites === 0, timeoutMs, host);
-    await handOverLeadership(core, engine, host, isConnected, timeoutMs);
+  handOver(isConnected: (peer: NodeId) => boolean, timeoutMs: number): Promise<void> {
+    return this.leaving.run(isConnected, timeoutMs);
   }
 
   stop(): void {

@@ -6,7 +6,7 @@ import type { RaftCore } from '../../../../../src/protocols/raft/core.js';
 import { hasLeft } from '../../../../../src/server/replica/engines/shards/moving/held-replicas.js';
 import {
   nextChange,
-  successorOf,
+  successorsOf,
 } from '../../../../../src/server/replica/engines/shards/moving/next-step.js';
 import { Directory } from '../../../../../src/server/replica/engines/shards/routing/directory.js';
 
@@ -44,13 +44,13 @@ describe('the next step', () => {
   it('is not taken by a leader that has missed a placement', () => {
     const leading = { leader: 'a', configuration: group('abc', '', 3), ready: ['b', 'c'] };
     expect(nextChange(leading, target('bcd'))).toBeNull();
-    expect(successorOf(leading, target('bcd'))).toBeNull();
+    expect(successorsOf(leading, target('bcd'))).toEqual([]);
   });
 
   it('never removes the leader, which hands over instead', () => {
     const leading = { leader: 'a', configuration: group('abcd'), ready: ['c', 'd'] };
     expect(nextChange(leading, target('bcd'))).toBeNull();
-    expect(successorOf(leading, target('bcd'))).toBe('c');
+    expect(successorsOf(leading, target('bcd'))).toEqual(['c', 'd']);
   });
 });
 

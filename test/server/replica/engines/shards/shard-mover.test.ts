@@ -1,5 +1,5 @@
 /** Whether a node that got a shard's leadership by a transfer passes it on to the preferred node. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { newConfiguration } from '../../../../../src/protocols/consensus/configuration.js';
 import { ShardMover } from '../../../../../src/server/replica/engines/shards/moving/shard-mover.js';
 import { ShardedNodes } from './sharded-nodes.js';
@@ -30,6 +30,50 @@ test.each([
     );
   }
   expect(successors).toEqual(expected);
+});
+
+test.each([
+  [['n3'], ['n3']],
+  [[], []],
+])(
+  'a leader that leaves its shard, of whose replicas %j have applied the log, hands over to %j',
+  (applied, expected) => {
+    const successors: string[] = [];
+    const engine = { transferLeadership: (id: string) => successors.push(id) };
+    const followers = () =>
+      TARGET.nodes.map((id) => ({ id, recentlyActive: true, state: 'replicate', matchIndex: 9 }));
+    const configuration = configurationOf(2, [...TARGET.nodes, 'n4']);
+    const leader = { id: 'n4', role: 'leader', term: 5, commitIndex: 9, followers };
+    new ShardMover(2).tick(
+      { engine, core: { ...leader, configuration, committedConfiguration: configuration } } as never,
+      { askIfApplied: (node, done) => done(applied.includes(node)) },
+      TARGET,
+    );
+    expect(successors).toEqual(expected);
+  },
+);
+
+test('a leader that stops hands a shard to the replica that has applied the log', async () => {
+  const nodes = await new ShardedNodes(3, 1).up();
+  const leader = nodes.state(0).leader!;
+  const [behind, ready] = nodes
+    .node(leader)
+    .held.all.get(0)!
+    .core.followers()
+    .map(({ id }) => id);
+  vi.spyOn(nodes.node(behind!).held.all.get(0)!.core, 'appliedIndex', 'get').mockReturnValue(0);
+  await nodes.ask(leader, 'SET k v');
+  await nodes.pass(20);
+  let isDone = false;
+  void nodes
+    .node(leader)
+    .handOver(() => true, 1000)
+    .then(() => {
+      isDone = true;
+    });
+  await nodes.until(() => isDone);
+  await nodes.pass(20);
+  expect(nodes.state(0).leader).toBe(ready);
 });
 
 test('a node that has restarted gets its shard back only once it shows that it has applied the log', async () => {

@@ -44,12 +44,12 @@ export function nextChange(
   return promote.length + remove.length > 0 ? { ...NO_CHANGE, promote, remove } : null;
 }
 
-/** The voter that takes over from a leader that is to leave; null if it may stay, or has to. */
-export function successorOf(
+/** The voters that could take over from a leader that is to leave, in the order of preference; none if it may stay, or has to. */
+export function successorsOf(
   { configuration, leader, ready }: Leading,
   { nodes, version }: Target,
-): NodeId | null {
+): readonly NodeId[] {
   const { placement, voters } = configuration;
-  if (nodes.includes(leader) || placement?.version !== version) return null;
-  return nodes.find((node) => voters.includes(node) && ready.includes(node)) ?? null;
+  if (nodes.includes(leader) || placement?.version !== version) return [];
+  return nodes.filter((node) => voters.includes(node) && ready.includes(node));
 }

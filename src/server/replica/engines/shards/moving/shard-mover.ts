@@ -4,7 +4,7 @@ import type { RaftEvent } from '../../../../../protocols/consensus/events.js';
 import type { LogIndex, NodeId, Term } from '../../../../../protocols/consensus/types.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
 import type { ShardRoute } from '../routing/shard-route.js';
-import { type Leading, nextChange, successorOf, type Target } from './next-step.js';
+import { type Leading, nextChange, successorsOf, type Target } from './next-step.js';
 import { versionOf } from './placements.js';
 
 export class ShardMover {
@@ -16,8 +16,8 @@ export class ShardMover {
   /** False if someone has chosen this leader although the preferred one was there. It then stays until that changes. */
   private owesLeadership = true;
   private isHandingOver = false;
-  /** The open or answered question whether the preferred leader has applied its log. */
-  private applying: { isDone: boolean } | null = null;
+  /** The open or answered questions whether the possible successors have applied their logs. */
+  private readonly applying = new Map<NodeId, { isDone: boolean }>();
 
   /** `settleTicks`: how long the preferred leader must have answered before it takes over. */
   constructor(private readonly settleTicks: number) {}
@@ -28,6 +28,7 @@ export class ShardMover {
 
   /** A short restart may not show in the answers of a node. */
   peerLost(peer: NodeId, target: Target): void {
+    this.applying.delete(peer);
     if (peer === target.nodes[0]) this.preferredIsAway();
   }
 
@@ -51,25 +52,27 @@ export class ShardMover {
       (versionOf(core.configuration) === target.version &&
         core.configuration.voters.some((id) => !target.nodes.includes(id)));
     this.readyTicks = isSameTerm && isVoter ? this.readyTicks + 1 : 0;
-    if (this.readyTicks <= this.settleTicks) this.applying = null;
     this.term = core.term;
     this.version = target.version;
     this.commitIndexBefore = core.commitIndex;
-    const change = changeToward(leading, target);
-    // A refusal is temporary, or the next tick finds another step.
-    if (change !== null && !('refused' in core.changeMembers(change))) return;
     const isDue =
       isVoter &&
       leading.ready.includes(preferred) &&
       this.owesLeadership &&
       this.readyTicks > this.settleTicks &&
-      leading.configuration.placement?.version === target.version &&
-      this.hasApplied(route, preferred);
-    const successor = successorOf(leading, target) ?? (isDue ? preferred : null);
-    if (successor === null || core.configuration !== core.committedConfiguration || this.isHandingOver)
+      leading.configuration.placement?.version === target.version;
+    const candidates = isDue && target.nodes.includes(core.id) ? [preferred] : successorsOf(leading, target);
+    if (this.readyTicks <= this.settleTicks && (!isSameTerm || target.nodes.includes(core.id)))
+      this.applying.clear();
+    const change = changeToward(leading, target);
+    // A refusal is temporary, or the next tick finds another step.
+    if (change !== null && !('refused' in core.changeMembers(change))) return;
+    const successor = candidates.find((node) => this.hasApplied(route, node));
+    if (successor === undefined || core.configuration !== core.committedConfiguration || this.isHandingOver)
       return;
     this.isHandingOver = true;
     this.readyTicks = 0;
+    this.applying.clear();
     engine.transferLeadership(successor, () => {
       this.isHandingOver = false;
     });
@@ -77,12 +80,13 @@ export class ShardMover {
 
   /** A node that has restarted has all entries long before it has applied them, and as leader it would hold up the shard until then. */
   private hasApplied(route: Pick<ShardRoute, 'askIfApplied'>, node: NodeId): boolean {
-    if (this.applying !== null) return this.applying.isDone;
+    const known = this.applying.get(node);
+    if (known !== undefined) return known.isDone;
     const applying = { isDone: false };
-    this.applying = applying;
+    this.applying.set(node, applying);
     route.askIfApplied(node, (hasApplied) => {
       applying.isDone = hasApplied;
-      if (!hasApplied && this.applying === applying) this.applying = null;
+      if (!hasApplied && this.applying.get(node) === applying) this.applying.delete(node);
     });
     return applying.isDone;
   }
