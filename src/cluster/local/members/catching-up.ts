@@ -8,12 +8,15 @@ import type { CatchingUp, OnCatchingUp } from '../../api/control.js';
 import { hasEnded } from '../nodes/stuck-shards.js';
 import { joiningOf } from '../registry/cluster-record.js';
 import { lastFatalLine } from '../registry/intact-data.js';
+import { CatchUpGoal } from '../state/catch-up-goal.js';
 import { NodeProgress } from '../state/node-progress.js';
 import { type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
 import { stalledHint } from '../state/trouble.js';
 import type { RequestContext } from './request-change.js';
 
 const PROGRESS_INTERVAL_MS = 200;
+
+type OnLook = (progress: readonly CatchingUp[], nodes: readonly ObservedNode[]) => void;
 
 /**
  * Runs `work`, and reports meanwhile how far `ids` have come. Progress extends the deadline of `context`. Throws `NODE_ENDED` as soon
@@ -22,7 +25,7 @@ const PROGRESS_INTERVAL_MS = 200;
 export async function whileCatchingUp<T>(
   context: RequestContext,
   ids: readonly string[],
-  onProgress: OnCatchingUp,
+  onProgress: OnLook,
   work: (context: RequestContext) => Promise<T>,
 ): Promise<T> {
   const done = new AbortController();
@@ -60,23 +63,25 @@ function endedError({ home, record }: RequestContext, { member: { id }, process 
   );
 }
 
-/** Resolves once `ids` have everything that the leader had at some moment since. Throws `TIMEOUT`. */
+/** Only the time without progress counts. Throws `TIMEOUT`. */
 export async function awaitCaughtUp(
   context: RequestContext,
   ids: readonly string[],
   onProgress: OnCatchingUp,
 ): Promise<void> {
-  const behind = new Set(ids);
-  const look: OnCatchingUp = (progress) => {
-    for (const { id, done, all, unit } of progress) if (unit !== 'bytes' && done >= all) behind.delete(id);
+  const goal = new CatchUpGoal();
+  let behind = ids;
+  const look: OnLook = (progress, nodes) => {
+    goal.update(nodes);
+    behind = behind.filter((id) => !nodes.some((node) => node.member.id === id && goal.isReachedBy(node)));
     onProgress(progress);
   };
   await whileCatchingUp(context, ids, look, async ({ signal }) => {
     const { deadline, home, record } = context;
-    if (await home.machine.pollUntil({ deadline, signal }, () => behind.size === 0)) return;
+    if (await home.machine.pollUntil({ deadline, signal }, () => behind.length === 0)) return;
     throw new UserError(
       'TIMEOUT',
-      `${[...behind].join(', ')} received nothing for ${durationText(deadline.timeoutMs)}.`,
+      `${behind.join(', ')} received nothing for ${durationText(deadline.timeoutMs)}.`,
       stalledHint(context, await observeNodes(home, record)),
     );
   });
@@ -85,7 +90,7 @@ export async function awaitCaughtUp(
 async function watch(
   { home, record, deadline }: RequestContext,
   ids: readonly string[],
-  onProgress: OnCatchingUp,
+  onProgress: OnLook,
   look: (nodes: readonly ObservedNode[]) => void,
   done: AbortSignal,
 ): Promise<void> {
@@ -100,7 +105,7 @@ async function watch(
       if (unit === 'entries') deadline.approach(`${id} ${unit}`, amount, all);
       else deadline.advance(`${id} ${unit}`, amount);
     }
-    if (!done.aborted) onProgress(progress);
+    if (!done.aborted) onProgress(progress, nodes);
     await home.machine.sleep(PROGRESS_INTERVAL_MS, done).catch(() => undefined);
   }
 }

@@ -32,6 +32,7 @@ import { lossHint, readGroupLosses, readNodeLoss } from '../registry/intact-data
 import type { LockWait } from '../registry/operation-lock.js';
 import { setAside } from '../registry/registry.js';
 import { writeWhole } from '../registry/write-whole.js';
+import { CatchUpGoal } from '../state/catch-up-goal.js';
 import { awaitNodes } from '../state/node-progress.js';
 import { findLeader, hasQuorum, ledReportOf, type ObservedNode, observeNodes } from '../state/status.js';
 import { diagnose } from '../state/trouble.js';
@@ -219,10 +220,12 @@ async function awaitRecovery(
   id: string,
   options: RebuildOptions,
 ): Promise<void> {
+  const goal = new CatchUpGoal();
   await awaitNodes(home, record, options, (nodes, deadline) => {
+    goal.update(nodes);
     const node = nodes.find(({ member }) => member.id === id);
     const own = ledReportOf(node?.report ?? null);
-    if (own !== null && own.recovering === null && own.lastApplied > 0) return true;
+    if (own !== null && goal.lackOf(own) === null) return true;
     if (node?.process === 'crashed' || node?.process === 'stopped') throw exitedEarly(record, id);
     const all = ledReportOf(findLeader(nodes)?.report ?? null)?.lastLogIndex ?? 0;
     options.onProgress?.(own?.lastLogIndex ?? 0, all, 'entries');

@@ -1,13 +1,13 @@
-/** Whether a node has caught up with a group, so that the group can rely on it while another node is away. */
+/** Whether a group can rely on a node while another node is away. */
 
 import type { Deadline } from '../../../base/system/poll.js';
 import { canExchange } from '../../../contracts/report/links.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
-import { CommitTracker } from '../state/commit-tracker.js';
+import { CatchUpGoals } from '../state/catch-up-goal.js';
 import { NodeProgress } from '../state/node-progress.js';
 import { type ShardGroup, shardGroups } from '../state/shard-status.js';
-import { findLeader, ledReportOf, type ObservedNode, settledAmong } from '../state/status.js';
+import { type ObservedNode, settledAmong } from '../state/status.js';
 import { describeTroubles, groupTroubles, troubleOf } from '../state/trouble.js';
 import { noteProgress } from './stuck-shards.js';
 
@@ -29,24 +29,17 @@ export function nodeIn({ nodes }: Group, id: string): ObservedNode | undefined {
   return nodes.find(({ member }) => member.id === id);
 }
 
-/** Follows the groups during one wait. The goal of each is fixed once, so that clients that keep writing do not prolong the wait. */
+/** Follows the groups during one wait. */
 export class Readiness {
   private readonly progress = new NodeProgress();
-  private readonly logs = new Map<
-    number | undefined,
-    { commits: CommitTracker; goal?: number | undefined }
-  >();
+  private readonly goals = new CatchUpGoals();
 
   /** Returns the groups, and extends the deadline if nodes have made progress. */
   update(record: ClusterRecord, nodes: readonly ObservedNode[], deadline: Deadline): readonly Group[] {
     const groups = groupsOf(record, nodes);
     this.progress.extend(deadline, nodes);
     for (const group of groups) {
-      const log = this.logs.get(group.shard?.id) ?? { commits: new CommitTracker() };
-      this.logs.set(group.shard?.id, log);
-      // A new leader does not know at first how much is committed.
-      if (log.commits.hasLeaderCommitted(group.nodes))
-        log.goal ??= ledReportOf(findLeader(group.nodes)?.report ?? null)?.commitIndex;
+      this.goals.of(group.shard?.id).update(group.nodes);
       const behind = group.nodes.filter((node) => this.lackOf(group, node) !== null);
       const ids = behind.map(({ member }) => member.id);
       if (group.shard !== null && ids.length > 0) noteProgress(deadline, group.shard, ids);
@@ -54,24 +47,14 @@ export class Readiness {
     return groups;
   }
 
-  /** Null if the node has caught up. Under Paxos there is no log: a node learns each key when that is next used. */
+  /** Null if the node is sound, is connected to the others, and has caught up. */
   lackOf(group: Group, node: ObservedNode): string | null {
     const { report } = node;
     const lack =
       report === null || troubleOf(node, group.nodes) !== null
         ? describeTroubles(groupTroubles(group.nodes, [node]))
-        : (missingLink(group, report) ?? this.missingEntries(group, report));
+        : (missingLink(group, report) ?? this.goals.of(group.shard?.id).lackOf(report));
     return lack === null || group.shard === null ? lack : `in shard ${group.shard.id}, ${lack}`;
-  }
-
-  private missingEntries(group: Group, report: NodeReport): string | null {
-    const led = ledReportOf(report);
-    if (led === null) return null;
-    const leader = findLeader(group.nodes)?.member.id;
-    const goal = this.logs.get(group.shard?.id)?.goal;
-    if (leader === undefined || goal === undefined) return 'there is no leader';
-    if (led.leader !== leader) return `${led.id} does not follow the leader`;
-    return led.lastApplied < goal ? `${led.id} has applied ${led.lastApplied} of ${goal} entries` : null;
   }
 }
 

@@ -2,20 +2,19 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { durationText } from '../../../base/text/duration.js';
-import type { ShardState } from '../../../contracts/report/shard-state.js';
-import type { ShardId } from '../../../contracts/shards/slots.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { Patience } from '../../api/control.js';
 import { electionMsMax } from '../../api/timeouts.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { CatchUpGoals } from '../state/catch-up-goal.js';
 import { awaitNodes } from '../state/node-progress.js';
-import { observeShards } from '../state/shard-status.js';
+import { type ShardGroup, shardGroups } from '../state/shard-status.js';
 import { stalledHint } from '../state/trouble.js';
 import { describeStuck, hasEnded, isStopped, noteProgress, type ShardContext } from './stuck-shards.js';
 
 /**
- * Resolves once each replica on `ids` follows a leader and has what that had committed meanwhile; at once without shards.
+ * Resolves once each replica on `ids` has caught up; at once without shards.
  * `timeoutMs` counts only while there is no progress. Throws `NODE_ENDED`, `NO_QUORUM` and `TIMEOUT`.
  */
 export async function awaitWholeShards(
@@ -26,19 +25,20 @@ export async function awaitWholeShards(
   onProgress: (whole: number, all: number) => void = () => {},
 ): Promise<void> {
   if (record.sharding === undefined) return;
-  const goals = new Map<ShardId, number>();
+  const goals = new CatchUpGoals();
   await awaitNodes(
     home,
     record,
     { signal, timeoutMs: timeoutMs + electionMsMax(record) },
     (nodes, deadline) => {
-      const shards = observeShards(record, nodes).filter(({ replicas }) =>
+      const shards = shardGroups(record, nodes).filter(({ replicas }) =>
         replicas.some((id) => ids.includes(id)),
       );
-      for (const { commitIndex, id, leader } of shards)
-        if (leader !== null && !goals.has(id)) goals.set(id, commitIndex ?? 0);
-      const behindIn = (shard: ShardState): readonly string[] =>
-        shard.replicas.filter((id) => ids.includes(id) && !isWhole(shard, id, goals.get(shard.id)));
+      for (const shard of shards) goals.of(shard.id).update(shard.nodes);
+      const behindIn = (shard: ShardGroup): readonly string[] =>
+        shard.nodes
+          .filter((node) => ids.includes(node.member.id) && !goals.of(shard.id).isReachedBy(node))
+          .map(({ member }) => member.id);
       const pending = shards.filter((shard) => behindIn(shard).length > 0);
       onProgress(shards.length - pending.length, shards.length);
       const [first] = pending;
@@ -63,11 +63,6 @@ export async function awaitWholeShards(
       return undefined;
     },
   );
-}
-
-function isWhole({ leader, reports }: ShardState, id: string, goal = Number.POSITIVE_INFINITY): boolean {
-  const report = reports.get(id);
-  return leader !== null && report?.leader === leader && !report.isRecovering && report.commitIndex >= goal;
 }
 
 function requireRunning({ nodes, record }: ShardContext, ids: readonly string[]): void {

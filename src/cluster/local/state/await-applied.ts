@@ -4,10 +4,10 @@ import type { StartPatience } from '../../api/control.js';
 import type { ClusterStatus } from '../../api/status.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { CommitTracker } from './commit-tracker.js';
+import { CatchUpGoal } from './catch-up-goal.js';
 import { awaitNodes } from './node-progress.js';
 import { shardGroups } from './shard-status.js';
-import { findLeader, hasQuorum, ledReportOf, type ObservedNode, settledAmong, summarize } from './status.js';
+import { hasQuorum, ledReportOf, type ObservedNode, settledAmong, summarize } from './status.js';
 
 /**
  * Resolves with the last status. The timeout counts only the time without progress, and then the wait just ends: the nodes run, and
@@ -37,10 +37,9 @@ export async function awaitApplied(
   });
 }
 
-/** Follows one group. Its goal is fixed once, so that clients that keep writing do not prolong the wait. */
+/** Follows one group. */
 class AppliedTracker {
-  private readonly commits = new CommitTracker();
-  private goal: number | null = null;
+  private readonly goal = new CatchUpGoal();
   private behind: readonly string[] = [];
 
   constructor(
@@ -50,8 +49,7 @@ class AppliedTracker {
 
   /** `isSound`: entries will reach every node. Otherwise a node is awaited only for those that it knows to be committed. */
   isDone(nodes: readonly ObservedNode[], isSound: boolean): boolean {
-    if (this.commits.hasLeaderCommitted(nodes))
-      this.goal ??= ledReportOf(findLeader(nodes)?.report ?? null)?.commitIndex ?? null;
+    this.goal.update(nodes);
     this.behind = nodes
       .filter((node) => this.ids.includes(node.member.id) && this.isBehind(node, isSound))
       .map(({ member }) => member.id);
@@ -62,8 +60,8 @@ class AppliedTracker {
     const led = ledReportOf(report);
     // A node that is busy applying may miss a question.
     if (led === null) return process === 'running' && this.behind.includes(id);
-    const goal = this.goal ?? Number.POSITIVE_INFINITY;
+    const goal = this.goal.index ?? Number.POSITIVE_INFINITY;
     this.advanced(id, Math.min(led.lastApplied, goal));
-    return led.lastApplied < (isSound ? goal : Math.min(goal, led.commitIndex));
+    return isSound ? this.goal.lackOf(led) !== null : led.lastApplied < Math.min(goal, led.commitIndex);
   }
 }

@@ -15,7 +15,8 @@ export class NodeProgress {
   /** By group. */
   private readonly goals = new Map<string, number>();
   private readonly firstAmounts = new Map<string, number>();
-  private readonly caughtUp = new Set<string>();
+  /** The nodes whose further work is for clients, and so is no progress. */
+  private readonly finished = new Set<string>();
   private readonly beganAtMs: number = Date.now();
 
   extend(deadline: Deadline, nodes: readonly ObservedNode[]): void {
@@ -27,10 +28,10 @@ export class NodeProgress {
       const behind = logsOf(node).filter(
         ({ group, lastApplied }) => lastApplied < (this.goals.get(group) ?? 0),
       );
-      if (!this.caughtUp.has(id))
+      if (!this.finished.has(id))
         deadline.advance(`${id} works`, (node.progressedAtMs ?? 0) - this.beganAtMs);
-      if (behind.length > 0) this.caughtUp.delete(id);
-      else if (node.report !== null) this.caughtUp.add(id);
+      if (behind.length > 0) this.finished.delete(id);
+      else if (node.report !== null) this.finished.add(id);
       // Nodes of earlier releases show their progress only in this way.
       for (const { group, lastApplied } of behind)
         this.advance(deadline, `${id} applies ${group}`, lastApplied);
