@@ -1,7 +1,7 @@
 /** Waits for a condition that nothing announces, by checking it again and again. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Timeouts } from '../progress/timeouts.js';
+import type { Excuses, Timeouts } from '../progress/timeouts.js';
 import { AWAITING_CONDITION, timeouts } from './process-timeouts.js';
 
 const INTERVAL_MS_MIN = 2;
@@ -102,12 +102,13 @@ export class Deadline {
   constructor(
     readonly timeoutMs: number,
     private readonly clock: Pick<Timeouts, 'leftMs' | 'nowMs'> = timeouts,
+    private readonly excuses: Excuses = AWAITING_CONDITION,
   ) {
     this.sinceMs = clock.nowMs();
   }
 
   get remainingMs(): number {
-    return this.clock.leftMs(this.sinceMs, this.timeoutMs, AWAITING_CONDITION);
+    return this.clock.leftMs(this.sinceMs, this.timeoutMs, this.excuses);
   }
 
   get isOver(): boolean {

@@ -295,7 +295,7 @@ export interface Clusters {
   join(name: string): Promise<ClusterUse>;
   /** Like `join`, and starts the cluster if it rests. Null if the cluster does not depend on its users. */
   wake(name: string, options: UpOptions): Promise<ClusterUse | null>;
-  /** What the starts of nodes in this process have to tell the user, such as a change of ports. Each text comes once, in whole lines. */
+  /** What the starts and stops of nodes in this process have to tell the user, such as a change of ports. Each text comes once, in whole lines. */
   takeNotices(): readonly string[];
   /** Registers a running etcd cluster under a new name. */
   attach(request: AttachRequest, patience: Patience): Promise<AttachResult>;

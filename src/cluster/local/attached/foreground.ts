@@ -13,7 +13,7 @@ import type { LaunchedNode } from '../launch/launch.js';
 import { startEachNode } from '../launch/start-nodes.js';
 import { Ports } from '../ports/ports.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
-import { endProcess, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
+import { endProcess, noteKill, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { removalCommand } from '../registry/cluster-kind.js';
 import { type AttachedRecord, type ClusterRecord, readClusterRecord } from '../registry/cluster-record.js';
 import { PREFIX } from '../registry/etcd-settings.js';
@@ -82,7 +82,8 @@ class ForegroundGateway {
       if (known === null && isRefusal(error)) await detach(home, request.name, options);
       throw error;
     } finally {
-      if (node.identity !== null) await endProcess(home, node.identity, stopGraceMs(record));
+      const outcome = node.identity && (await endProcess(home, node.identity, stopGraceMs(record)));
+      if (outcome === 'killed') noteKill(home, record.name, GATEWAY);
     }
   }
 

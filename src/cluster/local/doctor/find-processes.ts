@@ -8,7 +8,7 @@ import { clusterListeningOn, nameListener, stopAdvice } from '../ports/port-owne
 import { leavesPortAtStart } from '../ports/reclaim-ports.js';
 import { forgetNodeProcess, readNodeProcess } from '../processes/node-files.js';
 import { findNodeProcesses } from '../processes/process-table.js';
-import { endProcess } from '../processes/stop-nodes.js';
+import { endProcess, noteKill } from '../processes/stop-nodes.js';
 import { type ClusterRecord, listClusterNames, readableRecords } from '../registry/cluster-record.js';
 import { ENDPOINT, IN_USE, newPortHint, readEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
@@ -39,7 +39,7 @@ export function findOrphans(home: Home): readonly Problem[] {
           remedy: 'stop the process',
         },
         repair: underLock(home, cluster, async () => {
-          await endProcess(home, identity, GRACE_MS);
+          if ((await endProcess(home, identity, GRACE_MS)) === 'killed') noteKill(home, cluster, node);
         }),
       },
     ];

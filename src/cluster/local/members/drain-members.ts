@@ -1,5 +1,6 @@
 /** A node that is no member any more cannot finish the commands of its clients, so it drains before it is removed. */
 
+import { SLOW_MACHINE } from '../../../base/progress/timeouts.js';
 import { DRAIN_TIMES } from '../../../contracts/liveness/draining.js';
 import { ClientError } from '../../api/client-error.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
@@ -25,7 +26,8 @@ export async function whileDrained(
     try {
       const connection = await home.machine.connectToNode(member, options);
       connections.push(connection);
-      await connection.call(['DRAIN'], DRAIN_TIMES.totalMs + timeoutMs);
+      // A slow machine extends the drain even under `--timeout`.
+      await connection.call(['DRAIN'], DRAIN_TIMES.totalMs + timeoutMs, SLOW_MACHINE);
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
     }

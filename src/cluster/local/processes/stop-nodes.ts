@@ -2,12 +2,16 @@
 
 import { hasCode, UserError } from '../../../base/errors/user-error.js';
 import { notPermitted, type ProcessIdentity } from '../../../base/process/process-identity.js';
+import { SLOW_MACHINE } from '../../../base/progress/timeouts.js';
+import { Deadline } from '../../../base/system/poll.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import { DRAIN_TIMES } from '../../../contracts/liveness/draining.js';
 import { endLongScript, SCRIPT_CHECK_MS } from '../../../contracts/liveness/script-files.js';
 import type { StopOutcome } from '../../api/control.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
+import { ENDPOINT } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
+import { leaveNotice } from '../registry/notices.js';
 import { forgetNodeProcess, type RecordedProcess, readIfAllowed, writeNodeProcess } from './node-files.js';
 import { processesOf } from './process-table.js';
 
@@ -32,6 +36,14 @@ export function stopGraceMs({ electionTimeoutMs }: ClusterRecord): number {
 }
 
 /**
+ * A node that leaves takes longer on a slow machine, whatever timeout the user has named. To give up on it sooner would lose the replies
+ * of its clients, so this time is extended even under `--timeout`.
+ */
+function graceOf(home: Home, graceMs: number): Deadline {
+  return new Deadline(graceMs, home.machine.timeouts, SLOW_MACHINE);
+}
+
+/**
  * Stops every process of the given nodes, even unrecorded ones. Resumes paused processes, since they cannot
  * handle SIGTERM. Throws `NOT_PERMITTED` if one of them belongs to another user, before it stops any, and
  * `PROCESS_STUCK` if a process survives SIGKILL.
@@ -47,9 +59,9 @@ export async function stopNodes(
 ): Promise<ReadonlyMap<string, StopOutcome>> {
   const processes = processesOf(home, cluster, nodes);
   requirePermission(home, processes, nodes);
-  const beganMs = home.machine.timeouts.nowMs();
+  const scriptGrace = graceOf(home, scriptGraceMs);
   const stopEndingScripts = home.machine.every(SCRIPT_CHECK_MS, () => {
-    if (home.machine.timeouts.nowMs() - beganMs < scriptGraceMs) return;
+    if (scriptGraceMs > 0 && !scriptGrace.isOver) return;
     for (const node of nodes) endLongScript(home.nodeFolder(cluster, node), 'stop');
   });
   // All before the first signal: the nodes see from their files which others stop with them, and wait until those have drained.
@@ -59,6 +71,7 @@ export async function stopNodes(
       const outcome = await stopRecorded(home, cluster, node, onFile.get(node) ?? null, () =>
         endAll(home, processes.get(node) ?? [], graceMs),
       );
+      if (outcome === 'killed' && graceMs > ROLLBACK_GRACE_MS) noteKill(home, cluster, node);
       return [node, outcome] as const;
     }),
   );
@@ -69,6 +82,15 @@ export async function stopNodes(
     return ending.value;
   });
   return new Map(outcomes);
+}
+
+/** Tells the user that a stop was not orderly. */
+export function noteKill(home: Home, cluster: string, node: string): void {
+  const who = node === ENDPOINT ? 'the endpoint' : node;
+  leaveNotice(
+    home,
+    `Warning: ${who} of "${cluster}" did not stop in time, and was killed.\nIts clients may have lost the replies to commands that took effect.\n`,
+  );
 }
 
 /** Records the stop before it happens, so that other commands do not take it for a crash. Returns what was on file. */
@@ -183,7 +205,10 @@ export async function endProcess(
 
 /** Waits for the process to end, at most `timeoutMs`. Returns whether it has. */
 function hasEnded(home: Home, identity: ProcessIdentity, timeoutMs: number): Promise<boolean> {
-  return home.machine.pollUntil({ timeoutMs }, () => home.machine.stateOf(identity) === 'ended');
+  return home.machine.pollUntil(
+    { deadline: graceOf(home, timeoutMs) },
+    () => home.machine.stateOf(identity) === 'ended',
+  );
 }
 
 /** Throws `NOT_PERMITTED` if processes of `nodes` belong to another user, and names them. */

@@ -1,5 +1,5 @@
 /**
- * What the user must learn from a start of nodes. Nearly every command can cause one, so the notices wait here until the command has a
+ * What the user must learn from a start or a stop of nodes. Nearly every command can cause one, so the notices wait here until the command has a
  * good moment to print them.
  */
 import type { Home } from './home.js';

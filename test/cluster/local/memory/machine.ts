@@ -2,7 +2,7 @@
 
 import { dirname, join } from 'node:path';
 import { type ProcessIdentity, sameProcess } from '../../../../src/base/process/process-identity.js';
-import { Timeouts } from '../../../../src/base/progress/timeouts.js';
+import { SELF, Timeouts } from '../../../../src/base/progress/timeouts.js';
 import type { Reply } from '../../../../src/base/resp/reply.js';
 import { type Clock, waitingOn } from '../../../../src/base/system/poll.js';
 import { toBinary } from '../../../../src/base/text/binary-text.js';
@@ -27,15 +27,15 @@ export function memoryMachine(self: MemoryProcess, onNode: (node: MemoryNode) =>
   const timeouts = new Timeouts({
     nowMs: () => queue.nowMs,
     after: self.after,
-    names: () => [],
-    look: () => null,
+    names: () => (self.system.isSlow ? [SELF] : []),
+    look: () => 'starvation',
   });
   const clock: Clock = { timeouts, wallMs, sleep, every: self.every };
   return {
     ...disk.files,
     ...locks(self.system),
     ...processes(self, onNode),
-    ...network(self),
+    ...network(self, timeouts),
     ...clock,
     ...waitingOn(clock),
   };
@@ -105,7 +105,7 @@ function processes({ identity, system }: MemoryProcess, onNode: (node: MemoryNod
   };
 }
 
-function network(self: MemoryProcess): Network {
+function network(self: MemoryProcess, timeouts: Timeouts): Network {
   const { system } = self;
   const listenerOn = (port: number) => system.sleep(LATENCY_MS).then(() => system.listenerOn(port));
   return {
@@ -140,7 +140,7 @@ function network(self: MemoryProcess): Network {
       const needed = node.configuration.password;
       if (needed !== null && toBinary(needed) !== password)
         throw new ClientError('WRONG_PASSWORD', `${address.id} needs another password`, 'give it');
-      return connectionTo(node, address);
+      return connectionTo(node, address, timeouts);
     },
   };
 }
@@ -149,7 +149,7 @@ export function notReached({ id }: NodeAddress): ClientError {
   return new ClientError('UNREACHABLE', `${id} cannot be reached`, 'start it');
 }
 
-function connectionTo(node: MemoryNode, address: NodeAddress): Connection {
+function connectionTo(node: MemoryNode, address: NodeAddress, timeouts: Timeouts): Connection {
   const pending = new Set<(error: unknown) => void>();
   const close = () => {
     node.onExit.delete(close);
@@ -162,14 +162,16 @@ function connectionTo(node: MemoryNode, address: NodeAddress): Connection {
     get isOpen() {
       return node.onExit.has(close);
     },
-    call: (words, timeoutMs) =>
+    call: (words, timeoutMs, excuses) =>
       node.system.wait<Reply>((resolve, reject) => {
         if (!node.onExit.has(close)) return reject(notReached(address));
         pending.add(reject);
-        node.system.queue.after(timeoutMs, () => {
+        const expire = () => {
           if (pending.delete(reject))
             reject(new ClientError('TIMEOUT', `${address.id} did not answer`, 'wait'));
-        });
+        };
+        if (excuses === undefined) node.system.queue.after(timeoutMs, expire);
+        else timeouts.start(timeoutMs, expire, { excuses });
         node.after(LATENCY_MS, () =>
           node.answer(words, (reply) => {
             pending.delete(reject);

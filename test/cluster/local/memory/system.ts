@@ -13,6 +13,8 @@ const EPOCH_MS = Date.UTC(2026, 0);
 const LIFETIME_MS = 30 * 60_000;
 
 export class MemorySystem {
+  /** The timeouts of the manager find evidence of a slow machine. */
+  isSlow = false;
   readonly queue = new EventQueue();
   readonly wallMs = () => EPOCH_MS + Math.floor(this.queue.nowMs);
   readonly disk = new MemoryDisk(this.wallMs);
