@@ -15,6 +15,7 @@ import { whileCatchingUp } from './catching-up.js';
 import { whileDrained } from './drain-members.js';
 import { areLearners, areRemoved, areVoters } from './join-nodes.js';
 import { awaitMoves, requireShardMajorities } from './moving-replicas.js';
+import { relieveLeader } from './relieve-leader.js';
 import {
   askForMembers,
   leftUnfinished,
@@ -114,6 +115,7 @@ async function request(
 ): Promise<void> {
   if (due.length === 0) return;
   const { isDone } = PROCEDURES[action];
+  if (action !== 'promote') await relieveLeader(requests, due);
   const change = (): Promise<void> =>
     whileCatchingUp(requests, action === 'promote' ? due : [], onProgress, (watched) =>
       requestChange(watched, [action.toUpperCase(), ...due], (members) => isDone(members, due)),

@@ -19,6 +19,7 @@ import { awaitCaughtUp, whileCatchingUp } from './catching-up.js';
 import { whileDrained } from './drain-members.js';
 import { areLearners, areRemoved, areVoters, joinNodes } from './join-nodes.js';
 import { awaitMoves, requireShardMajorities } from './moving-replicas.js';
+import { relieveLeader } from './relieve-leader.js';
 import {
   askForMembers,
   type MemberOptions,
@@ -98,6 +99,7 @@ async function exchangeAtOnce(
   if (!isDone(known)) {
     // The old node keeps its clients for as long as it can. Under Paxos, the copying is a part of the change.
     if (requests.record.engine === 'raft' && !hasRole(known)) await awaitCaughtUp(requests, ids, onProgress);
+    await relieveLeader(requests, [former]);
     await whileDrained(requests, [former], () =>
       whileCatchingUp(requests, ids, onProgress, (watched) => requestChange(watched, words, isDone)),
     );
@@ -117,8 +119,10 @@ async function exchangeReplicas(
   const isDone = (now: readonly MemberReport[]): boolean => areVoters(now, ids) && hasNoVote(now);
   const demoting = hasNoVote(known) ? [] : ['DEMOTING', former];
   const words = areVoters(known, ids) ? ['DEMOTE', former] : ['PROMOTE', ...ids, ...demoting];
-  if (!isDone(known))
+  if (!isDone(known)) {
+    await relieveLeader(requests, [former]);
     await whileCatchingUp(requests, ids, onProgress, (watched) => requestChange(watched, words, isDone));
+  }
   registerVoters(requests.home, requests.record, ids, true);
   registerVoters(requests.home, requests.record, [former], false);
   await awaitMoves(requests, before, ids, onProgress);

@@ -17,16 +17,17 @@ import { describeProblem, groupTroubles, noLeaderError, type Trouble } from './t
 /** They keep clients out, not the other nodes. */
 const ONLY_FOR_CLIENTS: ReadonlySet<Trouble> = new Set(['locked', 'refusing']);
 
-/** The follower with the longest log, among those that answer the leader and have a vote. Throws if no one can lead. */
+/** The first of `rankSuccessors`. Throws if no one can lead. */
 export async function bestSuccessor(home: Home, record: ClusterRecord, shard?: ShardId): Promise<string> {
   const [best] = await successors(home, record, shard);
-  return best;
+  return best.id;
 }
 
-/** Any follower that could take over. Throws if no one can lead. */
+/** Any follower that could take over, and is not further behind than the others. Throws if no one can lead. */
 export async function randomSuccessor(home: Home, record: ClusterRecord, shard?: ShardId): Promise<string> {
   const able = await successors(home, record, shard);
-  return able[Math.floor(Math.random() * able.length)] ?? able[0];
+  const ready = able.filter(({ lag }) => lag === able[0].lag);
+  return (ready[Math.floor(Math.random() * ready.length)] ?? able[0]).id;
 }
 
 /** Throws if `id` cannot lead now: it has no vote, or it is paused, for example. */
@@ -58,21 +59,33 @@ export async function requireAbleToLead(
   throw new UserError('NO_SUCCESSOR', `${problem}, so it cannot lead.`, hint);
 }
 
-/** Those with the longest log first. */
+interface Successor {
+  readonly id: string;
+  /** How many committed entries it has yet to apply. As the leader, it would hold up all clients until then. */
+  readonly lag: number;
+}
+
+/** The followers that answer the leader and have a vote. Those that have applied the most come first, and then those with the longest log. */
+export function rankSuccessors({ nodes, report }: ObservedLeader): readonly Successor[] {
+  const appliedBy = (id: string): number =>
+    ledReportOf(nodes.find(({ member }) => member.id === id)?.report ?? null)?.lastApplied ?? 0;
+  return followersOf(report)
+    .filter(({ id, isActive }) => isActive && report.voters.includes(id))
+    .map(({ id, lastIndex }) => ({ id, lastIndex, lag: Math.max(0, report.commitIndex - appliedBy(id)) }))
+    .sort((one, other) => one.lag - other.lag || other.lastIndex - one.lastIndex);
+}
+
 async function successors(
   home: Home,
   record: ClusterRecord,
   shard?: ShardId,
-): Promise<readonly [string, ...string[]]> {
-  const { report } = await observeLeader(home, record, shard);
-  const [best, ...others] = followersOf(report)
-    .filter(({ id, isActive }) => isActive && report.voters.includes(id))
-    .sort((one, other) => other.lastIndex - one.lastIndex)
-    .map(({ id }) => id);
+): Promise<readonly [Successor, ...Successor[]]> {
+  const observed = await observeLeader(home, record, shard);
+  const [best, ...others] = rankSuccessors(observed);
   if (best !== undefined) return [best, ...others];
   throw new UserError(
     'NO_SUCCESSOR',
-    `${report.id} cannot step down: no other voter answers it.`,
+    `${observed.report.id} cannot step down: no other voter answers it.`,
     `See: conclave status${clusterOption(record)}`,
   );
 }

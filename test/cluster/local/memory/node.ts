@@ -84,6 +84,7 @@ export class MemoryNode extends MemoryProcess {
     else if (name === 'SET') engine.write(command, reply);
     else if (name !== engine.kind.toUpperCase()) engine.read(command, 'linearizable', reply);
     else if (subcommand === 'STATUS') reply(this.status(engine));
+    else if (subcommand === 'TRANSFER') engine.transferLeadership?.(rest[0] ?? '', reply);
     else if (!answerAboutMembers(engine, subcommand, rest, reply))
       reply(new ErrorReply(`ERR a node in memory has no ${subcommand}`));
   }

@@ -1,7 +1,11 @@
 /** What the manager makes of nodes that stall, are paused or isolated, or are not its own. */
 
-import { expect, test, vi } from 'vitest';
-import { bestSuccessor, requireAbleToLead } from '../../../../src/cluster/local/state/best-successor.js';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import {
+  bestSuccessor,
+  randomSuccessor,
+  requireAbleToLead,
+} from '../../../../src/cluster/local/state/best-successor.js';
 import { lookForLeader } from '../../../../src/ui/repl/prompt/leader-watch.js';
 import { isolate } from '../memory/behaviours.js';
 import { Desk, deskAfter } from '../memory/desk.js';
@@ -103,6 +107,30 @@ test('the best successor of a leader has a vote and the longest log', async () =
   await expect(best()).rejects.toMatchObject({ code: 'NO_SUCCESSOR' });
   await expect(requireAbleToLead(desk.home, desk.record(), 'n2')).rejects.toMatchObject({ code: 'NO_VOTE' });
 });
+
+/** n2 has the whole log, and says that it has applied none of it. */
+async function deskWithFollowerBehind(): Promise<Desk> {
+  const desk = await deskAfter('up', 'wait --for converged');
+  desk.node('n2').reported = { lastApplied: 0 };
+  return desk;
+}
+
+test('neither the best nor a random successor is one that has yet to apply the log', async () => {
+  const desk = await deskWithFollowerBehind();
+  expect(await bestSuccessor(desk.home, desk.record())).toBe('n3');
+  const random = vi.spyOn(Math, 'random').mockReturnValue(0.99);
+  onTestFinished(() => random.mockRestore());
+  expect(await randomSuccessor(desk.home, desk.record())).toBe('n3');
+});
+
+test.each(['remove', 'demote', 'replace'])(
+  'after node %s of the leader, a node leads that has applied the log',
+  async (action) => {
+    const desk = await deskWithFollowerBehind();
+    await desk.output(`node ${action} n1`);
+    expect((await desk.json('status')).leader).toBe('n3');
+  },
+);
 
 test('nodes with the same log but different data have not converged', async () => {
   const desk = await deskAfter('up --nodes 2', 'wait --for converged');
