@@ -52,6 +52,13 @@ export function interrupted(waitedMs: number): ErrorReply {
   );
 }
 
+/** etcd serves, but every call with the write has failed on the way. `reason` is the text of gRPC for the last one. */
+export function keepsFailing(count: number, reason: string): ErrorReply {
+  return new ErrorReply(
+    `CLUSTERDOWN etcd answers other calls, but all ${count} calls with this write have failed (${reason.replace(/\s+/g, ' ')}). Nothing was done. If a proxy is in between, see its log`,
+  );
+}
+
 export function wrongClock(aheadMs: number): ErrorReply {
   const skew = `${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
   return new ErrorReply(

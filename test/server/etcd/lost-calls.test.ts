@@ -16,6 +16,12 @@ const CALLS = [
 const LOSSES: Record<string, (call: Call, world: World) => unknown> = {
   'the call is lost': (call) => call.fail(),
   'the answer is lost': (call) => call.loseAnswer(),
+  'a proxy repeats the call': (call) => call.copy().then(() => call.send()),
+  'a proxy refuses the call after passing it on': (call) => call.copy().then(() => call.refuse()),
+  'only the second copy finds no leader': (call) =>
+    call.copy().then(() => call.fail('etcdserver: no leader')),
+  'only the second copy finds etcd busy': (call) =>
+    call.copy().then(() => call.fail('etcdserver: too many requests')),
   'a new leader drops the call': (_, { etcd }) => (etcd.term += 1),
   'its member hangs': (call) => [call.member.pause(), call.send()],
   'its member hangs after carrying it out': (call) => call.send(60_000).then(() => call.member.pause()),

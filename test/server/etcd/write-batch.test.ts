@@ -121,14 +121,14 @@ describe('a batch of writes', () => {
     const batch = new WriteBatch(OPERATIONS_MAX, names);
     let count = 0;
     while (add(batch, `SET key:${count} x`) !== false) count += 1;
-    // Five operations stay free, for turns and for the quota.
-    expect(count).toBe(122);
+    // Six operations stay free, for turns and for the receipt.
+    expect(count).toBe(121);
     const several = new WriteBatch(OPERATIONS_MAX, names);
     expect(
       add(several, `MSET ${Array.from({ length: 100 }, (_, number) => `m:${number} x`).join(' ')}`),
     ).not.toBe(false);
     for (count = 0; add(several, `SET key:${count} x`) !== false; ) count += 1;
-    expect(count).toBe(22);
+    expect(count).toBe(21);
   });
 
   it('keeps the lease of a key whose expiry time stays the same, and drops it with SET', () => {

@@ -25,6 +25,8 @@ interface NotDone {
     | 'learner'
     | 'revision'
     | 'barrier';
+  /** For `barrier`: why the call has got no answer. */
+  readonly lossText?: string | undefined;
 }
 
 /** etcd carried nothing out and never will. */
@@ -71,6 +73,9 @@ export const DENIED = new ErrorReply(
 export const TOO_LARGE = new ErrorReply(
   'ERR the value is too large for etcd; nothing was done. The limit is --max-request-bytes of etcd, by default 1.5 MiB',
 );
+const TOO_LARGE_FOR_PROXY = new ErrorReply(
+  'ERR the value is too large for a proxy between the gateway and etcd (HTTP status 413); nothing was done. Raise its limit on requests, which is client_max_body_size in nginx',
+);
 export const TOO_LONG = new ErrorReply(
   'NOTSUPPORTED etcd is configured to change fewer keys at once; nothing was done. The limit is its --max-txn-ops',
 );
@@ -108,6 +113,7 @@ const REFUSED: readonly (readonly [text: string, refusal: Omit<Refused, 'type'>]
   ['permission denied', refusal(DENIED, true)],
   ['request is too large', refusal(TOO_LARGE, true)],
   ['received message larger than max', refusal(TOO_LARGE, true)],
+  ['HTTP status code 413', refusal(TOO_LARGE_FOR_PROXY, true)],
   ['too many operations in txn', refusal(TOO_LONG, true)],
 ];
 
@@ -118,6 +124,12 @@ export function failureOf({ isUnsent, status, text }: CallError): CallFailure {
   const refused = REFUSED.find(([part]) => text.includes(part));
   if (refused !== undefined) return { type: 'refused', ...refused[1] };
   return { type: 'unknown', text: `${text} (code ${status})` };
+}
+
+/** Whether etcd may have answered otherwise a moment earlier. If a proxy has sent the call twice, the first copy may then have been carried out. */
+export function isMomentary(failure: CallFailure): boolean {
+  if (failure.type === 'notDone') return failure.reason !== 'unreachable';
+  return failure.type === 'refused' && failure.reply.code === 'TRYAGAIN';
 }
 
 /** Whether a transaction was longer than etcd's --max-txn-ops. */

@@ -18,8 +18,8 @@ const SILENCE_MS_MAX = 5000;
 const ROUND_TRIP_MS_MAX = 2000;
 /** Serves as a ping: it needs neither a leader nor a user, and an error is an answer, too. */
 const HEALTH_CHECK = '/grpc.health.v1.Health/Check';
-/** How the library reports a call that the member has certainly not seen. */
-const UNSENT = /^(No connection established|Stream refused by server|Channel closed before call started)/;
+/** How the library reports a call of which no byte has left. A refused stream is none, because HAProxy also refuses calls that it has passed on. */
+const UNSENT = /^(No connection established|Channel closed before call started)/;
 const UNREACHABLE: CallError = { status: status.UNAVAILABLE, text: 'there is no connection', isUnsent: true };
 export const UNREADABLE: CallError = {
   status: status.INTERNAL,
@@ -237,7 +237,7 @@ function isTooLarge({ code, details }: StatusObject): boolean {
   return code === status.RESOURCE_EXHAUSTED && details.includes('larger than max');
 }
 
-function errorOf({ code, details }: StatusObject): CallError {
+export function errorOf({ code, details }: Pick<StatusObject, 'code' | 'details'>): CallError {
   const text = code === status.DEADLINE_EXCEEDED ? 'there was no answer in time' : details;
   return { status: code, text, isUnsent: code === status.UNAVAILABLE && UNSENT.test(details) };
 }

@@ -39,8 +39,13 @@ export class LockCalls {
   }
 
   /** For a transaction that only reads, or whose effect does not matter to the reply if it happens twice. */
-  repeatable(transaction: SentTransaction): Promise<TransactionAnswer> {
-    return this.untilDone(METHODS.transaction, () => transaction);
+  async repeatable(transaction: SentTransaction): Promise<TransactionAnswer> {
+    await this.layoutSettled();
+    for (;;) {
+      const result = await this.call(METHODS.transaction, transaction, this.attemptMs);
+      if (result.type === 'done') return result.answer;
+      await this.pauseAfter(result);
+    }
   }
 
   /** Null if nothing was done, and the request should start again. */
@@ -69,12 +74,15 @@ export class LockCalls {
 
   /** A new lease that lasts at least this long. etcd counts whole seconds, and has a minimum. */
   async grantLease(ttlMs: number): Promise<bigint> {
-    let id = 0n;
-    await this.untilDone(METHODS.leaseGrant, () => {
-      id = lockLease(this.parts.host.random());
-      return { id, ttlSeconds: Math.ceil(ttlMs / MS_PER_SECOND) };
-    });
-    return id;
+    await this.layoutSettled();
+    for (;;) {
+      const id = lockLease(this.parts.host.random());
+      const ttlSeconds = Math.ceil(ttlMs / MS_PER_SECOND);
+      const result = await this.call(METHODS.leaseGrant, { id, ttlSeconds }, this.attemptMs);
+      // The id is random, so only a copy of this call can have taken it.
+      if (result.type === 'done' || (result.type === 'notDone' && result.reason === 'leaseExists')) return id;
+      await this.pauseAfter(result);
+    }
   }
 
   /** For a lease without keys. If this fails, it ends by itself. */
@@ -101,18 +109,17 @@ export class LockCalls {
     return this.parts.host.nowMs() - this.startedMs;
   }
 
-  private async untilDone<Request, Answer>(
-    method: Method<Request, Answer>,
-    request: () => Request,
-  ): Promise<Answer> {
-    // The keys of a lock would make an empty prefix look used.
+  private get attemptMs(): number {
+    return Math.min(this.parts.timeoutMs, ATTEMPT_MS_MAX);
+  }
+
+  /** The keys of a lock would make an empty prefix look used. */
+  private async layoutSettled(): Promise<void> {
     while (!this.parts.layout.isSettled) await this.pause();
-    for (;;) {
-      const result = await this.call(method, request(), Math.min(this.parts.timeoutMs, ATTEMPT_MS_MAX));
-      if (result.type === 'done') return result.answer;
-      if (result.type === 'refused') refuse(result.reply);
-      await this.pause();
-    }
+  }
+
+  private pauseAfter(failure: CallFailure): Promise<void> {
+    return failure.type === 'refused' ? refuse(failure.reply) : this.pause();
   }
 
   private async pause(): Promise<void> {

@@ -7,6 +7,7 @@
  */
 import type { BinaryString } from '../../../base/resp/reply.js';
 import {
+  CREATE_REVISION,
   METHODS,
   type SentCompare,
   type TransactionAnswer,
@@ -53,7 +54,14 @@ export class DraftWriter {
   /** Rejects with an `ErrorReply`. No client sees a draft, so nothing was done then. */
   async write({ collection, origin, splices }: WantedDraft): Promise<Draft> {
     const id = origin?.head.id ?? this.names.newId();
-    let draft: Draft = { collection, origin, id, folder: '', chunkCount: 0, addedBytes: lengthOf(splices) };
+    let draft: Draft = {
+      collection,
+      origin,
+      id,
+      folder: this.names.newId(),
+      chunkCount: 0,
+      addedBytes: lengthOf(splices),
+    };
     for (const chunk of inChunks(splices, this.options.chunkBytes)) {
       draft = await this.append(draft, chunk);
       this.options.onProgress();
@@ -63,19 +71,16 @@ export class DraftWriter {
 
   private async append(draft: Draft, chunk: BinaryString): Promise<Draft> {
     const { client, names, options, pages } = this;
-    const { chunkCount, id } = draft;
+    const { chunkCount, folder, id } = draft;
     const count = String(chunkCount + 1);
-    let { folder } = draft;
     const { answers, succeeded } = await pages.retry<TransactionAnswer>((done, failed) => {
-      // The first call is never repeated under the same name. Arriving late, it would make a published draft look abandoned.
-      if (chunkCount === 0) folder = names.newId();
       const key = names.draftOf(id, folder);
+      const chunkKey = names.numbered(id, folder, chunkCount);
+      // A late copy of the first call would otherwise make a published draft look abandoned.
+      const isNew = { target: CREATE_REVISION, key: chunkKey, createRevision: 0 };
       const transaction = {
-        compare: chunkCount === 0 ? [] : [isIntact(names, draft)],
-        success: [
-          { put: { key, value: count } },
-          { put: { key: names.numbered(id, folder, chunkCount), value: chunk } },
-        ],
+        compare: [chunkCount === 0 ? isNew : isIntact(names, draft)],
+        success: [{ put: { key, value: count } }, { put: { key: chunkKey, value: chunk } }],
         failure: [{ range: { key } }],
       };
       client.call(
@@ -88,7 +93,7 @@ export class DraftWriter {
     });
     // An earlier attempt may have stored the chunk.
     if (!succeeded && answers[0]?.range?.keyValues[0]?.value !== count) throw DRAFT_LOST;
-    return { ...draft, folder, chunkCount: chunkCount + 1 };
+    return { ...draft, chunkCount: chunkCount + 1 };
   }
 }
 

@@ -1,9 +1,10 @@
 /** One transaction that must not happen twice, in the form in which it is sent: behind the barrier, and with a receipt if there is room. */
-import type {
-  KeyValue,
-  SentCompare,
-  SentTransaction,
-  TransactionAnswer,
+import {
+  type KeyValue,
+  MOD_REVISION,
+  type SentCompare,
+  type SentTransaction,
+  type TransactionAnswer,
 } from '../../../contracts/etcd/messages.js';
 import type { CallFailure } from '../client/call-failure.js';
 import { wrapForQuota } from './transaction-limits.js';
@@ -20,11 +21,19 @@ export interface GuardedRequest {
   readonly failed: (failure: CallFailure) => void;
 }
 
-export type Receipt = Pick<KeyValue, 'key' | 'lease' | 'value'>;
+/** `modRevision` is that of the key before the call; 0 if the key does not exist yet. */
+export type Receipt = Pick<KeyValue, 'key' | 'lease' | 'modRevision' | 'value'>;
+
+export interface Loss {
+  readonly text: string;
+  readonly sinceMs: number;
+  /** What etcd has answered to one copy of the call, if anything. It holds unless another copy has left the receipt. */
+  readonly refusal?: CallFailure | undefined;
+}
 
 export class GuardedCall {
   /** Why its answer will not come, and since when that is known; null while it may come. */
-  loss: { readonly text: string; readonly sinceMs: number } | null = null;
+  loss: Loss | null = null;
   /** Whether its receipt was found, and its answer is being read from the history. */
   isRecovering = false;
   private isWrapped = false;
@@ -37,32 +46,43 @@ export class GuardedCall {
     public receipt: Receipt | null,
   ) {}
 
-  /** What is added comes first, because callers look for their reads at the end of the answer. */
+  /**
+   * What the call does together with its receipt. A call that loses a race leaves a receipt too. Otherwise a late copy could still win, once
+   * a key that it expects to be missing has been deleted again.
+   */
+  get work(): SentTransaction {
+    const { transaction } = this.request;
+    return this.isNested ? { success: [{ transaction }] } : transaction;
+  }
+
   toTransaction(): SentTransaction {
     const { barrier, receipt } = this;
     let { transaction } = this.request;
-    if (barrier !== null) {
-      const { compare = [], failure = [], success = [] } = transaction;
+    if (barrier !== null && receipt !== null) {
+      const { key, lease, modRevision, value } = receipt;
       transaction = {
-        compare: [barrier, ...compare],
-        success: receipt === null ? success : [{ put: receipt }, ...success],
-        failure: receipt === null ? failure : [{ range: { key: barrier.key ?? '' } }, ...failure],
+        compare: [barrier, { target: MOD_REVISION, key, modRevision }],
+        success: [{ put: { key, value, lease } }, ...(this.work.success ?? [])],
+        failure: [{ range: { key } }],
       };
-    }
+    } else if (barrier !== null)
+      transaction = { ...transaction, compare: [barrier, ...(transaction.compare ?? [])] };
     const wrapper = wrapForQuota(transaction);
     this.isWrapped = wrapper !== null;
     return wrapper ?? transaction;
   }
 
-  /** The answer to the caller's own transaction; null if the barrier has stopped it. */
+  /** The answer to the caller's own transaction; null if the barrier or an earlier copy has stopped it. */
   answerIn(outer: TransactionAnswer): TransactionAnswer | null {
-    const inner = this.isWrapped && outer.answers[0]?.transaction;
-    const answer = inner ? { ...inner, header: outer.header } : outer;
+    const answer = this.isWrapped ? innerOf(outer) : outer;
     if (this.receipt === null)
       return answer.succeeded || this.request.transaction.compare?.length ? answer : null;
-    const [own, ...answers] = answer.answers;
-    const hasPassed = answer.succeeded || own?.range?.keyValues[0]?.value === this.barrier?.value;
-    return hasPassed ? { ...answer, answers } : null;
+    return answer.succeeded ? this.answerAfter({ ...answer, answers: answer.answers.slice(1) }) : null;
+  }
+
+  /** The answer to the caller's own transaction, from that to `work`. */
+  answerAfter(answer: TransactionAnswer): TransactionAnswer {
+    return this.isNested ? innerOf(answer) : answer;
   }
 
   /** Its receipt, if that is among these keys. */
@@ -77,4 +97,13 @@ export class GuardedCall {
     this.receipt = null;
     return true;
   }
+
+  private get isNested(): boolean {
+    return (this.request.transaction.compare?.length ?? 0) > 0;
+  }
+}
+
+function innerOf(outer: TransactionAnswer): TransactionAnswer {
+  const inner = outer.answers[0]?.transaction;
+  return inner ? { ...inner, header: outer.header } : outer;
 }

@@ -3,16 +3,24 @@
  *
  * Each writes a _receipt_: its number, under a key of this gateway that no other open call uses. After a loss, nothing is sent until the barrier
  * is raised. A call whose receipt is there then gets its real answer, and any other has done nothing and never will.
+ *
+ * A proxy may deliver a call more than once, in any order. Each call requires its receipt's key to be unchanged, so only one copy has an effect.
  */
 import { ErrorReply } from '../../../base/resp/reply.js';
 import { type KeyValue, METHODS, type TransactionAnswer } from '../../../contracts/etcd/messages.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Host } from '../../replica/contract/host.js';
 import { hasTimedOut } from '../../replica/contract/timeouts.js';
-import { type CallFailure, isPermissionDenied, isTooLong, TOO_LARGE } from '../client/call-failure.js';
+import {
+  type CallFailure,
+  isMomentary,
+  isPermissionDenied,
+  isTooLong,
+  TOO_LARGE,
+} from '../client/call-failure.js';
 import { writesKeys } from '../client/call-kinds.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import { REVISION_GONE } from '../error-replies.js';
+import { noMajority, REVISION_GONE } from '../error-replies.js';
 import type { KeyNames } from '../keys/key-names.js';
 import { type RangePages, resultOf } from '../reads/range-pages.js';
 import { GuardedCall, type GuardedRequest, type Receipt } from './guarded-call.js';
@@ -102,11 +110,19 @@ export class GuardedCalls {
     for (const call of this.open) {
       const { loss, request, sentMs } = call;
       // A flush may take much longer than other writes, but asking for its fate does not.
-      if (
-        loss !== null &&
-        (hasTimedOut(host, sentMs, request.timeoutMs) || hasTimedOut(host, loss.sinceMs, timeoutMs))
-      )
-        this.end(call, { type: 'unknown', text: loss.text });
+      if (loss === null) continue;
+      if (!hasTimedOut(host, sentMs, request.timeoutMs) && !hasTimedOut(host, loss.sinceMs, timeoutMs))
+        continue;
+      if (loss.refusal === undefined) this.end(call, { type: 'unknown', text: loss.text });
+      // etcd's own refusal stands. But the call is not tried again, in case there was another copy.
+      else if (loss.refusal.type === 'refused') this.end(call, loss.refusal);
+      else
+        this.end(call, {
+          type: 'refused',
+          reply: noMajority(host.nowMs() - sentMs),
+          isAboutOne: false,
+          isFull: false,
+        });
     }
   }
 
@@ -124,7 +140,8 @@ export class GuardedCalls {
     let number = 0;
     while (used.has(folder + number)) number += 1;
     this.sent += 1;
-    return { key: folder + number, value: String(this.sent), lease };
+    const key = folder + number;
+    return { key, value: String(this.sent), lease, modRevision: this.barrier.revisions.get(key) ?? 0 };
   }
 
   private transmit(call: GuardedCall): void {
@@ -142,10 +159,18 @@ export class GuardedCalls {
 
   private answered(call: GuardedCall, outer: TransactionAnswer): void {
     const answer = call.answerIn(outer);
+    const earlier = answer === null && call.receiptAmong(outer.answers[0]?.range?.keyValues ?? []);
+    if (earlier) {
+      if (!call.isRecovering) void this.recover(call, earlier);
+      return;
+    }
+    if (answer !== null && call.receipt !== null)
+      this.barrier.revisions.set(call.receipt.key, outer.header?.revision ?? 0);
     // Without a receipt, the answer does not show which comparison has failed.
     const mayBeStopped = answer === null || (call.receipt === null && !answer.succeeded);
     if (mayBeStopped && call.barrier !== null && !this.barrier.isShared) this.demandBarrier();
-    this.end(call, answer ?? STOPPED);
+    // A receipt that was found shows that the call was done, whatever has stopped this copy.
+    if (answer !== null || !call.isRecovering) this.end(call, answer ?? STOPPED);
   }
 
   private failed(call: GuardedCall, failure: CallFailure): void {
@@ -156,6 +181,10 @@ export class GuardedCalls {
         this.demandBarrier();
         if (call.receipt === null) this.end(call, failure);
       }
+    } else if (isMomentary(failure) && call.receipt !== null) {
+      if (call.isRecovering) return;
+      call.loss = { text: 'etcd has refused it', sinceMs: this.dependencies.host.nowMs(), refusal: failure };
+      this.demandBarrier();
     } else if (failure.type === 'refused' && failure.isFull && call.receipt !== null)
       void this.repeatUnguarded(call);
     else if (isAboutSize(failure) && call.request.isIndivisible && call.shrink()) this.transmit(call);
@@ -180,7 +209,10 @@ export class GuardedCalls {
     const isDenied = failure !== null && isPermissionDenied(failure);
     if (isDenied && this.barrier.isShared) this.unguardedUntilMs = Number.POSITIVE_INFINITY;
     else if (isDenied) {
-      host.log.warn({}, 'the etcd user may not write receipts, so the outcome of a lost write stays unknown');
+      host.log.warn(
+        {},
+        'the etcd user may not write receipts, so the outcome of a lost write stays unknown, and a proxy must not repeat calls',
+      );
       this.barrier.share();
       this.deniedMs = host.nowMs();
     }
@@ -199,7 +231,13 @@ export class GuardedCalls {
 
   private async raise(): Promise<CallFailure | null> {
     const result = await this.barrier.raise();
-    if ('type' in result) return result;
+    if ('type' in result) {
+      // These would get the same error.
+      if (result.type === 'refused')
+        for (const call of this.open)
+          if (call.loss?.refusal !== undefined) this.end(call, result.isFull ? call.loss.refusal : result);
+      return result;
+    }
     for (const call of this.open) if (call.receipt !== null) this.judge(call, result.receipts);
     return null;
   }
@@ -209,17 +247,21 @@ export class GuardedCalls {
     // Only a restore takes back a call that is known to be done.
     if (call.isRecovering && (receipt !== undefined || receipts === null)) return;
     if (receipt !== undefined) void this.recover(call, receipt);
-    else this.end(call, receipts === null ? { type: 'unknown', text: 'its receipt has expired' } : STOPPED);
+    else if (call.loss?.refusal !== undefined) this.end(call, call.loss.refusal);
+    else if (receipts === null) this.end(call, { type: 'unknown', text: 'its receipt has expired' });
+    else this.end(call, { type: 'notDone', reason: 'barrier', lossText: call.loss?.text });
   }
 
-  private async recover(call: GuardedCall, { modRevision }: KeyValue): Promise<void> {
+  private async recover(call: GuardedCall, { key, modRevision }: KeyValue): Promise<void> {
     const { pages } = this.dependencies;
     call.isRecovering = true;
-    const answer = await resultOf(() => recoverAnswer(pages, call.request.transaction, modRevision), 0);
+    call.loss &&= { ...call.loss, refusal: undefined };
+    this.barrier.revisions.set(key, modRevision);
+    const answer = await resultOf(() => recoverAnswer(pages, call.work, modRevision), 0);
     // An etcd that was restored meanwhile has other changes at the same revisions, but has lost the receipt too.
     const receipt = await this.readReceipt(call);
     if (receipt === undefined || receipt instanceof ErrorReply) this.judgeAgain(call);
-    else if (!(answer instanceof ErrorReply)) this.end(call, answer);
+    else if (!(answer instanceof ErrorReply)) this.end(call, call.answerAfter(answer));
     else {
       const text = answer === REVISION_GONE ? 'etcd has compacted the revision of the write' : answer.message;
       this.end(call, { type: 'unknown', text });

@@ -1,6 +1,9 @@
 /** How etcd counts a transaction: against its --max-txn-ops, and against its quota. */
 import type { SentOperation, SentTransaction } from '../../../contracts/etcd/messages.js';
 
+/** What the barrier and the receipt add to the length of a transaction, at most. */
+export const RECEIPT_OPERATIONS = 2;
+
 /** The --max-txn-ops that a transaction needs. A nested one gets only what the longest list of its parent leaves. */
 export function lengthOf({ compare = [], failure = [], success = [] }: SentTransaction): number {
   let nested = 0;

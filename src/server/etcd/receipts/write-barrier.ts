@@ -8,6 +8,7 @@
  * shares one barrier with the others of that kind.
  */
 import {
+  CREATE_REVISION,
   type KeyValue,
   LEASE,
   LESS,
@@ -28,6 +29,8 @@ const TTL_SECONDS = 600;
 const RENEWAL_MS = 120_000;
 /** A stop does not wait long for an etcd that is down. */
 const LEAVING_MS_MAX = 500;
+/** etcd compares values as texts. */
+const VALUE_DIGITS = 12;
 
 /** The barrier with one of its values. */
 export interface Barrier {
@@ -48,7 +51,9 @@ export class WriteBarrier {
   isShared = false;
   /** When the last step of its creation has succeeded. */
   progressMs = Number.NEGATIVE_INFINITY;
-  /** Each attempt has its own value, because one that got no answer may still be stored. */
+  /** The revision at which each receipt of the current barrier was last written. */
+  readonly revisions = new Map<string, number>();
+  /** Each attempt has a higher value than all before it. One that got no answer may still arrive, and a proxy may repeat any. */
   private attempts = 0;
   private renewedMs = 0;
 
@@ -83,15 +88,24 @@ export class WriteBarrier {
   async create(): Promise<CallFailure | null> {
     const lease = gatewayLease(this.host);
     const grant = await this.call(METHODS.leaseGrant, { id: lease, ttlSeconds: TTL_SECONDS });
-    if ('type' in grant) return grant;
+    // The id is random, so only a copy of this call can have taken it.
+    if ('type' in grant && !(grant.type === 'notDone' && grant.reason === 'leaseExists')) return grant;
     this.renewedMs = this.host.nowMs();
     const folder = this.names.withPrefix(`${RECEIPTS_NAME}${lease.toString(16)}/`);
     const put = { key: `${folder}barrier`, value: this.newValue(), lease };
     // After a failure, another grant is no progress.
     if (this.attempts === 1) this.progressMs = this.host.nowMs();
-    const answer = await this.call(METHODS.put, put);
+    const { key } = put;
+    const answer = await this.call(METHODS.transaction, {
+      compare: [{ target: CREATE_REVISION, key, createRevision: 0 }],
+      success: [{ put }],
+      failure: [{ range: { key } }],
+    });
     if (!('type' in answer)) {
-      this.current = { ...put, folder, createRevision: answer.header?.revision ?? 0 };
+      const createRevision =
+        answer.answers[0]?.range?.keyValues[0]?.createRevision ?? answer.header?.revision;
+      this.current = { ...put, folder, createRevision: createRevision ?? 0 };
+      this.revisions.clear();
       this.progressMs = this.host.nowMs();
       return null;
     }
@@ -108,14 +122,22 @@ export class WriteBarrier {
     }
     const { folder, key, lease } = barrier;
     const value = this.newValue();
+    const read = { range: namesAfter(folder) };
     const answer = await this.call(METHODS.transaction, {
-      compare: [{ target: LEASE, key, lease }],
-      success: [{ range: namesAfter(folder) }, { put: { key, value, lease } }],
+      compare: [
+        { target: LEASE, key, lease },
+        { target: VALUE, result: LESS, key, value },
+      ],
+      success: [read, { put: { key, value, lease } }],
+      failure: [read],
     });
     if ('type' in answer) return answer;
-    if (answer.succeeded) {
+    const receipts = answer.answers[0]?.range?.keyValues ?? [];
+    if (answer.succeeded || receipts.some((found) => found.key === key && found.value === value)) {
       this.current = { ...barrier, value };
-      return { receipts: answer.answers[0]?.range?.keyValues ?? [] };
+      this.revisions.clear();
+      for (const receipt of receipts) this.revisions.set(receipt.key, receipt.modRevision);
+      return { receipts };
     }
     const isUndone = await this.hasNeverExisted(barrier, answer.header?.revision ?? 0);
     if (typeof isUndone !== 'boolean') return isUndone;
@@ -146,7 +168,7 @@ export class WriteBarrier {
 
   private newValue(): string {
     this.attempts += 1;
-    return String(this.attempts);
+    return String(this.attempts).padStart(VALUE_DIGITS, '0');
   }
 
   private call<Request, Answer>(

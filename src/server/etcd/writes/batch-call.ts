@@ -3,7 +3,7 @@ import type { SentTransaction, TransactionAnswer } from '../../../contracts/etcd
 import { isCollection } from '../../store/keyspace/key-record.js';
 import { type CallFailure, isTooLong, TOO_LARGE } from '../client/call-failure.js';
 import { NEEDS_PARTS, tooManyKeys } from '../error-replies.js';
-import { lengthOf } from '../receipts/transaction-limits.js';
+import { lengthOf, RECEIPT_OPERATIONS } from '../receipts/transaction-limits.js';
 import type { Piggyback } from '../turns/turn-taker.js';
 import type { Outcome, WriteBatch } from './write-batch.js';
 
@@ -19,8 +19,7 @@ export class BatchCall {
     this.transaction = transaction;
     if (piggyback === null) return;
     const longer = { ...transaction, success: [...(transaction.success ?? []), ...piggyback.operations] };
-    // One operation stays free for the receipt.
-    if (lengthOf(longer) > Math.max(batch.operationsMax - 1, lengthOf(transaction))) return;
+    if (lengthOf(longer) > Math.max(batch.operationsMax - RECEIPT_OPERATIONS, lengthOf(transaction))) return;
     this.transaction = longer;
     this.piggybackEnded = piggyback.sending();
   }

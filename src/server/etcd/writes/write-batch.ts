@@ -37,8 +37,8 @@ const KEY_BYTES = 64;
 const COMPARED_BYTES_MAX = 4096;
 /** Its revision, value and lease. */
 const COMPARES_PER_KEY = 3;
-/** A batch of several writes leaves room for what turns add. A gateway under full load would otherwise never learn that others wait. */
-const SPARE_OPERATIONS = 4;
+/** A batch of several writes leaves room for the receipt and for what turns add. A gateway under full load would otherwise never learn that others wait. */
+const SPARE_OPERATIONS = 5;
 
 interface UnitKey {
   /** What must still be so; null if the result does not depend on it. */

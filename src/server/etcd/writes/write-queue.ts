@@ -14,7 +14,7 @@ import { hasTimedOut, timeLeftMs } from '../../replica/contract/timeouts.js';
 import type { ChangeWatch } from '../change-watch.js';
 import { type CallFailure, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import { outcomeUnknown } from '../error-replies.js';
+import { keepsFailing, outcomeUnknown } from '../error-replies.js';
 import type { ClockGuard } from '../gateways/clock-guard.js';
 import { ContentNeeded } from '../keys/parted-record.js';
 import type { LeaderWatchdog } from '../members/leader-watchdog.js';
@@ -35,6 +35,8 @@ const CALLS_MAX = 8;
 /** Even if the writes have waited long before, because a call that is given up has an unknown outcome. */
 const CALL_MS_MIN = 1000;
 const WAITING_MAX = 100_000;
+/** The barrier gets through after each loss. So if a write is lost this often, the cause is in its own calls. */
+const EXPLAINING_LOSSES_MIN = 4;
 const RETRY_MS = 20;
 /** Progress with large collections extends the timeout of a write by at most this. */
 const EXTENSION_MS_MAX = 60_000;
@@ -343,6 +345,9 @@ export class WriteQueue {
       if (failure.reason === 'lease') this.parts.leases.forget();
       // etcd may come back from a snapshot.
       for (const write of writes) write.known = new Map();
+      const { lossText: text } = failure;
+      if (text !== undefined)
+        for (const write of writes) write.losses = { count: (write.losses?.count ?? 0) + 1, text };
       this.pause();
       this.resume(writes);
     } else if (failure.type === 'refused' && (!failure.isFull || wasFull)) {
@@ -382,7 +387,10 @@ export class WriteQueue {
     if (this.isDeleting || oldest === undefined || !isOverdue(oldest)) return;
     const overdue = new Set(this.waiting.filter(isOverdue));
     this.waiting = this.waiting.filter((write) => !overdue.has(write));
-    for (const { answer, startedMs } of overdue) answer(outages.explainWait(startedMs));
+    for (const { answer, losses, startedMs } of overdue) {
+      const isOwnFault = losses !== undefined && losses.count >= EXPLAINING_LOSSES_MIN;
+      answer(isOwnFault ? keepsFailing(losses.count, losses.text) : outages.explainWait(startedMs));
+    }
   }
 }
 

@@ -24,6 +24,8 @@ export interface Write extends Contender {
   readonly answer: Answer;
   /** Only for a script that must follow the earlier ones of its connection. */
   readonly place?: Place | undefined;
+  /** How many of its calls were lost without an effect, and why the last one was. */
+  losses?: { readonly count: number; readonly text: string };
   /** See `Engine.write`. */
   readonly isWanted?: (() => boolean) | undefined;
   /** The command runs at this time. See `write-times.ts`. */

@@ -142,17 +142,14 @@ it('replaces a connection that stays silent', async () => {
 });
 
 it.each([
-  ['refused', constants.NGHTTP2_REFUSED_STREAM, true],
-  ['aborted', constants.NGHTTP2_INTERNAL_ERROR, false],
-])(
-  'never repeats a call that was %s, and reports whether it may have been seen',
-  async (_, code, isUnsent) => {
-    const answer = vi.fn(({ stream }: ReceivedCall) => stream.close(code));
-    const member = await connectThrough(await Relay.to((await startServer(answer)).port));
-    expect(await count(member)).toMatchObject({ isUnsent });
-    expect(answer).toHaveBeenCalledOnce();
-  },
-);
+  ['refused', constants.NGHTTP2_REFUSED_STREAM],
+  ['aborted', constants.NGHTTP2_INTERNAL_ERROR],
+])('never repeats a call that was %s, and reports that it may have been seen', async (_, code) => {
+  const answer = vi.fn(({ stream }: ReceivedCall) => stream.close(code));
+  const member = await connectThrough(await Relay.to((await startServer(answer)).port));
+  expect(await count(member)).toMatchObject({ isUnsent: false });
+  expect(answer).toHaveBeenCalledOnce();
+});
 
 it.each([
   ['', 502],
@@ -168,14 +165,14 @@ it.each([
   expect(await count(member)).toMatchObject({ isUnsent: false });
 });
 
-it('a server that leaves answers the calls that it has seen, and the others can be repeated', async () => {
+it('a server that leaves answers the calls that it has seen, and the others stay in doubt, since it may be a proxy', async () => {
   const seen: ServerHttp2Stream[] = [];
   const server = await startServer(({ stream }) => void seen.push(stream));
   const member = await connectThrough(await Relay.to(server.port));
   const [first, second] = [count(member), count(member)];
   await eventually(() => expect(seen).toHaveLength(2));
   server.sessions[0]?.goaway(constants.NGHTTP2_NO_ERROR, seen[0]?.id);
-  expect(await second).toMatchObject({ isUnsent: true });
+  expect(await second).toMatchObject({ isUnsent: false });
   respond(seen[0]!, COUNT_3);
   expect(await first).toBe(3);
 });

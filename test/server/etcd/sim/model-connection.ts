@@ -1,7 +1,7 @@
 /** The members of the model of etcd, and a gateway's connections to them on virtual time. */
 import type { Method } from '../../../../src/contracts/etcd/messages.js';
 import type { CallError } from '../../../../src/server/etcd/client/call-failure.js';
-import type { CallOptions } from '../../../../src/server/etcd/client/member-connection.js';
+import { type CallOptions, errorOf } from '../../../../src/server/etcd/client/member-connection.js';
 import type { Connection } from '../../../../src/server/etcd/client/transport.js';
 import type { EventQueue } from '../../../../src/verify/sim/world/event-queue.js';
 import { type EtcdModel, type MethodName, methodAt } from './etcd-model.js';
@@ -9,6 +9,7 @@ import { EtcdError } from './model-store.js';
 
 const UNSENT: CallError = { status: 14, text: 'there is no connection', isUnsent: true };
 const DROPPED: CallError = { status: 14, text: 'Connection dropped', isUnsent: false };
+const REFUSED = errorOf({ code: 14, details: 'Stream refused by server' });
 const OVERDUE: CallError = { status: 4, text: 'there was no answer in time', isUnsent: false };
 
 /** A call that is about to leave its gateway. Its timeout is running. */
@@ -24,6 +25,10 @@ export interface Call {
   fail(text?: string): void;
   /** etcd carries it out, and then the call fails. */
   loseAnswer(): Promise<void>;
+  /** etcd carries out a copy whose answer nobody gets, as when a proxy repeats the call. */
+  copy(): Promise<void>;
+  /** Ends it as HAProxy does when it has lost its own connection. */
+  refuse(error?: CallError): void;
 }
 
 /** Something that can be paused, and then does its work late and in order. */
@@ -151,19 +156,28 @@ export class ModelConnection implements Connection {
     const end = (delayMs: number, report: () => void) =>
       caller.after(delayMs, () => failures.delete(fail) && report());
     const fail = (error: CallError, delayMs = 0) => end(delayMs, () => failed(error));
-    const handle = (delayMs: number) => {
+    /** Without a delay, the answer is dropped. */
+    const handle = (delayMs: number | null) => {
       try {
         const answer = member.etcd.call(
           method.path,
           method.request.encode(call.request as Request),
           member.id,
         );
-        end(delayMs, () => done(method.answer.decode(answer)));
+        if (delayMs !== null) end(delayMs, () => done(method.answer.decode(answer)));
       } catch (error) {
         if (!(error instanceof EtcdError)) throw error;
-        fail({ status: error.status, text: error.message, isUnsent: false }, delayMs);
+        if (delayMs !== null) fail({ status: error.status, text: error.message, isUnsent: false }, delayMs);
       }
     };
+    const deliver = (answerDelayMs: number | null) =>
+      new Promise<void>((handled) =>
+        member.after(caller.latencyMs(), () => {
+          if (member.life === life)
+            handle(answerDelayMs === null ? null : caller.latencyMs() + answerDelayMs);
+          handled();
+        }),
+      );
     const call: Call = {
       method: methodAt(method.path),
       member,
@@ -171,13 +185,9 @@ export class ModelConnection implements Connection {
       get text() {
         return JSON.stringify(request, (_, value) => (typeof value === 'bigint' ? String(value) : value));
       },
-      send: (answerDelayMs = 0) =>
-        new Promise((handled) =>
-          member.after(caller.latencyMs(), () => {
-            if (member.life === life) handle(caller.latencyMs() + answerDelayMs);
-            handled();
-          }),
-        ),
+      send: (answerDelayMs = 0) => deliver(answerDelayMs),
+      copy: () => deliver(null),
+      refuse: (error = REFUSED) => fail(error),
       fail: (text = DROPPED.text) => fail({ ...DROPPED, text }),
       loseAnswer: () => call.send().then(() => call.fail()),
     };

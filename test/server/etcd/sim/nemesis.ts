@@ -51,6 +51,10 @@ export class Nemesis {
     'slow call': (call: Call) => this.later(call.send),
     'late call': (call: Call) => Promise.all([call.fail(), this.later(call.send)]),
     'dropped call': () => undefined,
+    'repeated call': (call: Call) => call.copy().then(() => call.send()),
+    'late copy': (call: Call) => Promise.all([call.send(), this.later(call.copy)]),
+    'refused copy': (call: Call) => call.copy().then(() => call.fail('etcdserver: no leader')),
+    'refused stream': (call: Call) => call.copy().then(() => call.refuse()),
     election: async (call: Call) => {
       if (this.random.chance(0.3)) await call.send(60_000);
       await this.world.sleep(this.random.between(0, 200));

@@ -51,6 +51,26 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
       })),
   },
   {
+    name: 'a call does not compare its receipt',
+    finding: /is not linearizable|late call has undone|lost its order/,
+    theme: 'proxies',
+    run: (seed) => withoutComparisons(seed, /receipts\/\w+\/\d/),
+  },
+  {
+    name: 'a refused stream counts as never sent',
+    finding: /is not linearizable|lost its order/,
+    theme: 'proxies',
+    run: (seed) =>
+      randomRun(seed, (gateway) => {
+        const usual = gateway.intercept;
+        gateway.intercept = (call) => {
+          const { refuse } = call;
+          call.refuse = () => refuse({ status: 14, text: 'refused', isUnsent: true });
+          return usual(call);
+        };
+      }),
+  },
+  {
     name: 'a lost answer is recovered from the present instead of the history',
     finding: /is not linearizable|lost its order/,
     theme: 'lost calls',
