@@ -4,6 +4,8 @@ import { expiryOf } from '../../../src/server/etcd/keys/lease-ids.js';
 import { simulate, type World } from './sim/world.js';
 
 const HOUR_MS = 3_600_000;
+/** The clock starts at a full minute, and leases that end at one are never revoked early. */
+const TTL_MS = HOUR_MS + 10_000;
 /** This is longer than the timeout of a write, for which a gateway keeps a new lease. */
 const COLLECTED_MS = 6000;
 
@@ -17,7 +19,7 @@ describe('leases', () => {
   test('are revoked once they have no keys, and no sooner', () =>
     simulate(async (world) => {
       const gateway = world.gateway();
-      const timeMs = gateway.clock.wallMs() + HOUR_MS;
+      const timeMs = gateway.clock.wallMs() + TTL_MS;
       for (const key of ['a', 'b']) await gateway.ask(`SET ${key} 1 PXAT ${timeMs}`);
       for (const command of ['DEL a', 'RENAME b c', 'INCR c']) await gateway.ask(command);
       for (let count = 0; count < 100; count += 1) await gateway.ask('SET s v EX 86400');
@@ -32,7 +34,7 @@ describe('leases', () => {
   test('are kept for a key that a restore has brought back', () =>
     simulate(async (world) => {
       const gateway = world.gateway();
-      const timeMs = gateway.clock.wallMs() + HOUR_MS;
+      const timeMs = gateway.clock.wallMs() + TTL_MS;
       for (const key of ['a', 'b']) await gateway.ask(`SET ${key} 1 PXAT ${timeMs}`);
       const restore = world.snapshot();
       await gateway.ask('DEL a');
@@ -45,7 +47,7 @@ describe('leases', () => {
   test('are kept for a write that may still arrive', () =>
     simulate(async (world) => {
       const gateway = world.gateway();
-      const timeMs = gateway.clock.wallMs() + HOUR_MS;
+      const timeMs = gateway.clock.wallMs() + TTL_MS;
       const reply = gateway.ask(`SET a 1 PXAT ${timeMs}`);
       const late = await gateway.hold(/"put":\{"key":"p\/0\/a"/);
       const allow = gateway.refuseBarriers();

@@ -1,5 +1,6 @@
 /** A proxy may deliver any call once more, at any later time, and may refuse some. `lost-calls.test.ts` has the copies that come at once. */
 import { describe, expect, it } from 'vitest';
+import { expiryOf } from '../../../src/server/etcd/keys/lease-ids.js';
 import { SMALL_PARTS } from './parts/small-parts.js';
 import { BARRIER } from './sim/simulated-gateway.js';
 import { simulate, type World } from './sim/world.js';
@@ -76,6 +77,19 @@ describe('a late copy', () => {
       expect(await world.gateway({ parts: SMALL_PARTS }).ask('LINDEX list 0')).toBe(element);
     }));
 });
+
+it('a lease for the end of an hour is not revoked early, because a copy of that call would hit its next holder', () =>
+  simulate(async (world) => {
+    const gateway = await openGateway(world);
+    const endMs = (Math.ceil(gateway.clock.wallMs() / 3_600_000) + 1) * 3_600_000;
+    for (const beforeMs of [0, 1, 1000, 1234]) {
+      await gateway.ask(`SET quota 1 PXAT ${endMs - beforeMs}`);
+      await gateway.ask('DEL quota');
+    }
+    await world.sleep(4000);
+    const revocations = gateway.calls.filter(({ method }) => method === 'leaseRevoke');
+    expect(revocations.map(({ request }) => expiryOf(request.id))).toEqual([endMs - 1234]);
+  }));
 
 it('a gateway works although every call arrives twice, and only the second copy is answered', () =>
   simulate(async (world) => {

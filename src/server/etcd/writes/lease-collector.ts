@@ -20,6 +20,16 @@ const ANSWER_MS_MAX = 3000;
 /** Beyond this, the oldest leases are left to end by themselves. */
 const NAMES_MAX = 100_000;
 
+const MINUTE_MS = 60_000;
+
+/**
+ * Many keys expire at the end of an hour or a day, so a free id of such a time is soon granted again. If a proxy then repeated the call that
+ * has revoked it, the new keys would be deleted. These times are few, so their leases can be left to end by themselves.
+ */
+function isCommonDeadline(expiresAtMs: number): boolean {
+  return [0, 1, 1000].some((beforeMs) => (expiresAtMs + beforeMs) % MINUTE_MS === 0);
+}
+
 interface OwnLease {
   readonly id: bigint;
   /** Every key that was ever sent with it. */
@@ -46,6 +56,7 @@ export class LeaseCollector {
 
   /** Its write may wait for other leases, or for its keys, for up to `timeoutMs` before it is sent. */
   add(id: bigint, timeoutMs: number): void {
+    if (isCommonDeadline(expiryOf(id) ?? 0)) return;
     const lease = { id, names: new Set<string>(), uses: 0 };
     const former = this.leases.get(id);
     if (former !== undefined) this.drop(former);
