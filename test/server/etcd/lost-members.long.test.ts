@@ -1,11 +1,11 @@
 /** What clients of a gateway see while members of etcd do not answer, or have no room. */
-import { connect, createServer, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { NodeConnection } from '../../../src/cluster/client/node-connection.js';
 import { freePort } from '../../cluster/local/free-ports.js';
 import { eventually } from '../../eventually.js';
 import { plain } from '../store/machine.js';
 import { EtcdCluster, hasEtcd } from './etcd-cluster.js';
+import { MutedProxy } from './muted-proxy.js';
 import { connectTo, portsFor, ready } from './ready-gateways.js';
 
 const ANSWER_MS_MAX = 20_000;
@@ -120,41 +120,3 @@ describe.skipIf(!hasEtcd)('a gateway to a full etcd (needs etcd)', () => {
     expect(await ask('DEL', 'full:0')).toBe(1);
   });
 });
-
-/** Forwards connections to etcd, and drops what etcd answers while it is muted. */
-class MutedProxy {
-  isMuted = false;
-  private readonly clients = new Set<Socket>();
-  private readonly server: Server;
-
-  constructor(etcdPort: number) {
-    this.server = createServer((client) => {
-      const etcd = connect(etcdPort, '127.0.0.1');
-      this.clients.add(client);
-      client.pipe(etcd);
-      etcd.on('data', (bytes) => {
-        if (!this.isMuted) client.write(bytes);
-      });
-      for (const [one, other] of [[client, etcd] as const, [etcd, client] as const]) {
-        one.on('error', () => undefined);
-        one.on('close', () => other.destroy());
-      }
-      client.on('close', () => this.clients.delete(client));
-    });
-  }
-
-  listen(port: number): Promise<void> {
-    return new Promise((resolve) => this.server.listen(port, '127.0.0.1', resolve));
-  }
-
-  /** Ends all connections. New ones are not muted. */
-  disconnect(): void {
-    this.isMuted = false;
-    for (const client of this.clients) client.destroy();
-  }
-
-  close(): void {
-    this.disconnect();
-    this.server.close();
-  }
-}
