@@ -8,6 +8,8 @@ export const CAMPAIGNS_ONLY = [
   'test/process/mass-expiry.long.test.ts',
   'test/protocols/paxos/member-chaos.long.test.ts',
   'test/server/etcd/faults.long.test.ts',
+  'test/server/etcd/network/haproxy.long.test.ts',
+  'test/server/etcd/network/namespaces.long.test.ts',
   'test/server/etcd/topology.long.test.ts',
   'test/verify/lab/planted-bugs.long.test.ts',
   'test/verify/torture/bugs/planted-bugs.long.test.ts',
