@@ -88,7 +88,9 @@ it('a lease for the end of an hour is not revoked early, because a copy of that 
     }
     await world.sleep(4000);
     const revocations = gateway.calls.filter(({ method }) => method === 'leaseRevoke');
-    expect(revocations.map(({ request }) => expiryOf(request.id))).toEqual([endMs - 1234]);
+    expect(revocations.map(({ request }) => expiryOf((request as { id: bigint }).id))).toEqual([
+      endMs - 1234,
+    ]);
   }));
 
 it('a gateway works although every call arrives twice, and only the second copy is answered', () =>
