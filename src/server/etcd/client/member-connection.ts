@@ -12,8 +12,10 @@ import { FOR_STREAMS, openChannel, RECONNECT_MS_MIN } from './open-channel.js';
 
 /** The library itself would wait forever for a handshake. */
 const CONNECT_MS_MAX = 20_000;
-/** A member that says nothing for so long gets a new connection. */
-const SILENCE_MS_MAX = 5000;
+/** A member that says nothing for so long gets a new connection, which a balancer may lead to another one. */
+const SILENCE_MS_MAX = 2000;
+/** The balancer may also choose the silent member again. So the first handshake gets only this time, and each further one twice as much. */
+const RECONNECT_MS_MAX = 1000;
 /** A longer one was probably a pause of the member. */
 const ROUND_TRIP_MS_MAX = 2000;
 /** Serves as a ping: it needs neither a leader nor a user, and an error is an answer, too. */
@@ -52,6 +54,7 @@ export class MemberConnection {
   private answers = 0;
   /** While a member that seems to be silent has not answered a ping. */
   private isSuspected = false;
+  private connectMsMax = CONNECT_MS_MAX;
   private isClosed = false;
 
   constructor(
@@ -103,7 +106,7 @@ export class MemberConnection {
 
   /**
    * Opens a stream of answers, which a member without a leader ends. The connection must be ready. After `ended`, or a call of the
-   * returned function, nothing more is reported.
+   * returned function, nothing more is reported. If that function is told that the stream was silent, later streams get a new connection.
    */
   stream<Request, Answer>(
     method: Method<Request, Answer>,
@@ -111,14 +114,19 @@ export class MemberConnection {
     token: string | null,
     received: (answer: Answer) => void,
     ended: (error: CallError) => void,
-  ): () => void {
+  ): (isSilent?: boolean) => void {
     // Left alone, it would try again with certificates that may have been renewed since.
     if (this.streams?.hasFailed) this.retireStreams();
     this.streams ??= new MemberStreams(openChannel(this.endpoint, this.certificates(), FOR_STREAMS));
-    return this.streams.open(method, sent, metadataOf(true, token), {
+    const { streams } = this;
+    const end = streams.open(method, sent, metadataOf(true, token), {
       received,
       ended: (result) => ended(result === null || isTooLarge(result) ? UNREADABLE : errorOf(result)),
     });
+    return (isSilent) => {
+      if (isSilent && streams === this.streams) this.retireStreams();
+      end();
+    };
   }
 
   /** A connection that works is kept, because certificates count only in the handshake. */
@@ -182,11 +190,12 @@ export class MemberConnection {
     if (state === connectivityState.READY) {
       // A channel serves one connection only, or it could send a waiting call to a server that no one has identified.
       channel.watchConnectivityState(state, Number.POSITIVE_INFINITY, () => this.replace(channel));
+      this.connectMsMax = CONNECT_MS_MAX;
       this.connected();
       return;
     }
-    channel.watchConnectivityState(state, Date.now() + CONNECT_MS_MAX, (overdue) => {
-      if (overdue) this.replace(channel);
+    channel.watchConnectivityState(state, Date.now() + this.connectMsMax, (overdue) => {
+      if (overdue) this.replace(channel, Math.min(CONNECT_MS_MAX, 2 * this.connectMsMax));
       else if (this.isConnected) this.keepConnected(channel);
       else this.connectSoon(channel);
     });
@@ -204,13 +213,14 @@ export class MemberConnection {
     const options = { timeoutMs: SILENCE_MS_MAX, isProbe: true, token: null, needsLeader: false };
     this.send(HEALTH_CHECK, Buffer.alloc(0), options, ({ code }) => {
       this.isSuspected = false;
-      if (code === status.DEADLINE_EXCEEDED) this.replace(channel);
+      if (code === status.DEADLINE_EXCEEDED) this.replace(channel, RECONNECT_MS_MAX);
     });
   }
 
   /** Calls in progress may still be answered. */
-  private replace(channel: Channel): void {
+  private replace(channel: Channel, connectMsMax: number = CONNECT_MS_MAX): void {
     if (this.isClosed || channel !== this.channel) return;
+    this.connectMsMax = connectMsMax;
     this.generation += 1;
     this.presented = this.certificates();
     this.channel = openChannel(this.endpoint, this.presented);

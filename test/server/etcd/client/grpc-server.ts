@@ -15,6 +15,8 @@ export interface ReceivedCall {
 export interface GrpcServer {
   readonly port: number;
   readonly sessions: readonly ServerHttp2Session[];
+  /** Gets each call as it begins. */
+  onStream?: (stream: ServerHttp2Stream) => void;
 }
 
 /** Answers every call with `answer` once its message is complete. */
@@ -29,6 +31,7 @@ export async function startServer(
     onTestFinished(() => session.destroy());
   });
   server.on('stream', (stream, headers) => {
+    started.onStream?.(stream);
     const chunks: Buffer[] = [];
     stream.on('error', () => undefined);
     stream.on('data', (chunk: Buffer) => chunks.push(chunk));
@@ -38,7 +41,8 @@ export async function startServer(
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void server.close());
-  return { port: (server.address() as AddressInfo).port, sessions };
+  const started: GrpcServer = { port: (server.address() as AddressInfo).port, sessions };
+  return started;
 }
 
 /** Sends a message, and after it the status of the call. */

@@ -18,12 +18,15 @@ const COUNT_3 = Buffer.from([0x20, 3]);
 
 /** Passes bytes on to a port, except while it is silent. */
 class Relay {
+  /** How many of the next connections get no answer. */
+  hungConnections = 0;
   private readonly sockets: Socket[] = [];
   private readonly server = createServer((client) => {
     const server = connect(this.target, '127.0.0.1');
     this.sockets.push(client, server);
     for (const socket of [client, server]) socket.on('error', () => undefined);
-    client.pipe(server).pipe(client);
+    if (this.hungConnections > 0) this.hungConnections -= 1;
+    else client.pipe(server).pipe(client);
   });
 
   private constructor(private readonly target: number) {}
@@ -139,6 +142,41 @@ it('replaces a connection that stays silent', async () => {
   await passTimeUntil(() => server.sessions.length > 1 && member.isReady);
   expect(await overdue).toMatchObject({ text: 'there was no answer in time', isUnsent: false });
   expect(await count(member)).toBe(3);
+});
+
+it('soon tries a third connection if a balancer leads the second to the silent member again', async () => {
+  const server = await startServer(({ stream }) => respond(stream, COUNT_3));
+  const relay = await Relay.to(server.port);
+  const member = await connectThrough(relay);
+  relay.silence(true);
+  relay.hungConnections = 1;
+  useFakeClock();
+  void count(member, { timeoutMs: 20 });
+  await passTimeUntil(() => member.generation > 0);
+  await eventually(() => expect(relay.hungConnections).toBe(0));
+  const startedMs = performance.now();
+  await passTimeUntil(() => member.generation > 1);
+  expect(performance.now() - startedMs).toBeLessThan(2000);
+});
+
+it('gives streams a new connection after one was silent, and only then', async () => {
+  const server = await startServer(() => undefined);
+  const member = await connectThrough(await Relay.to(server.port));
+  const ports: unknown[] = [];
+  const open = async () => {
+    const { length } = ports;
+    const end = member.stream(METHODS.watch, { create: { key: 'a' } }, null, vi.fn(), vi.fn());
+    await eventually(() => expect(ports).toHaveLength(length + 1));
+    return end;
+  };
+  server.onStream = (stream) => ports.push(stream.session?.socket.remotePort);
+  (await open())();
+  const [first, second] = [await open(), await open()];
+  first(true);
+  await open();
+  second(true);
+  await open();
+  expect(ports.map((port) => ports.indexOf(port))).toEqual([0, 0, 0, 3, 3]);
 });
 
 it.each([
