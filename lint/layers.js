@@ -259,6 +259,7 @@ export const FOUNDATIONS = {
     'trial.ts',
     'parts',
     'gateways',
+    'silence-check.ts',
     'change-watch.ts',
     'watched-messages.ts',
     'turns',

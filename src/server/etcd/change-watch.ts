@@ -1,39 +1,42 @@
 /**
- * The feed of changes on etcd: one watch stream on the prefix, open while there are listeners. When its member fails, it continues
- * at another one with the revision after the last that it has reported, so each change is reported once.
+ * The feed of changes on etcd: one watch stream on the prefix, open while there are listeners. When the stream fails or falls silent,
+ * a new one continues with the revision after the last that it has reported, so each change is reported once.
  */
 
 import { countStep } from '../../base/progress/work-meter.js';
 import {
   DELETED,
-  type Header,
   type KeyValue,
   METHODS,
   type WatchAnswer,
   type WatchEvent,
 } from '../../contracts/etcd/messages.js';
 import type { Host } from '../replica/contract/host.js';
-import { hasTimedOut } from '../replica/contract/timeouts.js';
 import type { Change, ChangeFeed, ChangeListener } from '../store/changes/change.js';
 import { ChangeListeners } from '../store/changes/change-listeners.js';
 import { isDue } from '../store/keyspace/key-record.js';
 import type { EtcdClient, OpenStream } from './client/etcd-client.js';
 import { STREAMED_BYTES_MAX } from './client/open-channel.js';
 import { ABSENT, type HeldKey, heldKeyOf } from './keys/held-key.js';
-import type { KeyNames } from './keys/key-names.js';
+import type { KeyNames, NameRange } from './keys/key-names.js';
 import { expiryOf } from './keys/lease-ids.js';
 import { decodeOverwritten, OVERWRITTEN_NAME } from './keys/overwritten.js';
+import {
+  BACKLOG_BYTES_MAX,
+  MEBIBYTE,
+  OPEN_MS_MAX,
+  type Position,
+  refusalOf,
+  SilenceCheck,
+  UNCONFIRMED,
+  type WatchClient,
+} from './silence-check.js';
 
 /** A worker that blocks again and again keeps its stream. */
 const LINGER_MS = 5000;
-const OPEN_MS_MAX = 2000;
 const RETRY_MS = 100;
-const MEBIBYTE = 1024 * 1024;
-/** For a stream that begins in the past, etcd loads all later changes at once (`syncWatchers`), and needs several times their size. */
-const BACKLOG_BYTES_MAX = 128 * MEBIBYTE;
-
-/** How far the feed has come. */
-type Position = Pick<Header, 'revision' | 'raftTerm'>;
+const POLL_MS = 200;
+const TAG_BYTES = 8;
 
 export class ChangeWatch implements ChangeFeed {
   /** Why changes were last skipped, if it was for their size. */
@@ -41,28 +44,37 @@ export class ChangeWatch implements ChangeFeed {
   /** Gets each event as etcd reports it, with the state of its key if that is in a database. */
   onEvent: ((keyValue: KeyValue, held: HeldKey | null) => void) | null = null;
   private readonly listeners = new ChangeListeners(false);
+  private readonly silence: SilenceCheck;
   private stream: OpenStream | null = null;
   private isAsking = false;
-  /** When the stream was opened; Infinity once it is confirmed. */
-  private openedMs = Number.POSITIVE_INFINITY;
+  /** When the stream was opened; null once it is confirmed. */
+  private openedMs: number | null = null;
   private retryMs = 0;
   private neededMs = 0;
+  /** The revision of etcd and the time at which the listeners last had to poll. */
+  private polled = { revision: 0, timeMs: 0 };
   private hasMissed = false;
   /** The next answer was too large with previous values, as that for a large flush is. */
   private omitsPrevious = false;
 
   constructor(
-    private readonly client: Pick<EtcdClient, 'call' | 'estimateHistory' | 'stream'>,
+    private readonly client: WatchClient & Pick<EtcdClient, 'call' | 'estimateHistory'>,
     private readonly names: KeyNames,
-    private readonly host: Pick<Host, 'log' | 'nowMs' | 'wallMs'>,
+    private readonly host: Pick<Host, 'log' | 'nowMs' | 'randomBytes' | 'wallMs'>,
     /** Null if the next stream starts at the present. */
     private position: Position | null = null,
     /** Otherwise an expiry is reported as a deletion. To tell them apart, etcd has to read the previous value for each event. */
     private readonly reportsExpiry: boolean = false,
-  ) {}
+  ) {
+    this.silence = new SilenceCheck(client, host, this.newRange());
+  }
 
   get isLive(): boolean {
     return this.listeners.isLive;
+  }
+
+  get isPolled(): boolean {
+    return this.silence.isSuspicious || this.client.watchFailures.isLasting;
   }
 
   /** Everything up to this revision was reported, or came before the feed began. -1 until it has begun. */
@@ -72,7 +84,8 @@ export class ChangeWatch implements ChangeFeed {
 
   subscribe(listener: ChangeListener): () => void {
     const end = this.listeners.subscribe(listener);
-    this.tick();
+    this.polled.revision = 0;
+    this.tendStream();
     return end;
   }
 
@@ -80,20 +93,57 @@ export class ChangeWatch implements ChangeFeed {
     if (this.stream?.isPreferred() === false) this.close();
   }
 
-  /** Call it regularly: it opens the stream, leaves a member that does not answer, and closes a stream without listeners. */
+  /** Call it regularly. */
   tick(): void {
+    this.tendStream();
+    if (this.isPolled) this.pollIfDue();
+  }
+
+  /** No new stream may help: after a restart of etcd, the gRPC proxy of 3.4.23 keeps asking for all watchers with a token that is gone. */
+  private pollIfDue(): void {
+    const revision = this.client.decidedHeader?.revision ?? 0;
+    const timeMs = this.host.nowMs();
+    if (revision === this.polled.revision || timeMs - this.polled.timeMs < POLL_MS) return;
+    this.polled = { revision, timeMs };
+    this.listeners.poll();
+  }
+
+  /** Opens the stream, replaces one that does not deliver, and closes a stream without listeners. */
+  private tendStream(): void {
     const nowMs = this.host.nowMs();
     const { listeners, stream } = this;
     if (!listeners.isEmpty) this.neededMs = nowMs;
     if (stream !== null) {
-      if (
-        !stream.isUsable() ||
-        hasTimedOut(this.host, this.openedMs, OPEN_MS_MAX) ||
-        nowMs - this.neededMs > LINGER_MS
-      )
-        this.close();
-    } else if (listeners.isEmpty) this.position = null;
-    else if (!this.isAsking && nowMs >= this.retryMs) this.askRevision();
+      if (!stream.isUsable() || nowMs - this.neededMs > LINGER_MS) this.close();
+      else this.checkSilence();
+    } else if (listeners.isEmpty) {
+      this.position = null;
+      this.silence.forget();
+    } else if (!this.isAsking && nowMs >= this.retryMs) this.askRevision();
+  }
+
+  private checkSilence(): void {
+    const { openedMs, position, silence } = this;
+    if (openedMs !== null) {
+      if (silence.givesUpOpening(openedMs)) this.abandon(UNCONFIRMED);
+      return;
+    }
+    const verdict = position && silence.judge(position);
+    if (verdict === 'silent') this.abandon('it does not deliver changes that etcd has stored');
+    else if (verdict === 'unconfirmed') this.abandon(UNCONFIRMED);
+    else if (verdict === 'restored') this.close();
+    else if (!this.isLive && !silence.isPersistent) this.listeners.setLive(true);
+  }
+
+  private abandon(reason: string): void {
+    this.host.log.warn({ after: this.reachedRevision, reason }, 'replacing a silent watch on etcd');
+    this.client.watchFailures.failed(reason);
+    if (this.silence.isPersistent) this.stream?.blame();
+    this.close(true);
+  }
+
+  private newRange(): NameRange {
+    return this.names.watchedAlone(Buffer.from(this.host.randomBytes(TAG_BYTES)).toString('hex'));
   }
 
   /** A linearizable read shows the present revision. A member's own may be old, which would look like a restored etcd. */
@@ -118,14 +168,14 @@ export class ChangeWatch implements ChangeFeed {
   private openUnlessFarBehind(present: Position): void {
     const { revision } = this.position ?? present;
     if (revision >= present.revision) {
-      this.open(present);
+      this.open(present, 0);
       return;
     }
     this.isAsking = true;
     this.client.estimateHistory(revision, OPEN_MS_MAX, (bytes) => {
       this.isAsking = false;
       if (this.listeners.isEmpty) this.close();
-      else if (bytes <= BACKLOG_BYTES_MAX) this.open(present);
+      else if (bytes <= BACKLOG_BYTES_MAX) this.open(present, bytes);
       else
         this.skip(
           `etcd has stored about ${Math.ceil(bytes / MEBIBYTE)} MiB since then, and a watch catches up on at most ${BACKLOG_BYTES_MAX / MEBIBYTE} MiB`,
@@ -133,7 +183,7 @@ export class ChangeWatch implements ChangeFeed {
     });
   }
 
-  private open(present: Position): void {
+  private open(present: Position, backlogBytes: number): void {
     const last = this.position ?? present;
     // etcd was restored from a snapshot, and would wait silently for a revision that it uses for other changes.
     const isRestored = present.revision < last.revision || present.raftTerm < last.raftTerm;
@@ -141,10 +191,11 @@ export class ChangeWatch implements ChangeFeed {
     const { revision } = isRestored ? present : last;
     this.position = { revision, raftTerm: present.raftTerm };
     this.openedMs = this.host.nowMs();
+    this.silence.opened(present.revision, backlogBytes);
     // It does not ask for fragments: etcd measures a fragment again after each event that it adds (`sendFragments`), which takes
     // quadratic time if one revision deletes many keys.
     const create = {
-      ...this.names.watched,
+      ...this.newRange(),
       startRevision: revision + 1,
       previous: this.reportsExpiry && !this.omitsPrevious,
       progressNotify: true,
@@ -153,8 +204,13 @@ export class ChangeWatch implements ChangeFeed {
       METHODS.watch,
       { create },
       (answer) => this.receive(answer),
-      (isUnreadable) => (isUnreadable ? this.askForLess() : this.close()),
+      (isUnreadable, reason) => (isUnreadable ? this.askForLess() : this.fail(reason)),
     );
+  }
+
+  private fail(reason: string): void {
+    this.client.watchFailures.failed(reason);
+    this.close();
   }
 
   private askForLess(): void {
@@ -171,21 +227,27 @@ export class ChangeWatch implements ChangeFeed {
     if (compactRevision > 0) this.skip(null);
     else if (canceled) {
       this.host.log.warn({ reason }, 'etcd refuses to watch the prefix');
-      this.close();
+      this.fail(refusalOf(reason));
       this.retryMs += OPEN_MS_MAX;
     } else if (created) this.confirmed();
-    else if (events.length > 0) this.report(events);
-    // A report of progress, which keeps a quiet prefix ahead of compaction.
-    else if (header !== null) this.advance(header.revision);
+    else {
+      this.silence.delivered();
+      if (!this.isLive) this.listeners.setLive(true);
+      if (events.length > 0) this.report(events);
+      // A report of progress, which keeps a quiet prefix ahead of compaction.
+      else if (header !== null) this.advance(header.revision);
+    }
   }
 
   private confirmed(): void {
     const { hasMissed } = this;
     this.hasMissed = false;
-    this.openedMs = Number.POSITIVE_INFINITY;
+    this.openedMs = null;
+    this.silence.confirmed();
     // Only now, so that listeners who read their keys again miss nothing after that.
     if (hasMissed) this.listeners.missed();
-    this.listeners.setLive(true);
+    // Otherwise caches would trust the feed, and watchers would wait without an error.
+    if (!this.silence.isPersistent) this.listeners.setLive(true);
   }
 
   /** etcd never divides the events of one revision among answers. */
@@ -246,8 +308,9 @@ export class ChangeWatch implements ChangeFeed {
   }
 
   /** Ends the stream. The next tick opens another, if there are listeners. */
-  close(): void {
-    this.stream?.cancel();
+  close(isSilent = false): void {
+    this.silence.reset();
+    this.stream?.cancel(isSilent);
     this.stream = null;
     this.retryMs = this.host.nowMs() + RETRY_MS;
     this.listeners.setLive(false);

@@ -45,12 +45,13 @@ import { TrialReader } from './parts/trial-reader.js';
 import { ForeignLeases } from './reads/foreign-leases.js';
 import { KeyListing } from './reads/key-listing.js';
 import { KeyReader } from './reads/key-reader.js';
+import { readPastValues } from './reads/past-values.js';
 import { RangePages } from './reads/range-pages.js';
 import { probeTransactions } from './reads/transaction-probe.js';
 import { GuardedCalls } from './receipts/guarded-calls.js';
 import type { EtcdSettings } from './settings.js';
 import { type KeyCommand, Trial } from './trial.js';
-import { WatchedMessages } from './watched-messages.js';
+import { type MessageParts, WatchedMessages } from './watched-messages.js';
 import { deletedBy } from './writes/delete-ranges.js';
 import { FieldSweeper } from './writes/field-sweeper.js';
 import { LeaseCollector } from './writes/lease-collector.js';
@@ -139,7 +140,9 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.readers = { linearizable: keyReader(false), stale: keyReader(true) };
     const reader = this.readers.linearizable;
     this.collector = new LeaseCollector(client, reader, host, (lease) => leases.retire(lease));
-    this.messages = new WatchedMessages({ changes: this.changes, reader, names, host, timeoutMs });
+    const readPast: MessageParts['readPast'] = (after) =>
+      readPastValues(client, names.messages, after, timeoutMs);
+    this.messages = new WatchedMessages({ changes: this.changes, reader, readPast, names, host, timeoutMs });
     const pages = new RangePages(client, host, timeoutMs);
     const basics = { client, host, names, pages, timeoutMs, wake };
     this.guarded = new GuardedCalls(basics);

@@ -32,7 +32,7 @@ export class EtcdHistory implements ChangeHistory {
   constructor(
     private readonly client: EtcdClient,
     private readonly parts: Pick<CopyParts, 'clock' | 'names' | 'pages'>,
-    private readonly host: Pick<Host, 'log' | 'nowMs' | 'wallMs'>,
+    private readonly host: Pick<Host, 'log' | 'nowMs' | 'randomBytes' | 'wallMs'>,
     private readonly timeoutMs: number,
   ) {}
 

@@ -1,4 +1,7 @@
-/** Receives the messages of all gateways from the feed of changes, for as long as this one has subscribers. */
+/**
+ * Receives the messages of all gateways from the feed of changes, for as long as this one has subscribers. While the feed does not
+ * deliver, it reads them from the history of their key.
+ */
 
 import type { ErrorReply } from '../../base/resp/reply.js';
 import type { MessageSource } from '../replica/contract/engine.js';
@@ -11,10 +14,13 @@ import { noMajority } from './error-replies.js';
 import type { KeyNames } from './keys/key-names.js';
 import { decodeMessages, MESSAGES_NAME } from './keys/message-list.js';
 import type { KeyReader } from './reads/key-reader.js';
+import type { PastValues } from './reads/past-values.js';
 
 export interface MessageParts {
-  readonly changes: Pick<ChangeWatch, 'subscribe' | 'reachedRevision'>;
+  readonly changes: Pick<ChangeWatch, 'isPolled' | 'reachedRevision' | 'subscribe'>;
   readonly reader: Pick<KeyReader, 'read'>;
+  /** Reads the past values of the key that carries the messages. */
+  readonly readPast: (after: () => number) => Promise<PastValues | null>;
   readonly names: KeyNames;
   readonly host: Pick<Host, 'nowMs'>;
   readonly timeoutMs: number;
@@ -31,6 +37,10 @@ export class WatchedMessages implements MessageSource {
   private audience: Audience | null = null;
   private readonly waiters = new Set<Waiter>();
   private stopWatching: (() => void) | null = null;
+  /** The messages up to this revision were read without the feed, which may still bring them. */
+  private polledRevision = 0;
+  private isPollDue = false;
+  private isPolling = false;
 
   constructor(private readonly parts: MessageParts) {}
 
@@ -44,14 +54,17 @@ export class WatchedMessages implements MessageSource {
     this.waiters.add(waiter);
     this.stopWatching ??= changes.subscribe({
       changed: (commit) => this.deliver(commit),
-      missed: () => this.audience?.missed(),
+      missed: () => this.missed(0),
+      poll: () => {
+        this.isPollDue = true;
+      },
       live: () => this.endReached(),
     });
     reader.read(
       [names.messages],
       (states) => {
         waiter.revision = states.get(names.messages)?.modRevision ?? 0;
-        if (waiter.revision <= changes.reachedRevision) this.end(waiter, null);
+        if (waiter.revision <= this.reachedRevision) this.end(waiter, null);
       },
       (refusal, waitedMs) => this.end(waiter, refusal ?? noMajority(waitedMs)),
     );
@@ -60,6 +73,7 @@ export class WatchedMessages implements MessageSource {
   /** Call it regularly. */
   tick(): void {
     const { host, timeoutMs } = this.parts;
+    if (this.isPollDue && !this.isPolling) void this.poll();
     for (const waiter of this.waiters) {
       const waitedMs = host.nowMs() - waiter.startedMs;
       if (hasTimedOut(host, waiter.startedMs, timeoutMs)) this.end(waiter, noMajority(waitedMs));
@@ -67,18 +81,59 @@ export class WatchedMessages implements MessageSource {
     if (this.waiters.size > 0 || this.audience?.isEmpty !== true) return;
     this.stopWatching?.();
     this.stopWatching = null;
+    this.polledRevision = 0;
   }
 
-  private deliver({ changes }: Commit): void {
+  private get reachedRevision(): number {
+    return Math.max(this.parts.changes.reachedRevision, this.polledRevision);
+  }
+
+  private async poll(): Promise<void> {
+    const { changes, readPast } = this.parts;
+    const { stopWatching } = this;
+    this.isPollDue = stopWatching !== null && changes.isPolled;
+    // Until the feed has begun, no revision separates the new messages from the old ones.
+    if (!this.isPollDue || changes.reachedRevision < 0) return;
+    this.isPollDue = false;
+    this.isPolling = true;
+    const past = await readPast(() => this.reachedRevision);
+    this.isPolling = false;
+    if (
+      past === null ||
+      stopWatching !== this.stopWatching ||
+      !changes.isPolled ||
+      changes.reachedRevision < 0
+    ) {
+      this.isPollDue = true;
+      return;
+    }
+    // Only a restored etcd is behind an earlier read.
+    if (!past.isComplete || past.revision < this.polledRevision) this.missed(past.revision);
+    for (const { modRevision, value } of past.values)
+      if (modRevision > this.reachedRevision) this.publish(value);
+    this.polledRevision = past.revision;
+    this.endReached();
+  }
+
+  private missed(polledRevision: number): void {
+    this.polledRevision = polledRevision;
+    this.audience?.missed();
+  }
+
+  private publish(list: string): void {
+    for (const publication of decodeMessages(list)) this.audience?.deliver(publication);
+  }
+
+  private deliver({ changes, revision }: Commit): void {
     for (const change of changes) {
       if (change.kind !== 'note' || change.name !== MESSAGES_NAME) continue;
-      for (const publication of decodeMessages(change.value)) this.audience?.deliver(publication);
+      if (revision > this.polledRevision) this.publish(change.value);
       this.endReached();
     }
   }
 
   private endReached(): void {
-    const { reachedRevision } = this.parts.changes;
+    const { reachedRevision } = this;
     for (const waiter of this.waiters) if (waiter.revision <= reachedRevision) this.end(waiter, null);
   }
 

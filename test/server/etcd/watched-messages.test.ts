@@ -16,7 +16,7 @@ it('keeps the layout of messages, and stops at bytes that are none', () => {
 });
 
 it('catches up only when a late stream has brought the newest messages, and watches only for subscribers', () => {
-  const changes = Object.assign(new ChangeListeners(true), { reachedRevision: 6 });
+  const changes = Object.assign(new ChangeListeners(true), { isPolled: false, reachedRevision: 6 });
   const names = new KeyNames('/p/');
   const source = new WatchedMessages({
     changes,
@@ -24,6 +24,7 @@ it('catches up only when a late stream has brought the newest messages, and watc
     reader: {
       read: (_names, done) => done(new Map([['/p/pubsub/messages', { ...ABSENT, modRevision: 7 }]])),
     },
+    readPast: async () => null,
     host: { nowMs: () => 0 },
     timeoutMs: 1000,
   });

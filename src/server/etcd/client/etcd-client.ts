@@ -12,7 +12,7 @@ import {
 } from '../../../contracts/etcd/messages.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Host } from '../../replica/contract/host.js';
-import { KeyNames } from '../keys/key-names.js';
+import { KeyNames, type NameRange } from '../keys/key-names.js';
 import { NO_LEASE } from '../keys/lease-ids.js';
 import type { ClusterPin, EtcdAccess } from './access.js';
 import {
@@ -31,8 +31,10 @@ import { type Endpoint, Endpoints } from './endpoints.js';
 import { HealthChecker } from './health-checker.js';
 import { Logins } from './logins.js';
 import { UNREADABLE } from './member-connection.js';
+import { newestShownChange } from './shown-changes.js';
 import { StuckCalls } from './stuck-calls.js';
 import { networkTransport, type Transport } from './transport.js';
+import { WatchFailures } from './watch-failures.js';
 
 const CHECK_MS_MAX = 2000;
 const PROPOSAL_MS_MAX = 5000;
@@ -56,7 +58,10 @@ export interface OpenStream {
   isUsable(): boolean;
   /** Whether calls go to its member now. */
   isPreferred(): boolean;
-  cancel(): void;
+  /** Counts its member as failing, if there is another one. */
+  blame(): void;
+  /** After a silent stream, later ones get a new connection, which a balancer may lead to another member. */
+  cancel(isSilent?: boolean): void;
 }
 
 export class EtcdClient {
@@ -65,12 +70,16 @@ export class EtcdClient {
   readonly certificates: CertificateCheck;
   readonly gate: CallGate;
   readonly stuck: StuckCalls;
+  readonly watchFailures: WatchFailures;
   /** How long a transaction of several requests may be; a single write may be longer. It falls when etcd refuses one. */
   operationsMax = OPERATIONS_MAX;
   /** That of the last answer. */
   revision = 0;
   /** The header of the last answer that needed a majority. */
   decidedHeader: Header | null = null;
+  /** A recent revision that has changed a watched key, as the answers that needed a majority show. */
+  changedRevision = 0;
+  private readonly watched: NameRange;
   private readonly growths = new WeakMap<Endpoint, DatabaseGrowth>();
   private readonly logins: Logins;
   /** A key that even the most limited user of a gateway may read. */
@@ -93,6 +102,8 @@ export class EtcdClient {
     this.checkedKey = new KeyNames(access.prefix).rangeOf(0).key;
     this.health = new HealthChecker(this.endpoints, host, (member) => this.check(member));
     this.stuck = new StuckCalls(this.health, host, (member, applied) => this.proposeNothing(member, applied));
+    this.watched = new KeyNames(access.prefix).watched;
+    this.watchFailures = new WatchFailures(this.health, host);
     this.certificates = new CertificateCheck(access, this.endpoints);
   }
 
@@ -183,18 +194,22 @@ export class EtcdClient {
 
   /**
    * Opens a stream at the best member; null if there is none. It does not log in, so make a call first. `ended` gets whether the
-   * reason is an answer that cannot be read, which another member would send again.
+   * reason is an answer that cannot be read, which another member would send again, and the reason as a clause.
    */
   stream<Request, Answer extends { readonly header: Header | null }>(
     method: Method<Request, Answer>,
     request: Request,
     received: (answer: Answer) => void,
-    ended: (isUnreadable: boolean) => void,
+    ended: (isUnreadable: boolean, reason: string) => void,
   ): OpenStream | null {
     const member = this.choose();
     if (member === null) return null;
     const { connection, health } = member;
     const { generation } = connection;
+    // A proxy may end streams and still serve calls, so this must not keep writes from the last member.
+    const blame = (): void => {
+      if (this.health.hasAlternativeTo(member)) health.failed(health.epoch, this.host.nowMs());
+    };
     const cancel = connection.stream(
       method,
       request,
@@ -204,17 +219,16 @@ export class EtcdClient {
         if (!clusterId || this.endpoints.confirm(member, clusterId)) received(answer);
         else {
           cancel();
-          ended(false);
+          ended(false, 'a different etcd cluster answers');
         }
       },
       (error) => {
-        // A proxy may end streams and still serve calls, so this must not keep writes from the last member.
-        if (error !== UNREADABLE && this.health.hasAlternativeTo(member))
-          health.failed(health.epoch, this.host.nowMs());
-        ended(error === UNREADABLE);
+        if (error !== UNREADABLE) blame();
+        ended(error === UNREADABLE, `its streams end with the status ${error.status} of gRPC`);
       },
     );
     return {
+      blame,
       cancel,
       isPreferred: () => this.choose() === member,
       isUsable: () =>
@@ -230,7 +244,7 @@ export class EtcdClient {
       cancelTimer();
       stream?.cancel();
     };
-    const cancelTimer = this.host.after(PROPOSAL_MS_MAX, end);
+    const cancelTimer = this.host.after(PROPOSAL_MS_MAX, () => stream?.cancel(true));
     const stream = this.stream(METHODS.leaseKeepAlive, { id }, end, end);
   }
 
@@ -240,6 +254,12 @@ export class EtcdClient {
     const answer = (): void => done(member === null ? 0 : this.growthOf(member).bytesAfter(after));
     if (member === null) this.host.defer(answer);
     else this.callAt(member.connection.endpoint, METHODS.status, {}, timeoutMs, answer, answer);
+  }
+
+  /** Like `estimateHistory`, but from the statuses that have already arrived. */
+  knownBytesAfter(revision: number): number {
+    const member = this.choose();
+    return member === null ? 0 : this.growthOf(member).bytesAfter(revision);
   }
 
   /** True for an endpoint that this client does not use, because nothing speaks against it. */
@@ -332,6 +352,10 @@ export class EtcdClient {
             for (const other of this.endpoints.all) other.health.retryNow();
           health.served(epoch, this.host.nowMs());
           this.decidedHeader = header ?? null;
+          // An answer with a lower revision may come from a restored etcd, which has lost that change.
+          if ((header?.revision ?? 0) < this.changedRevision) this.changedRevision = 0;
+          const shown = newestShownChange(method.path, request, answer, this.watched);
+          this.changedRevision = Math.max(this.changedRevision, shown);
           member.term = header?.raftTerm ?? 0;
           logins.rejection = null;
         }

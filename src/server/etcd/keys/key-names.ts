@@ -23,6 +23,7 @@ export class KeyNames {
   readonly databases: readonly NameRange[];
   /** Everything under the prefix. */
   readonly all: NameRange;
+  /** The names whose changes every watch stream reports. */
   readonly watched: NameRange;
   /** The key that carries the messages of publish/subscribe. */
   readonly messages: string;
@@ -47,7 +48,15 @@ export class KeyNames {
       beginning === ''
         ? { key: '\0', rangeEnd: '\0' }
         : { key: beginning, rangeEnd: beginning.slice(0, -1) + next };
-    this.watched = { ...this.all, rangeEnd: beginning + CONTENT_NAME };
+    this.watched = { ...this.all, rangeEnd: `${beginning}${CONTENT_NAME.slice(0, -1)}.` };
+  }
+
+  /**
+   * The watched names, in a range that differs for each tag and still ends before the content. etcd's gRPC proxy serves all watchers of
+   * one range from one of its own, and keeps adding new ones to it after etcd has cancelled it.
+   */
+  watchedAlone(tag: string): NameRange {
+    return { ...this.watched, rangeEnd: this.watched.rangeEnd + tag };
   }
 
   nameOf(database: number, key: BinaryString): string {

@@ -106,6 +106,7 @@ export class EtcdLocks implements Locks {
       changed: (commit) => this.changed(commit),
       missed: readAgain,
       live: readAgain,
+      poll: readAgain,
     });
   }
 

@@ -21,7 +21,10 @@ interface Gateway {
 export function describeGateway(
   { access, configuration, id }: Gateway,
   { isConnecting, isProxied, preferred, reports }: Members,
-  client: Pick<EtcdClient, 'certificates' | 'endpoint' | 'endpoints' | 'health' | 'isRejected'>,
+  client: Pick<
+    EtcdClient,
+    'certificates' | 'endpoint' | 'endpoints' | 'health' | 'isRejected' | 'watchFailures'
+  >,
   statistics: WriteStatistics,
   clock: { readonly refusal: ErrorReply | null; readonly skew: Pick<ClockSkew, 'aheadMs'> },
 ): Omit<EtcdStatus, 'collections' | 'expiringFields' | 'gateways'> {
@@ -54,6 +57,7 @@ export function describeGateway(
       ...client.certificates.warnings,
       ...(clock.refusal === null ? [] : [`The gateway refuses commands: ${clock.refusal.message}.`]),
       ...warningsOf(client, clock.refusal === null ? clock.skew.aheadMs : 0),
+      ...client.watchFailures.warnings,
       ...healthWarnings(reports),
       ...quotaWarnings(reports),
     ],

@@ -25,6 +25,10 @@ export class ChangeListeners implements ChangeFeed {
     for (const listener of this.listeners) listener.missed();
   }
 
+  poll(): void {
+    for (const listener of [...this.listeners]) listener.poll?.();
+  }
+
   setLive(isLive: boolean): void {
     this.isLive = isLive;
     if (isLive) for (const listener of [...this.listeners]) listener.live?.();

@@ -109,11 +109,15 @@ export interface ChangeListener {
   missed(): void;
   /** Every change from now on will be reported. On etcd, this is called whenever the watch stream has opened. */
   live?(): void;
+  /** On etcd, keys may have changed while the watch stream does not deliver. The feed may still report those changes later. */
+  poll?(): void;
 }
 
 export interface ChangeFeed {
   /** Whether changes are arriving. On etcd, false while the watch stream is not open. */
   readonly isLive: boolean;
+  /** Whether the listeners are told to `poll` after every change, so that they can wait although the feed is not live. */
+  readonly isPolled?: boolean;
   /** On etcd, moves the stream to the member that answers reads. Another one may be cut off, and would say so only after seconds. */
   followReads?(): void;
   /** The returned function ends the subscription. A feed without listeners costs nothing. */

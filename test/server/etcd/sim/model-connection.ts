@@ -1,5 +1,5 @@
 /** The members of the model of etcd, and a gateway's connections to them on virtual time. */
-import type { Method } from '../../../../src/contracts/etcd/messages.js';
+import type { Method, WatchAnswer } from '../../../../src/contracts/etcd/messages.js';
 import type { CallError } from '../../../../src/server/etcd/client/call-failure.js';
 import { type CallOptions, errorOf } from '../../../../src/server/etcd/client/member-connection.js';
 import type { Connection } from '../../../../src/server/etcd/client/transport.js';
@@ -106,6 +106,14 @@ export class ModelConnection implements Connection {
   roundTripMs = 0;
   generation = 0;
   isReady = false;
+  /** The request of every watcher that it has carried. */
+  readonly watches: unknown[] = [];
+  /** Replaces each answer to a watcher, or drops it with null, as a proxy may. */
+  alterWatch: (answer: WatchAnswer) => WatchAnswer | null = (answer) => answer;
+  /** Streams share a connection apart from that of the calls. */
+  private streams = { isHung: false };
+  /** Counts the times that its watchers were dropped. */
+  private drops = 0;
   /** Each ends a call or a stream that is in progress. */
   private readonly failures = new Set<(error: CallError) => void>();
 
@@ -134,6 +142,7 @@ export class ModelConnection implements Connection {
   drop(): void {
     this.isReady = false;
     this.generation += 1;
+    this.streams = { isHung: false };
     for (const fail of this.failures) fail(DROPPED);
   }
 
@@ -143,6 +152,16 @@ export class ModelConnection implements Connection {
   }
 
   retryIfRenewed(): void {}
+
+  /** The present watchers get no more answers and no end, as when etcd restarts behind its gRPC proxy. */
+  dropWatchers(): void {
+    this.drops += 1;
+  }
+
+  /** No stream gets an answer until the gateway asks for a new connection, as when a balancer has led it to a member that hangs. */
+  hangStreams(): void {
+    this.streams.isHung = true;
+  }
 
   call<Request, Answer>(
     method: Method<Request, Answer>,
@@ -203,8 +222,10 @@ export class ModelConnection implements Connection {
     _token: string | null,
     received: (answer: Answer) => void,
     ended: (error: CallError) => void,
-  ): () => void {
-    const { caller, failures, member } = this;
+  ): (isSilent?: boolean) => void {
+    const { caller, drops, failures, member, streams } = this;
+    const isWatch = methodAt(method.path) === 'watch';
+    if (isWatch) this.watches.push(request);
     // With one latency for all its answers, a stream keeps their order.
     const latencyMs = caller.latencyMs();
     let isOpen = true;
@@ -217,16 +238,22 @@ export class ModelConnection implements Connection {
       close();
       caller.after(0, () => failures.delete(fail) && ended(error));
     };
+    const arrive = (answer: Answer) => {
+      if (!isOpen || streams.isHung || (isWatch && drops !== this.drops)) return;
+      const altered = isWatch ? this.alterWatch(answer as WatchAnswer) : answer;
+      if (altered !== null) received(altered as Answer);
+    };
     const pass = (answer: Buffer) =>
-      member.after(0, () => caller.after(latencyMs, () => isOpen && received(method.answer.decode(answer))));
+      member.after(0, () => caller.after(latencyMs, () => arrive(method.answer.decode(answer))));
     failures.add(fail);
     member.after(latencyMs, () => {
-      if (!isOpen) return;
+      if (!isOpen || streams.isHung) return;
       const bytes = method.request.encode(request);
-      if (methodAt(method.path) === 'watch') endWatch = member.etcd.watch(bytes, pass, member.id);
+      if (isWatch) endWatch = member.etcd.watch(bytes, pass, member.id);
       else pass(member.etcd.call(method.path, bytes, member.id));
     });
-    return () => {
+    return (isSilent) => {
+      if (isSilent && streams === this.streams) this.streams = { isHung: false };
       close();
       failures.delete(fail);
     };

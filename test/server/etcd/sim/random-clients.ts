@@ -16,6 +16,8 @@ import type { World } from './world.js';
 type Source = Pick<OperationSource, 'next' | 'noteUnknown' | 'reads'>;
 
 const UNKNOWN_WRITES_MAX = 4;
+/** How long a silent watch may delay a waiting client. */
+export const WAKING_MS_MAX = 8000;
 
 /** Lists that need parts and drafts, and that change their names. All elements are equally long, so that only a digest tells two logs apart. */
 class LargeLists implements Source {
@@ -108,6 +110,16 @@ export class RandomClients {
     );
     const failure = replies.find((reply) => isRefusal(reply) || isUnknown(reply));
     if (failure) throw new Error(`${gateway.id} does not recover: ${JSON.stringify(failure)}`);
+  }
+
+  /** Once the faults are over, a blocked client must get what another gateway pushes, whatever has become of its own gateway's watch. */
+  async wake(gateway: SimulatedGateway, pusher: SimulatedGateway): Promise<void> {
+    const key = this.newName();
+    const popped = gateway.ask(`BLPOP ${key} ${WAKING_MS_MAX / 1000}`);
+    await this.world.sleep(50);
+    await pusher.ask(`RPUSH ${key} job`);
+    const reply = await popped;
+    if (!Array.isArray(reply)) throw new Error(`A blocked client of ${gateway.id} does not wake: ${reply}`);
   }
 
   private session(source: Source): Promise<void> {

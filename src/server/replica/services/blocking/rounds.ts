@@ -8,7 +8,7 @@
 
 import { SLOW_MACHINE } from '../../../../base/progress/timeouts.js';
 import { type BinaryString, ErrorReply, isError, type Reply } from '../../../../base/resp/reply.js';
-import type { ChangeListener } from '../../../store/changes/change.js';
+import type { ChangeFeed, ChangeListener } from '../../../store/changes/change.js';
 import type { ReadCommand } from '../../../store/command.js';
 import { SUPPLY_READ, type Supply, supplyOf, supplyRead } from '../../../store/commands/supply.js';
 import { Encoding } from '../../../store/keyspace/key-record.js';
@@ -33,7 +33,9 @@ export interface KeyListener extends ChangeListener {
 }
 
 export interface BlockingEngine extends Pick<Engine, 'hasOwnLog' | 'read' | 'write'> {
-  readonly changes: { readonly isLive: boolean; subscribe(listener: KeyListener): () => void } | null;
+  readonly changes:
+    | (Pick<ChangeFeed, 'isLive' | 'isPolled'> & { subscribe(listener: KeyListener): () => void })
+    | null;
 }
 
 export type BlockingHost = Pick<Host, 'after' | 'defer' | 'nowMs' | 'timeouts'>;
@@ -209,8 +211,8 @@ export class Rounds {
   private end(round: Round): void {
     const { engine, host, lines } = this.parts;
     const { failure } = round;
-    if (round.isConfirmed)
-      this.noteContact(round, failure ?? (engine.changes?.isLive ? null : changesUnseen()));
+    const seesChanges = engine.changes?.isLive || engine.changes?.isPolled;
+    if (round.isConfirmed) this.noteContact(round, failure ?? (seesChanges ? null : changesUnseen()));
     if (lines.waiters.size > 0 && (round.isConfirmed || this.cancelContact === null)) this.expectContact();
     for (const reader of round.readers) {
       reader.moves += 1;

@@ -105,6 +105,7 @@ export class WaitingRoom {
     },
     missed: () => this.resume(),
     live: () => this.resume(),
+    poll: () => this.resume(),
   };
 
   private endAfter(waiter: Waiter, leftMs: number): void {

@@ -129,6 +129,7 @@ export class KeyFeeds {
         for (const change of commit.changes) this.report(change);
       },
       missed: () => this.missed(feed),
+      poll: () => this.missed(feed),
       // Later, the feed continues where it has stopped, or reports the gap.
       live: () => {
         if (!hasBegun) this.missed(feed);
