@@ -70,6 +70,14 @@ export class Nemesis {
     },
     'paused member': (call: Call) => Promise.all([call.send(), this.later(call.member.pause())]),
     'stopped member': (call: Call) => call.send().then(() => this.later(call.member.stop())),
+    'dropped watchers': (call: Call) => {
+      for (const connection of call.member.connections) connection.dropWatchers();
+      return call.send();
+    },
+    'hung streams': (call: Call) => {
+      for (const connection of call.member.connections) connection.hangStreams();
+      return call.send();
+    },
     compaction: (call: Call) => Promise.all([call.send(), this.world.etcd.compact()]),
     restore: async (call: Call) => {
       const { snapshot } = this;

@@ -1,7 +1,8 @@
-/** Faults of the gateway that lose data. Random runs must find each, which shows that they can. */
+/** Faults of the gateway that lose data or leave clients waiting. Random runs must find each, which shows that they can. */
 
 import type { SentTransaction } from '../../../../src/contracts/etcd/messages.js';
 import { PartedRecord } from '../../../../src/server/etcd/keys/parted-record.js';
+import { SilenceCheck } from '../../../../src/server/etcd/silence-check.js';
 import { randomRun } from './random-run.js';
 import type { ThemeName } from './themes.js';
 
@@ -33,6 +34,12 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
     finding: /has lost a part/,
     theme: 'collectors',
     run: (seed) => withoutComparisons(seed, /parts\/owners\//),
+  },
+  {
+    name: 'a silent watch is trusted',
+    finding: /does not wake/,
+    theme: 'silent watches',
+    run: withoutSilenceCheck,
   },
   {
     name: 'the write barrier is missing',
@@ -104,6 +111,14 @@ function withChangedCalls(
         call.request = change(call.request as SentTransaction);
       return usual(call);
     };
+  });
+}
+
+function withoutSilenceCheck(seed: number): Promise<unknown> {
+  const { judge } = SilenceCheck.prototype;
+  SilenceCheck.prototype.judge = () => null;
+  return randomRun(seed).finally(() => {
+    SilenceCheck.prototype.judge = judge;
   });
 }
 

@@ -37,7 +37,7 @@ export function randomRun(seed: number, plant?: (gateway: SimulatedGateway) => v
         if (!isExcused && (isUnknown(reply) || (theme.isUnnoticed && isRefusal(reply))))
           failures.push(reply.message);
       };
-      if (random.chance(0.3))
+      if (random.chance(theme.subscriberChance ?? 0.3))
         gateway.frontEnd.subscribe(
           () => subscriptions[subscriptions.push({ node: gateway.id, messages: [] }) - 1]!.messages,
         );
@@ -49,6 +49,7 @@ export function randomRun(seed: number, plant?: (gateway: SimulatedGateway) => v
     const cold = world.gateway(options);
     await Promise.all([...nemesis.gateways, cold].map((gateway) => clients.readAll(gateway)));
     timelines.check();
+    await Promise.all(nemesis.gateways.map((gateway) => clients.wake(gateway, cold)));
     if (failures.length > 0) throw new Error(`A request has no real reply: ${failures[0]}`);
     const problem = timelines.ended.length === 0 && judgeMessages([...timelines.present], subscriptions);
     if (problem) throw new Error(problem);

@@ -20,6 +20,8 @@ const FAULTS = [
   'killed gateway',
   'paused member',
   'stopped member',
+  'dropped watchers',
+  'hung streams',
   'compaction',
   'restore',
 ] as const;
@@ -36,6 +38,8 @@ export interface Theme {
   readonly sweepMs: number;
   /** Whether its faults are so short that no request may fail. */
   readonly isUnnoticed?: boolean;
+  /** The chance that a gateway has a subscriber, which keeps its watch open. */
+  readonly subscriberChance?: number;
 }
 
 const COLLECTION = /deleteRange[^}]*~parts/;
@@ -68,6 +72,14 @@ const THEMES = {
     faults: ['restore'],
     targets: [[COLLECTION, 1]],
     sweepMs: 50,
+  },
+  'silent watches': {
+    clients: ['commands', 'commands', 'lock', 'lock'],
+    listSteps: [],
+    faults: ['dropped watchers', 'hung streams'],
+    targets: [[WRITE, 0.2]],
+    sweepMs: 1000,
+    subscriberChance: 1,
   },
   'late calls': {
     clients: ['overwrite', 'pipeline'],
