@@ -4,7 +4,7 @@ import { PLANTED_FAULTS } from './planted-faults.js';
 import { randomRun } from './random-run.js';
 import { themeNameOf } from './themes.js';
 
-/** Each theme has about 50 of these seeds, and about a quarter of those find even the rarest fault. */
+/** Each theme has dozens of these seeds, and about a quarter of those find even the rarest fault. */
 const SEEDS = Array.from({ length: 800 }, (_, at) => at + 1);
 
 test('a seed gives the same run again', async () => {
