@@ -66,7 +66,7 @@ export class ChangeWatch implements ChangeFeed {
     /** Otherwise an expiry is reported as a deletion. To tell them apart, etcd has to read the previous value for each event. */
     private readonly reportsExpiry: boolean = false,
   ) {
-    this.silence = new SilenceCheck(client, host, this.newRange());
+    this.silence = new SilenceCheck(client, host, this.newRange(), reportsExpiry);
   }
 
   get isLive(): boolean {

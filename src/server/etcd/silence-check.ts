@@ -28,6 +28,10 @@ const WITNESS_MS = 1500;
 const OWED_MS_MAX = 3000;
 /** A stream that begins in the past gets the time to load its changes at this low rate. */
 const BACKLOG_BYTES_PER_MS = 4096;
+/** etcd reads the previous values one by one, and sends nothing of a revision until it has them all. */
+const PREVIOUS_VALUE_MS = 3;
+/** If a witness is confirmed and gets nothing either, etcd is probably busy with a large revision. */
+const BUSY_MS_MAX = 20_000;
 const DOUBLINGS_MAX = 3;
 
 /** How far a feed has come. */
@@ -74,6 +78,8 @@ export class SilenceCheck {
   private older: { readonly header: Header; readonly sinceMs: number } | null = null;
   private openedMs = 0;
   private backlogMs = 0;
+  /** How many keys the revision that a witness has found last has changed. */
+  private foundKeys = 0;
   /** How many streams in a row were silent, and how many in a row were never confirmed. */
   private silences = 0;
   private unconfirmed = 0;
@@ -83,6 +89,8 @@ export class SilenceCheck {
     private readonly host: Pick<Host, 'nowMs' | 'timeouts'>,
     /** What the witnesses watch. */
     private readonly range: NameRange,
+    /** Whether the stream asks for previous values, which makes it much slower than a witness. */
+    private readonly wantsPrevious: boolean,
   ) {}
 
   /** Whether new streams have not helped either, so that a confirmation proves nothing. */
@@ -135,7 +143,7 @@ export class SilenceCheck {
   /** Call it regularly while the stream is confirmed. After a verdict, the caller must replace the stream. */
   judge({ raftTerm, revision }: Position): Verdict {
     const { changedRevision, decidedHeader: header } = this.client;
-    if (Math.max(changedRevision, this.foundRevision) > revision) return this.judgeOwing();
+    if (Math.max(changedRevision, this.foundRevision) > revision) return this.judgeOwing(revision);
     this.owedSinceMs = null;
     if (header === null) return null;
     const covered = Math.max(revision, this.checkedRevision);
@@ -146,14 +154,27 @@ export class SilenceCheck {
     return null;
   }
 
-  private judgeOwing(): Verdict {
-    this.endWitness();
+  private judgeOwing(revision: number): Verdict {
     this.owedSinceMs ??= this.host.nowMs();
-    const limitMs = patienceMs(OWED_MS_MAX, this.silences) + this.backlogMs;
+    if (!this.wantsPrevious) this.endWitness();
+    const readingMs = this.wantsPrevious ? this.readingMs(revision, this.owedSinceMs) : 0;
+    const limitMs = patienceMs(OWED_MS_MAX, this.silences) + this.backlogMs + readingMs;
     if (!hasTimedOut(this.host, this.owedSinceMs, limitMs)) return null;
     this.silences += 1;
     this.isSuspicious = true;
     return 'silent';
+  }
+
+  /** How long etcd may take to read the previous values of the next revision. A witness finds out how many those are. */
+  private readingMs(revision: number, sinceMs: number): number {
+    if (this.foundRevision > revision) return this.foundKeys * PREVIOUS_VALUE_MS;
+    if (this.witness !== null) return this.witness.isConfirmed ? BUSY_MS_MAX : 0;
+    this.doubt ??= { revision, sinceMs, pausedMs: sinceMs };
+    const covered = Math.max(revision, this.checkedRevision);
+    const isDue = hasTimedOut(this.host, this.doubt.pausedMs, DOUBT_MS + this.backlogMs);
+    if (isDue && this.client.knownBytesAfter(covered) <= BACKLOG_BYTES_MAX)
+      this.askWitness(covered, this.doubt);
+    return 0;
   }
 
   /** A stream is often ahead of the last answer, but not of those that come much later. */
@@ -186,8 +207,9 @@ export class SilenceCheck {
   }
 
   private askWitness(covered: number, doubt: Doubt): void {
-    const found = (revision: number): void => {
+    const found = (revision: number, events: WatchAnswer['events']): void => {
       this.foundRevision = revision;
+      this.foundKeys = events.filter(({ keyValue }) => keyValue?.modRevision === revision).length;
       if (revision <= doubt.revision) this.owedSinceMs ??= doubt.sinceMs;
       this.endWitness();
     };
@@ -200,7 +222,7 @@ export class SilenceCheck {
       // No one can tell any more what the compacted revisions have changed.
       if (compactRevision > 0) this.settle(compactRevision - 1);
       else if (canceled) retry(refusalOf(reason));
-      else if (events.length > 0) found(events[0]?.keyValue?.modRevision ?? 0);
+      else if (events.length > 0) found(events[0]?.keyValue?.modRevision ?? 0, events);
       else if (!created) return;
       else if ((header?.revision ?? 0) < doubt.revision) retry('its member is behind the others', true);
       else {
@@ -213,7 +235,7 @@ export class SilenceCheck {
       METHODS.watch,
       { create: { ...this.range, startRevision: covered + 1 } },
       received,
-      (isUnreadable, reason) => (isUnreadable ? found(covered + 1) : retry(reason)),
+      (isUnreadable, reason) => (isUnreadable ? found(covered + 1, []) : retry(reason)),
     );
     const witness: Witness = { stream, sinceMs: this.host.nowMs(), isConfirmed: false };
     this.witness = witness;

@@ -206,6 +206,24 @@ test('a watch that is only slow gets more time', () =>
     expect(changes()).not.toEqual([]);
   }));
 
+test('a watcher keeps its stream while etcd reads the previous values of a large revision', () =>
+  simulate(async (world) => {
+    const gateway = world.gateway({ members: world.members.slice(0, 1) });
+    const [connection] = world.members[0]!.connections;
+    await gateway.ask('SET old 1');
+    await new Promise((confirmed) => gateway.engine.history.confirm(confirmed));
+    gateway.engine.history.read(world.etcd.store.revision, { changed: () => {}, compacted: () => {} });
+    await world.sleep(100);
+    connection!.dropWatchers();
+    connection!.alterWatch = (answer) => ({
+      ...answer,
+      events: answer.events.flatMap((event) => Array(5000).fill(event)),
+    });
+    await gateway.ask('SET a 1');
+    await world.sleep(SETTLED_MS);
+    expect(connection!.watches.filter((watch) => JSON.stringify(watch).includes('previous'))).toHaveLength(1);
+  }));
+
 test('the feed reports a gap when etcd is restored behind a connection that stays open', () =>
   simulate(async (world) => {
     const { connection, gateway, reports } = await start(world);
