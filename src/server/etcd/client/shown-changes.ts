@@ -19,7 +19,7 @@ export function newestShownChange(path: string, request: unknown, answer: unknow
 
 function newestIn(
   { failure = [], success = [] }: SentTransaction,
-  { answers, succeeded }: TransactionAnswer,
+  { answers = [], succeeded }: TransactionAnswer,
   revision: number,
   range: NameRange,
 ): number {
@@ -35,7 +35,7 @@ function newestIn(
   return newest;
 }
 
-function newestRead({ keyValues }: RangeAnswer, range: NameRange): number {
+function newestRead({ keyValues = [] }: RangeAnswer, range: NameRange): number {
   let newest = 0;
   for (const { key, modRevision } of keyValues)
     if (modRevision > newest && isWithin(key, range)) newest = modRevision;
