@@ -11,7 +11,7 @@ export const SELF = '';
 /**
  * - `stall`: a timer of this process was late.
  * - `starvation`: the system shows a process as waiting for the processor or the disk.
- * - `work`: a node gives life signs during long work, or etcd elects a leader.
+ * - `work`: a node gives life signs during long work, etcd elects a leader, or a new gateway compares its clock.
  */
 export type DelayCause = 'stall' | 'starvation' | 'work';
 

@@ -9,6 +9,8 @@ const HOUR_MS = 3_600_000;
 /** A gateway asks, the others read and answer, and it reads that. */
 const COMPARED_MS = 7500;
 const REFUSAL = /^MISCONF the clock of this gateway is about \d+ s (ahead of|behind) .* NTP$/;
+/** Requests have less time than the others may take to answer. */
+const AS_SHIPPED = { hasExcuses: true, requestTimeoutMs: 3000 };
 
 function start(world: World, aheadMs = 0, options: GatewayOptions = {}): SimulatedGateway {
   const gateway = world.gateway(options);
@@ -169,10 +171,12 @@ describe('a gateway that starts an hour ahead', () => {
   test('deletes no key that it has found expired before it learned better', () =>
     simulate(async (world) => {
       setEtcd(world, null);
-      const [right] = await startAll(world, 0, 0);
+      const [right, other] = await startAll(world, 0, 0);
       await right.ask('SET k 1 EX 600');
-      const wrong = start(world, HOUR_MS);
+      const resumes = [right.pause(), other.pause()];
+      const wrong = start(world, HOUR_MS, AS_SHIPPED);
       expect(await wrong.ask('GET k')).toBeNull();
+      for (const resume of resumes) resume();
       await world.sleep(COMPARED_MS);
       expect(await serving([wrong])).toEqual([false]);
       wrong.clock.correct();
@@ -180,6 +184,125 @@ describe('a gateway that starts an hour ahead', () => {
       expect([await wrong.ask('GET k'), await right.ask('GET k')]).toEqual(['1', '1']);
     }));
 });
+
+describe('a new gateway', () => {
+  const AHEAD_MS = 120_000;
+
+  async function timeToServe(world: World, aheadMs: number): Promise<number> {
+    const startedMs = world.nowMs;
+    const gateway = start(world, aheadMs, AS_SHIPPED);
+    expect(await Promise.all([gateway.ask('SET a 1'), gateway.ask('GET b')])).toEqual(['OK', null]);
+    return world.nowMs - startedMs;
+  }
+
+  test.each<[string, number, number | null]>([
+    ['two minutes ahead', AHEAD_MS, 0],
+    ['ten seconds ahead', 10_000, 0],
+    ['two minutes behind', -AHEAD_MS, 0],
+    ['ahead while etcd shows no time', AHEAD_MS, null],
+    ['ahead together with etcd', AHEAD_MS, AHEAD_MS],
+  ])('that is %s runs no command, whenever it starts', async (_, aheadMs, etcdAheadMs) => {
+    for (const laterMs of [1000, 1600])
+      await simulate(async (world) => {
+        setEtcd(world, etcdAheadMs);
+        const [right] = await startAll(world, 0, 0);
+        await world.sleep(laterMs);
+        await right.ask('SET lock a EX 5');
+        const wrong = start(world, aheadMs, AS_SHIPPED);
+        for (const reply of await Promise.all([wrong.ask('SET lock b NX'), wrong.ask('GET lock')]))
+          expect(reply).toMatch(REFUSAL);
+      });
+  });
+
+  test('does not count the time in which etcd has kept the others from answering', () =>
+    simulate(async (world) => {
+      await startAll(world, 0, 0);
+      const wrong = start(world, AHEAD_MS, { requestTimeoutMs: 20_000 });
+      const reply = wrong.ask('GET a');
+      await world.sleep(200);
+      const starts = world.members.map((member) => member.stop());
+      await world.sleep(5000);
+      for (const start of starts) start();
+      expect(await reply).toMatch(REFUSAL);
+    }));
+
+  test('asks for the entries again at once if its first read fails', () =>
+    simulate(async (world) => {
+      const gateway = start(world);
+      const reply = gateway.ask('GET a');
+      (await gateway.hold(/"key":"p\/gateways\/".*"limit":1000\b/)).fail();
+      expect([await reply, world.nowMs < 1000]).toEqual([null, true]);
+    }));
+
+  test('whose clock is set while it waits runs no write at the former time', () =>
+    simulate(async (world) => {
+      const [right] = await startAll(world, 0);
+      await right.ask('SET lock a EX 100');
+      right.pause();
+      const late = start(world, AHEAD_MS, AS_SHIPPED);
+      await world.sleep(200);
+      const reply = late.ask('SET lock b NX');
+      await world.sleep(100);
+      late.clock.correct();
+      expect(await reply).toBeNull();
+    }));
+
+  test.each<[string, number, number | null, (world: World) => Promise<unknown>]>([
+    ['alone with a wrong clock', AHEAD_MS, 0, async () => {}],
+    ['alone while etcd shows no time', 0, null, async () => {}],
+    ['with a right clock beside others', 0, 0, (world) => startAll(world, 0, 0)],
+    ['with a right clock beside a wrong one', 0, 0, (world) => startAll(world, AHEAD_MS)],
+    ['beside an earlier release', AHEAD_MS, 0, async (world) => addEarlierRelease(world, 'old')],
+  ])('serves at once %s', (_, aheadMs, etcdAheadMs, prepare) =>
+    simulate(async (world) => {
+      setEtcd(world, etcdAheadMs);
+      await prepare(world);
+      expect(await timeToServe(world, aheadMs)).toBeLessThan(200);
+    }),
+  );
+
+  test('waits only a few seconds for gateways that were killed, and fails no request meanwhile', () =>
+    simulate(async (world) => {
+      setEtcd(world, null);
+      for (const gateway of await startAll(world, 0, 0)) gateway.kill();
+      expect(await timeToServe(world, 0)).toBeLessThan(6000);
+    }));
+
+  test('does not wait for its own former process', () =>
+    simulate(async (world) => {
+      setEtcd(world, AHEAD_MS);
+      const identity = { host: 'a', port: 6379, pid: 1, release: '' };
+      const former = start(world, 0, { identity });
+      await world.sleep(COMPARED_MS);
+      former.kill();
+      const startedMs = world.nowMs;
+      expect(await serving([start(world, 0, { identity })])).toEqual([true]);
+      expect(world.nowMs - startedMs).toBeLessThan(200);
+    }));
+});
+
+test.each<[string, string, number[], number | null, boolean[]]>([
+  [
+    'three of one machine lose to two machines',
+    'aaabc',
+    [1, 1, 1, 0, 0],
+    null,
+    [false, false, false, true, true],
+  ],
+  ['two of one machine lose to one with etcd', 'aab', [1, 1, 0], 0, [false, false, true]],
+  ['most of a machine decide its vote', 'aaa', [0, 0, 1], null, [true, true, false]],
+  ['they do so against etcd too', 'aaa', [0, 0, 1], HOUR_MS, [true, true, false]],
+  ['etcd breaks a tie within a machine', 'aa', [0, 1], 0, [true, false]],
+])('a machine has one vote: %s', (_, hosts, hours, etcdAheadMs, expected) =>
+  simulate(async (world) => {
+    setEtcd(world, etcdAheadMs);
+    const gateways = hours.map((ahead, port) =>
+      start(world, ahead * HOUR_MS, { identity: { host: hosts[port]!, port, pid: 1, release: '' } }),
+    );
+    await world.sleep(COMPARED_MS);
+    expect(await serving(gateways)).toEqual(expected);
+  }),
+);
 
 describe('a gateway with a right clock keeps serving', () => {
   test('beside two wrong ones and two of an earlier release', () =>

@@ -1,6 +1,7 @@
 /**
  * Takes a gateway out of service while its clock is wrong, because it would find live keys expired, or give new ones a wrong time. It
  * judges again after each step of the clock, without a call, so no command runs at a time that the others are known to contradict.
+ * After its start, commands wait for as long as the first answers of the others could still take it out.
  */
 
 import type { ErrorReply } from '../../../base/resp/reply.js';
@@ -11,10 +12,12 @@ import { noMajority, withObstacle, wrongClock } from '../error-replies.js';
 import { ExpiryClock } from '../expiry/expiry-clock.js';
 import { ClockSkew, middleMs, ownOffset } from '../members/clock-skew.js';
 import { isFar, outvoting } from './clock-vote.js';
-import { addressOf, GatewayClocks } from './gateway-clocks.js';
+import { GatewayClocks } from './gateway-clocks.js';
 import type { GatewayIdentity } from './gateway-entry.js';
 
 const RETRY_MS = 20;
+/** A write keeps the time of its arrival for half a second. If the clock is set during the comparison, no write may still have the former time. */
+const AFTER_STEP_MS = 1000;
 
 interface GuardSettings {
   readonly identity?: GatewayIdentity;
@@ -28,19 +31,25 @@ export class ClockGuard {
   /** What commands get; null unless the clock is wrong. */
   refusal: ErrorReply | null = null;
   private hasJudged = false;
+  private hasServed = false;
+  /** Whether commands wait for the first answers of the others, and for how long they do so at least. */
+  private isComparing = false;
+  private comparesUntilMs = Number.NEGATIVE_INFINITY;
+  private tickedMs: number;
   /** Whether gateways that it has compared have outvoted it, and it has not served since. */
   private wasOutvoted = false;
 
   constructor(
     private readonly client: Pick<
       EtcdClient,
-      'call' | 'certificates' | 'endpoint' | 'endpoints' | 'isRejected' | 'revision' | 'transport'
+      'call' | 'certificates' | 'endpoint' | 'endpoints' | 'health' | 'isRejected' | 'revision' | 'transport'
     >,
     private readonly host: Pick<Host, 'after' | 'nowMs' | 'timeouts' | 'wallMs'>,
     private readonly settings: GuardSettings,
     /** Called after a step of the clock. */
     stepped: () => void,
   ) {
+    this.tickedMs = host.nowMs();
     const changed = (): void => {
       // A step that has not been noticed yet must meet the former judgement.
       this.clock.nowMs();
@@ -50,19 +59,20 @@ export class ClockGuard {
     this.peers = new GatewayClocks(host, this.skew, changed);
     this.clock = new ExpiryClock(client, host, () => {
       stepped();
+      if (this.isComparing) this.comparesUntilMs = host.nowMs() + AFTER_STEP_MS;
       this.skew.measureSoon();
       this.judge();
     });
   }
 
-  /** Whether it refuses commands, and may learn better at any moment. */
+  /** Whether it holds back or refuses commands, and may learn better at any moment. */
   get awaitsAnswers(): boolean {
-    return this.refusal !== null && this.peers.isAsking;
+    return this.isComparing || (this.refusal !== null && this.peers.isAsking);
   }
 
   /** Whether a request has to wait for the first judgement. One that cannot reach etcd anyway should get the reason for that. */
   mustWait(): boolean {
-    if (this.hasJudged) return false;
+    if (this.hasJudged) return this.isComparing;
     this.skew.measureIfDue();
     return !this.client.isRejected && this.client.endpoints.refusal === null;
   }
@@ -79,26 +89,39 @@ export class ClockGuard {
   }
 
   tick(): void {
+    const { client, host } = this;
     this.clock.tick();
     this.skew.measureIfDue();
+    // The answers may take longer than a request has, and nothing has failed while etcd serves.
+    if (this.isComparing && client.health.quorum === 'confirmed')
+      host.timeouts?.noteWork('clocks', this.tickedMs);
+    if (this.isComparing || !this.hasJudged) this.judge();
+    this.tickedMs = host.nowMs();
   }
 
   private judge(): void {
     const { peers, skew } = this;
     const { identity } = this.settings;
-    const own = { address: identity ? addressOf(identity) : '', offset: ownOffset(this.host) };
+    const own = { host: identity?.host ?? '', port: identity?.port ?? 0, offset: ownOffset(this.host) };
     const contradiction = skew.etcd !== null && isFar(skew.etcd, own.offset) ? skew.etcd : null;
-    // If etcd has this gateway's time, the entries cannot change the first judgement.
-    this.hasJudged ||=
-      skew.isMeasured && (contradiction === null || peers.isListed || identity === undefined);
+    // Without a majority, the entries cannot be read. The time of etcd must then do for the reads that need none.
+    const mustTrustEtcd =
+      skew.etcd !== null && contradiction === null && this.client.health.quorum === 'lost';
+    this.hasJudged ||= skew.isMeasured && (peers.isListed || identity === undefined || mustTrustEtcd);
     if (!this.hasJudged) return;
-    const voters = peers.voters(own.address);
+    const voters = peers.voters(own);
     const rival = outvoting(own, voters, skew.etcd);
     // The clock has not become right just because the others are being restarted.
     const isAlone = voters.every(({ offset }) => isFar(offset, own.offset));
     const right = rival?.offset ?? (this.wasOutvoted && isAlone ? contradiction : null);
     this.wasOutvoted = right !== null && (this.wasOutvoted || rival?.isPresumed === false);
     this.refusal = right && wrongClock(middleMs(own.offset) - middleMs(right));
-    this.clock.trust(right === null);
+    this.isComparing =
+      !this.hasServed &&
+      right === null &&
+      (peers.mayStillOutvote(own) || this.host.nowMs() < this.comparesUntilMs);
+    const serves = right === null && !this.isComparing;
+    this.hasServed ||= serves && (peers.isListed || identity === undefined);
+    this.clock.trust(serves);
   }
 }

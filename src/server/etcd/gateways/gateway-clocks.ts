@@ -8,7 +8,7 @@
 import type { KeyValue } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
 import { type ClockSkew, gapMs, type Offset, ownOffset } from '../members/clock-skew.js';
-import { isFar, type Voter } from './clock-vote.js';
+import { type Address, isFar, mayBeOutvoted, type Voter } from './clock-vote.js';
 import { type ClockStamp, decodeEntry, stampIn } from './gateway-entry.js';
 
 /** For the way from a gateway's clock into etcd. */
@@ -26,7 +26,7 @@ const UNWITNESSED_MS = 3_600_000;
 const PRESUMED_MS_MIN = 300_000;
 
 interface Peer {
-  readonly address: string;
+  readonly address: Address;
   /** Null for a release that has none. */
   readonly stamp: ClockStamp | null;
   readonly createRevision: number;
@@ -46,6 +46,11 @@ export class GatewayClocks {
   private asked: { round: number; atMs: number; own: Offset; etcd: Offset | null } | null = null;
   private mustAsk = false;
   private mustAnswer = false;
+  /** Whether its last stamp has said that it differs from etcd. */
+  private hasDiffered = false;
+  /** Since when its reads have succeeded, and whether the others have had the time to answer its first question. */
+  private readsSinceMs: number | null = null;
+  private hasAwaited = false;
 
   constructor(
     private readonly host: Pick<Host, 'nowMs' | 'wallMs'>,
@@ -55,6 +60,7 @@ export class GatewayClocks {
 
   /** Whether the entry should be written again. */
   get isStampDue(): boolean {
+    if (this.asked !== null && this.differs !== this.hasDiffered) return true;
     return (
       [...this.peers.values()].some(({ stamp }) => stamp !== null) && (this.mustAnswer || this.hasQuestion)
     );
@@ -78,15 +84,39 @@ export class GatewayClocks {
    * The other gateways. Those of an earlier release, and those that have yet to answer this one's first question, are presumed to have the
    * time of etcd if that is very different. A newcomer has no vote until it is compared, and neither has a former process at `ownAddress`.
    */
-  voters(ownAddress: string): readonly (Voter & { readonly isPresumed: boolean })[] {
+  voters(ownAddress: Address): readonly (Voter & { readonly isPresumed: boolean })[] {
     const [own, { etcd }] = [ownOffset(this.host), this.skew];
     const presumed = etcd !== null && gapMs(etcd, own) > PRESUMED_MS_MIN ? etcd : own;
     return [...this.peers.values()]
       .filter(
         ({ address, isEarlier, offset, stamp }) =>
-          offset !== null || (address !== ownAddress && (stamp === null || isEarlier)),
+          offset !== null || (!isSame(address, ownAddress) && (stamp === null || isEarlier)),
       )
-      .map(({ address, offset }) => ({ address, offset: offset ?? presumed, isPresumed: offset === null }));
+      .map(({ address, offset }) => ({
+        ...address,
+        offset: offset ?? presumed,
+        isPresumed: offset === null,
+      }));
+  }
+
+  /**
+   * Whether gateways that have yet to answer its first question could outvote this one. If it has the time of etcd, so have all that do not
+   * say otherwise. A gateway that was killed never answers, so this ends after a few seconds in any case.
+   */
+  mayStillOutvote(own: Voter): boolean {
+    if (this.hasAwaited) return false;
+    const { etcd } = this.skew;
+    const hasEtcdTime = etcd !== null && !this.differs;
+    const voters: Voter[] = [];
+    const silent: Address[] = [];
+    for (const { address, isEarlier, offset, stamp } of this.peers.values()) {
+      if (offset !== null) voters.push({ ...address, offset });
+      else if (isSame(address, own) || !(isEarlier || stamp === null)) continue;
+      else if (stamp === null || (hasEtcdTime && !stamp.differs))
+        voters.push({ ...address, offset: own.offset });
+      else silent.push(address);
+    }
+    return mayBeOutvoted(own, voters, silent, etcd);
   }
 
   /** Call `stored` when the write of the entry has ended. */
@@ -103,8 +133,10 @@ export class GatewayClocks {
       };
     this.mustAsk = false;
     this.mustAnswer = false;
+    const { differs } = this;
+    this.hasDiffered = differs;
     return {
-      stamp: { timeMs: Math.floor(host.wallMs()), round: this.asked.round },
+      stamp: { timeMs: Math.floor(host.wallMs()), round: this.asked.round, ...(differs && { differs }) },
       stored: (isDone) => {
         this.mustAnswer ||= !isDone || host.nowMs() - atMs > STORING_MS_MAX;
       },
@@ -121,13 +153,28 @@ export class GatewayClocks {
       if (peer !== null) peers.set(entry.key, peer);
     }
     this.peers = peers;
+    this.readsSinceMs ??= this.host.nowMs();
+    this.hasAwaited ||= sentMs - this.readsSinceMs >= ANSWERS_MS;
     this.lastRead = { revision, sentMs };
-    this.noteListed();
-  }
-
-  noteListed(): void {
     this.isListed = true;
     this.changed();
+  }
+
+  /** Call it when etcd refuses to show the entries. No answer can be read then. */
+  noteRefused(): void {
+    this.hasAwaited = true;
+    this.isListed = true;
+    this.changed();
+  }
+
+  /** Call it when a read gets no answer. etcd has probably not served the others either, so their time begins again. */
+  noteUnanswered(): void {
+    this.readsSinceMs = null;
+  }
+
+  /** Whether this gateway's clock is far from that of etcd. */
+  private get differs(): boolean {
+    return this.skew.etcd !== null && isFar(this.skew.etcd, ownOffset(this.host));
   }
 
   private get hasQuestion(): boolean {
@@ -157,10 +204,10 @@ export class GatewayClocks {
       this.mustAsk ||= !isFresh || this.host.nowMs() - lastRead.sentMs > WIDTH_MS_MAX;
     }
     const isEarlier = former?.isEarlier ?? lastRead === null;
-    return { address: addressOf(report), stamp, createRevision, offset, isEarlier };
+    return { address: { host: report.host, port: report.port }, stamp, createRevision, offset, isEarlier };
   }
 }
 
-export function addressOf({ host, port }: { readonly host: string; readonly port: number }): string {
-  return `${host}:${port}`;
+function isSame(one: Address, other: Address): boolean {
+  return one.host === other.host && one.port === other.port;
 }

@@ -12,6 +12,8 @@ export type GatewayIdentity = Omit<GatewayReport, 'reads'>;
 export interface ClockStamp {
   readonly timeMs: number;
   readonly round: number;
+  /** Whether the time is far from that of etcd. A new gateway then cannot take etcd's time for this one's. */
+  readonly differs?: true;
 }
 
 /** `sightings` are packed: see `gateway-sightings.ts`. */
@@ -30,8 +32,8 @@ export function sightingsIn(value: string): string | null {
 
 /** Null if its release has none. */
 export function stampIn(value: string): ClockStamp | null {
-  const { round, timeMs } = fieldsOf(fieldsOf(attempt((): unknown => JSON.parse(value))).clock);
-  return isCount(timeMs) && isCount(round) ? { timeMs, round } : null;
+  const { differs, round, timeMs } = fieldsOf(fieldsOf(attempt((): unknown => JSON.parse(value))).clock);
+  return isCount(timeMs) && isCount(round) ? { timeMs, round, ...(differs === true && { differs }) } : null;
 }
 
 /** Null if the value is not an entry. Any user of the prefix may have written it, so its texts are made safe for a terminal. */

@@ -1,7 +1,7 @@
 /**
  * Keeps this gateway's entry in etcd, and reads those of the others. The entry has a lease, so it ends soon after its gateway, and
  * renewing it creates no revision. The list informs people and `upgrade`, and carries the sightings of consumers and the
- * stamps of the clocks. No command fails without it.
+ * stamps of the clocks. No command fails if etcd refuses it.
  */
 
 import { METHODS, type Method } from '../../../contracts/etcd/messages.js';
@@ -120,7 +120,10 @@ export class GatewayRegistry {
     const page = await this.call(METHODS.range, { ...this.range, limit: ENTRIES_MAX });
     this.listed = null;
     if ('type' in page) {
-      if (page.type === 'refused') guard.peers.noteListed();
+      if (page.type === 'refused') guard.peers.noteRefused();
+      else guard.peers.noteUnanswered();
+      // Commands wait for the first list, so it cannot be left to the next renewal.
+      if (!guard.peers.isListed) this.dueMs = host.nowMs();
       return null;
     }
     const { entry } = this;
