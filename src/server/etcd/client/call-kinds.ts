@@ -21,6 +21,11 @@ export function isAboutMember(failure: CallFailure): boolean {
   return failure.type === 'unknown';
 }
 
+/** Whether the member has refused the call because it is a learner. */
+export function isAboutLearner(failure: CallFailure): boolean {
+  return failure.type === 'notDone' && failure.reason === 'learner';
+}
+
 function hasWrites({ failure = [], success = [] }: SentTransaction): boolean {
   return [...success, ...failure].some(({ range, transaction }) =>
     transaction ? hasWrites(transaction) : !range,

@@ -83,7 +83,7 @@ export class EtcdClient {
   private readonly growths = new WeakMap<Endpoint, DatabaseGrowth>();
   private readonly logins: Logins;
   /** A key that even the most limited user of a gateway may read. */
-  private readonly checkedKey: string;
+  readonly checkedKey: string;
   private isClosed = false;
   /** When etcd has last answered a call that needs a majority, in monotonic milliseconds. */
   decidedMs = Number.NEGATIVE_INFINITY;
@@ -98,8 +98,8 @@ export class EtcdClient {
       this.logins.identify(connection),
     );
     this.gate = new CallGate(host);
-    this.logins = new Logins(access, this.endpoints, host);
     this.checkedKey = new KeyNames(access.prefix).rangeOf(0).key;
+    this.logins = new Logins(access, this.endpoints, host, this.checkedKey);
     this.health = new HealthChecker(this.endpoints, host, (member) => this.check(member));
     this.stuck = new StuckCalls(this.health, host, (member, applied) => this.proposeNothing(member, applied));
     this.watched = new KeyNames(access.prefix).watched;
@@ -346,6 +346,8 @@ export class EtcdClient {
         this.revision = header?.revision || this.revision;
         if (header && usedBytes) this.growthOf(member).note(header.revision, usedBytes);
         member.isLearner = isLearner ?? member.isLearner;
+        // Only a voter lists the members. A user who may not read the status learns of a promotion in no other way.
+        if (method.path === METHODS.memberList.path) member.isLearner = false;
         if (!mayBeStale && provesHealth(method.path)) {
           // The others have probably failed only for lack of a leader too, and must not be blamed until their backoffs end.
           if (health.state === 'failing' && this.health.quorum === 'lost')

@@ -1,9 +1,11 @@
 /**
- * Asks a server which etcd cluster it belongs to. No single call works everywhere: a learner only reports its status, and newer
- * versions of etcd answer only users. The token and the password are sent last, because the server may be the wrong one.
+ * Asks a server which etcd cluster it belongs to. No single call works everywhere: a learner answers only for its status and for stale
+ * reads, newer versions of etcd answer only users, and some give the status only to root. The token and the password are sent last, because the server may be the wrong one.
  */
+import type { Sent } from '../../../contracts/etcd/codec.js';
 import { type Header, METHODS, type Member, type Method } from '../../../contracts/etcd/messages.js';
-import { type CallFailure, failureOf, isAboutToken } from './call-failure.js';
+import { type CallFailure, failureOf, isAboutToken, isPermissionDenied } from './call-failure.js';
+import { isAboutLearner } from './call-kinds.js';
 import type { Connection } from './transport.js';
 
 const ANSWER_MS_MAX = 3000;
@@ -28,10 +30,17 @@ interface Answer {
   readonly token?: string;
 }
 
+/** The only call that a learner answers for every user. */
+export function staleReadOf(key: string): Sent['RangeRequest'] {
+  return { key, keysOnly: true, serializable: true };
+}
+
+/** `readableKey` is a key that the user may read. */
 export async function identify(
   connection: Connection,
   knownToken: string | null,
   login: Login | null,
+  readableKey: string,
 ): Promise<Identity | CallFailure> {
   let failure: CallFailure = { type: 'notDone', reason: 'unreachable' };
   const ask = <Request>(
@@ -49,7 +58,12 @@ export async function identify(
   const describe = async (token: string | null): Promise<Answer | null> => {
     const list = await ask(METHODS.memberList, {}, token);
     // etcd's gRPC proxy makes up a list of its own, without a header.
-    return list?.header ? list : ask(METHODS.status, {}, token);
+    if (list?.header) return list;
+    const isLearner = list === null && isAboutLearner(failure);
+    const status = await ask(METHODS.status, {}, token);
+    if (status !== null || !isLearner || !isPermissionDenied(failure)) return status;
+    const read = await ask(METHODS.range, staleReadOf(readableKey), token);
+    return read && { header: read.header, isLearner };
   };
   const wantsUser = (): boolean => failure.type === 'refused' || isAboutToken(failure);
 

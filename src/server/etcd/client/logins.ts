@@ -5,7 +5,7 @@ import type { Host } from '../../replica/contract/host.js';
 import type { EtcdAccess } from './access.js';
 import { Backoff } from './backoff.js';
 import { type CallFailure, failureOf, isAboutToken, isAboutUser } from './call-failure.js';
-import { isAboutMember } from './call-kinds.js';
+import { isAboutLearner, isAboutMember } from './call-kinds.js';
 import type { Endpoint, Endpoints } from './endpoints.js';
 import { type Identity, identify, type Login } from './identify.js';
 import type { Connection } from './transport.js';
@@ -13,6 +13,8 @@ import type { Connection } from './transport.js';
 const ANSWER_MS_MAX = 2000;
 const PAUSE_MS_MIN = 100;
 const PAUSE_MS_MAX = 1000;
+/** A learner may belong to another cluster, and then no token helps. */
+const LEARNER_PAUSE_MS = 30_000;
 const NOT_ENABLED = 'authentication is not enabled';
 
 /** How a server that is not identified yet has rejected a password. */
@@ -31,11 +33,14 @@ export class Logins {
   private readonly backoff = new Backoff(PAUSE_MS_MIN, PAUSE_MS_MAX);
   /** An unidentified server may belong to another cluster, so its rejection must not delay logins elsewhere. */
   private readonly unidentified = new WeakMap<Connection, Rejection>();
+  /** When a login may next be made for the sake of a learner. */
+  private readonly learnerDueMs = new WeakMap<Connection, number>();
 
   constructor(
     private readonly access: EtcdAccess,
-    private readonly endpoints: Pick<Endpoints, 'all' | 'hasUsable' | 'retryRejected'>,
+    private readonly endpoints: Pick<Endpoints, 'all' | 'hasUsable' | 'isUsable' | 'retryRejected'>,
     private readonly host: Pick<Host, 'log' | 'nowMs'>,
+    private readonly readableKey: string,
   ) {}
 
   /** Asks a server for its cluster, and logs in to it if it answers only users. */
@@ -43,8 +48,10 @@ export class Logins {
     const { endpoints, host, login } = this;
     const last = this.unidentified.get(connection);
     const mustWait = last !== undefined && last.password === login?.password && host.nowMs() < last.retryMs;
-    const found = await identify(connection, this.token, mustWait ? null : login);
+    const { token } = this;
+    const found = await identify(connection, token, mustWait ? null : login, this.readableKey);
     if (!('type' in found) || login === null) return found;
+    if (isAboutLearner(found) && token !== null) this.logInFor(connection);
     const failure = mustWait && (found.type === 'refused' || isAboutToken(found)) ? last.failure : found;
     if (!isAboutUser(failure)) return failure;
     // All endpoints together keep to the rate of one.
@@ -85,6 +92,17 @@ export class Logins {
         this.failed(failure, login);
       },
     );
+  }
+
+  /** A learner that began with a snapshot knows no earlier token, and takes no login. It learns the next token from etcd's log. */
+  private logInFor(learner: Connection): void {
+    const { endpoints, host } = this;
+    const voter = endpoints.all.find(
+      (one) => endpoints.isUsable(one) && !one.isLearner && one.health.state === 'healthy',
+    );
+    if (voter === undefined || host.nowMs() < (this.learnerDueMs.get(learner) ?? 0)) return;
+    this.logIn(voter);
+    if (this.isLoggingIn) this.learnerDueMs.set(learner, host.nowMs() + LEARNER_PAUSE_MS);
   }
 
   private get login(): Login | null {

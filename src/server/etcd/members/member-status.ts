@@ -6,7 +6,9 @@
 import { type Header, METHODS, type MemberStatus } from '../../../contracts/etcd/messages.js';
 import { Backoff } from '../client/backoff.js';
 import type { CallFailure } from '../client/call-failure.js';
+import { isAboutLearner } from '../client/call-kinds.js';
 import type { EtcdClient } from '../client/etcd-client.js';
+import { staleReadOf } from '../client/identify.js';
 import type { MemberMetrics } from '../client/member-metrics.js';
 import type { Transport } from '../client/transport.js';
 
@@ -35,7 +37,7 @@ export class MemberStatuses {
   private leader = { term: 0, id: 0n };
 
   constructor(
-    private readonly client: Pick<EtcdClient, 'callAt' | 'decidedHeader' | 'roundTripMsTo'>,
+    private readonly client: Pick<EtcdClient, 'callAt' | 'checkedKey' | 'decidedHeader' | 'roundTripMsTo'>,
     private readonly transport: Pick<Transport, 'readMetrics'>,
     private readonly nowMs: () => number,
   ) {}
@@ -105,10 +107,16 @@ export class MemberStatuses {
   private headerOf(endpoint: string): Promise<Header | null> {
     return new Promise((resolve) => {
       // The list of etcd's gRPC proxy has no header. The proxy stands for no single member.
-      const { decidedHeader } = this.client;
+      const { client } = this;
+      const { decidedHeader } = client;
       const done = ({ header }: { readonly header: Header | null }): void =>
         resolve(header ?? (decidedHeader && { ...decidedHeader, memberId: 0n }));
-      this.client.callAt(endpoint, METHODS.memberList, {}, ANSWER_MS_MAX, done, () => resolve(null));
+      const failed = (): void => resolve(null);
+      client.callAt(endpoint, METHODS.memberList, {}, ANSWER_MS_MAX, done, (failure) => {
+        if (!isAboutLearner(failure)) failed();
+        else
+          client.callAt(endpoint, METHODS.range, staleReadOf(client.checkedKey), ANSWER_MS_MAX, done, failed);
+      });
     });
   }
 }

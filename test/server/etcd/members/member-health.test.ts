@@ -93,10 +93,15 @@ it.each([1, 3])('a gateway logs in again if %i restored members wait for its old
 it('a restored member that answers only users is identified despite the old token', async () => {
   const etcd = await start(1);
   etcd.awaitsToken = true;
-  const identity = identify(etcd.client.endpoints.all[0]!.connection, 'old', {
-    name: 'app',
-    password: 'old',
-  });
+  const identity = identify(
+    etcd.client.endpoints.all[0]!.connection,
+    'old',
+    {
+      name: 'app',
+      password: 'old',
+    },
+    '0/',
+  );
   await vi.advanceTimersByTimeAsync(10_000);
   expect(await identity).toMatchObject({ clusterId: 1n });
 });

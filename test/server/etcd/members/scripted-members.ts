@@ -19,6 +19,9 @@ export class ScriptedMembers {
   hanging = /^$/;
   denied = /^$/;
   isProxied = false;
+  /** The number of the member that is a learner, and whether it knows only the tokens of later logins. */
+  learner = 0;
+  lacksToken = false;
   /** The password that etcd expects. It is also the only valid token. */
   password = 'old';
   passwordInFile = 'old';
@@ -27,6 +30,7 @@ export class ScriptedMembers {
   metrics: Partial<MemberMetrics> | null = { hasLeader: true, quotaBytes: 1, version: '3.5.30' };
   readonly client: EtcdClient;
   readonly members: Members;
+  private readonly connected = new Map<string, () => void>();
 
   /** The gateway has endpoints for `count` of the three members. */
   constructor(count: number) {
@@ -47,6 +51,7 @@ export class ScriptedMembers {
     };
     const transport: Transport = {
       connect: (endpoint, connected) => {
+        this.connected.set(endpoint, connected);
         defer(connected);
         return this.connect(access.endpoints.indexOf(endpoint) + 1);
       },
@@ -89,13 +94,25 @@ export class ScriptedMembers {
     return outcomes;
   }
 
+  /** Replaces the connection to a member, as after its restart. */
+  reconnect(member: number): void {
+    const { connection } = this.client.endpoints.all[member - 1]!;
+    Object.assign(connection, { generation: connection.generation + 1 });
+    this.connected.get(urlOf(member))!();
+  }
+
   private connect(member: number): Connection {
     const call: Connection['call'] = ({ path }, request, { timeoutMs, token }, done, failed) => {
       const name = `${member} ${path.split('/').at(-1)}`;
       this.calls.push(name);
       const fail = (text: string, delayMs = 1, status = 2): unknown =>
         setTimeout(failed, delayMs, { status, text, isUnsent: false });
-      const { password } = request as { password?: string };
+      const { password, serializable } = request as { password?: string; serializable?: boolean };
+      if (member === this.learner) {
+        if (!serializable && path !== METHODS.status.path) return fail('rpc not supported for learner');
+        if (this.lacksToken) return fail('invalid auth token');
+      }
+      if (password) this.lacksToken = false;
       if (password) this.awaitsToken = false;
       if (this.hanging.test(name) || (token && this.awaitsToken))
         return fail('there was no answer in time', timeoutMs, 4);
