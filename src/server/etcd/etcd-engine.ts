@@ -388,6 +388,7 @@ export class EtcdEngine implements EtcdNodeEngine {
       place,
       answer: this.counted((reply) => {
         close(write.trial);
+        if (deletes !== null) this.listing.figures.forget();
         if (write.trial !== null) this.sweeper.note(write.trial);
         answer(reply);
       }),

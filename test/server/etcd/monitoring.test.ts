@@ -5,6 +5,7 @@ import { REDIS_ERRORS } from '../../../src/contracts/faults/command-rule.js';
 import { FULL } from '../../../src/server/etcd/client/call-failure.js';
 import { noMajority } from '../../../src/server/etcd/error-replies.js';
 import { Outages } from '../../../src/server/etcd/members/outages.js';
+import { KeyspaceFigures } from '../../../src/server/etcd/reads/keyspace-figures.js';
 import { commandCatalog } from '../../../src/server/node/clients/catalog/command-catalog.js';
 import { FailureLog } from '../../../src/server/node/clients/monitoring/failure-log.js';
 import { singleCommand } from '../../../src/server/store/command.js';
@@ -31,12 +32,45 @@ test('INFO lists the names of a large database once a minute, or when their numb
     await each(100, (at) => `SET b${at} 1 EX 9000`);
     expect(await Promise.all([figures(), figures()])).toEqual(Array(2).fill([200, 100]));
     await each(10, (at) => `SET c${at} 1`);
+    await world.sleep(1000);
     expect([await figures(), listings()]).toEqual([[210, 105], 1]);
     await world.sleep(60_000);
     expect([await figures(), listings()]).toEqual([[210, 100], 2]);
     await each(30, (at) => `DEL b${at}`);
+    await world.sleep(1000);
     expect([await figures(), listings()]).toEqual([[180, 70], 3]);
+    await gateway.ask('FLUSHDB');
+    expect(await figures()).toEqual([0, 0]);
   }));
+
+test.each([
+  [101, 1000],
+  [20_000, 5000],
+  [10_000_000, 60_000],
+])('INFO has etcd count %i keys once in %i ms, however many clients ask', async (stored, keptMs) => {
+  let [nowMs, counts] = [0, 0];
+  const figures = new KeyspaceFigures({ nowMs: () => nowMs });
+  const ask = () =>
+    figures.of(0, async (limit) => {
+      if (limit !== undefined) counts += 1;
+      return { stored, isWhole: false, keys: 100, expires: 0, averageMs: 0 };
+    });
+  expect(await Promise.all([ask(), ask(), ask()])).toEqual(Array(3).fill([stored, 0, 0]));
+  nowMs = keptMs - 1;
+  await ask();
+  expect(counts).toBe(1);
+  nowMs = keptMs;
+  await ask();
+  expect(counts).toBe(2);
+});
+
+test('INFO shares neither the count of a small database nor an earlier failure', async () => {
+  const figures = new KeyspaceFigures({ nowMs: () => 0 });
+  const ask = (keys: number) =>
+    figures.of(0, async () => ({ stored: keys, isWhole: true, keys, expires: 0, averageMs: 0 }));
+  await expect(figures.of(0, () => Promise.reject(FULL))).rejects.toBe(FULL);
+  expect((await Promise.all([ask(1), ask(2)])).map(([keys]) => keys)).toEqual([1, 2]);
+});
 
 test('a lost quorum is logged once a minute, and a short one not at all', () =>
   simulate(async (world) => {

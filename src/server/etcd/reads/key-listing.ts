@@ -40,10 +40,10 @@ interface KeptList {
 
 export class KeyListing {
   readonly scan: KeyScan;
+  readonly figures: KeyspaceFigures;
   /** By database. */
   private readonly kept = new Map<number, KeptList>();
   private readonly longTasks: LongTasks;
-  private readonly figures: KeyspaceFigures;
 
   constructor(
     private readonly pages: RangePages,

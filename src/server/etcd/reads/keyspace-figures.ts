@@ -1,6 +1,7 @@
 /**
- * The figures of a database for INFO, which clients send on each connection and monitors every few seconds. etcd counts the keys, but
- * only their names with their leases show which of them expire. So those of a larger database are listed seldom.
+ * The figures of a database for INFO, which clients send on each connection and monitors every few seconds. etcd walks its index to
+ * count the keys, whatever the limit of the read, so a larger database is counted seldom. Only their names with their leases show which
+ * keys expire, and those are listed even less often.
  */
 
 import type { Host } from '../../replica/contract/host.js';
@@ -8,6 +9,8 @@ import type { Host } from '../../replica/contract/host.js';
 /** A database of up to this many keys has exact figures. */
 const EXACT_KEYS_MAX = 100;
 const KEPT_MS = 60_000;
+/** A count is kept for longer the more keys etcd has had to visit, within these bounds. */
+const COUNT_KEPT = { msPerKey: 0.25, minMs: 1000, maxMs: KEPT_MS };
 /** A database that has grown or shrunk by this share is listed again sooner. That costs about ten names for each key of the difference. */
 const CHANGE_MAX = 0.1;
 
@@ -31,7 +34,15 @@ interface Listing {
   readonly listedMs: number;
 }
 
+interface Count {
+  /** Null if the database has turned out to be small. */
+  readonly figures: Promise<number[] | null>;
+  keptUntilMs: number;
+}
+
 export class KeyspaceFigures {
+  /** By database. A count is here while it is under way, and while it is kept. */
+  private readonly counts = new Map<number, Count>();
   /** By database. */
   private readonly listings = new Map<number, Listing>();
 
@@ -39,7 +50,36 @@ export class KeyspaceFigures {
 
   /** The reply to `KEYSPACE_READ`. */
   async of(database: number, read: Sampler): Promise<number[]> {
-    const first = await read(EXACT_KEYS_MAX);
+    const kept = this.counts.get(database);
+    // Exact figures must have every write that was answered before this request, so they are never shared.
+    if (kept && this.host.nowMs() < kept.keptUntilMs)
+      return (await kept.figures) ?? this.figuresFrom(database, await read(EXACT_KEYS_MAX), read);
+    return this.count(database, read);
+  }
+
+  /** Call it after a flush, whose client expects to see no keys. */
+  forget(): void {
+    this.counts.clear();
+  }
+
+  private async count(database: number, read: Sampler): Promise<number[]> {
+    const first = read(EXACT_KEYS_MAX);
+    const figures = first.then((sample) => this.figuresFrom(database, sample, read));
+    const count: Count = {
+      figures: Promise.all([first, figures]).then(([{ isWhole }, found]) => (isWhole ? null : found)),
+      keptUntilMs: Number.POSITIVE_INFINITY,
+    };
+    this.counts.set(database, count);
+    try {
+      await count.figures;
+      count.keptUntilMs = this.host.nowMs() + keptMsOf(await first);
+    } catch {
+      count.keptUntilMs = Number.NEGATIVE_INFINITY;
+    }
+    return figures;
+  }
+
+  private async figuresFrom(database: number, first: Sample, read: Sampler): Promise<number[]> {
     if (first.isWhole) {
       this.listings.delete(database);
       return [first.keys, first.expires, first.averageMs];
@@ -58,4 +98,9 @@ export class KeyspaceFigures {
     sample.catch(() => this.listings.delete(database));
     return sample;
   }
+}
+
+function keptMsOf({ isWhole, stored }: Sample): number {
+  const { maxMs, minMs, msPerKey } = COUNT_KEPT;
+  return isWhole ? 0 : Math.min(maxMs, Math.max(minMs, msPerKey * stored));
 }
