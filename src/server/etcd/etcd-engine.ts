@@ -147,7 +147,6 @@ export class EtcdEngine implements EtcdNodeEngine {
     const basics = { client, host, names, pages, timeoutMs, wake };
     this.guarded = new GuardedCalls(basics);
     const common = { ...basics, cache, clock, guard, guarded: this.guarded };
-    this.reaper = new LeaseReaper({ ...common, openLeases });
     this.large = new LargeCollections(common, settings);
     const { layout, loader } = this.large;
     this.registry = settings.identity && new GatewayRegistry({ ...common, layout }, settings.identity);
@@ -160,6 +159,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.listing = new KeyListing(pages, names, host);
     const compactor = quotaBytes === undefined ? null : new GrowthCompactor(client, quotaBytes);
     this.members = new Members(client, access, () => host.nowMs(), compactor);
+    this.reaper = new LeaseReaper({ ...common, openLeases, members: this.members });
     this.outages = new Outages(client, this.members, host);
     this.writes = new WriteQueue({
       ...common,

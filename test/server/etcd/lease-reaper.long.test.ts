@@ -1,10 +1,17 @@
 /** Expired keys and their leases leave etcd although it starts its leases again. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { KeyNames } from '../../../src/server/etcd/keys/key-names.js';
-import { expiryOf, pledgeOf, sharedLease, taggedLease } from '../../../src/server/etcd/keys/lease-ids.js';
+import {
+  expiryOf,
+  pledgeOf,
+  sharedLease,
+  taggedLease,
+  wideLease,
+} from '../../../src/server/etcd/keys/lease-ids.js';
 import { findDueLeases } from '../../../src/server/etcd/reads/due-leases.js';
 import { RangePages } from '../../../src/server/etcd/reads/range-pages.js';
 import type { Change } from '../../../src/server/store/changes/change.js';
+import { MEMBERS } from './sim/etcd-model.js';
 import type { SimulatedGateway } from './sim/simulated-gateway.js';
 import { simulate, type World } from './sim/world.js';
 
@@ -80,6 +87,42 @@ test('keys and leases of other prefixes and programs stay, even on the same leas
     await world.sleep(REAPED_MS);
     expect(keys(world)).toEqual(['p/0/foreign', 'p/nested/0/a', 'program', 'q/0/a']);
     expect(kept.filter((id) => world.etcd.leases.has(id))).toEqual(kept);
+  }));
+
+test('an empty lease stays if its id only looks like that of conclave', () =>
+  simulate(async (world) => {
+    const nowMs = world.gateway().clock.wallMs();
+    const kept = [sharedLease(nowMs - 1000), taggedLease(nowMs - HOUR_MS, 3)!, wideLease(1e12, 7)!];
+    for (const id of kept) plant(world, id);
+    await world.sleep(REAPED_MS);
+    await restartEtcd(world, 1, REAPED_MS);
+    expect(leases(world)).toEqual(kept);
+  }));
+
+test('an empty lease that an election has prolonged goes', () =>
+  simulate(async (world) => {
+    const gateway = world.gateway();
+    for (const command of ['SET k 1 EX 30', 'DEL k']) await gateway.ask(command);
+    await world.sleep(20_000);
+    await restartEtcd(world, 1, 9000);
+    expect(leases(world)).toHaveLength(1);
+    await world.until(() => leases(world).length === 0, 10_000);
+  }));
+
+test('no lease is revoked whose id a member of etcd may have issued, and only expired keys leave it', () =>
+  simulate(async (world) => {
+    const member = { id: 0x1234_e36dn, name: 'e4', clientUrls: [] };
+    MEMBERS.push(member);
+    onTestFinished(() => void MEMBERS.pop());
+    const nowMs = world.gateway().clock.wallMs();
+    const kept = [
+      plant(world, taggedLease(nowMs - HOUR_MS, 1)!, 'p/0/foreign'),
+      plant(world, taggedLease(nowMs + 5000, 2)!),
+      plant(world, taggedLease(nowMs + 5000, 3)!, 'p/0/expired'),
+    ];
+    plant(world, sharedLease(nowMs), 'p/0/other');
+    await world.sleep(REAPED_MS);
+    expect([keys(world), leases(world)]).toEqual([['p/0/foreign'], kept]);
   }));
 
 test('a key that is renewed while it is being deleted from a lease of others stays', () =>

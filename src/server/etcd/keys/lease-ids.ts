@@ -23,6 +23,7 @@ const UNUSED = 0x6373n;
 const WIDE_TIME_BITS = 36;
 export const WIDE_TAGS = 4096;
 const BODY_BITS = 48;
+const MEMBER_BITS = 15;
 const PRIVATE_TIME_BITS = 42;
 const TAGS = 2 ** (BODY_BITS - PRIVATE_TIME_BITS);
 /** Open leases of format 2 have the tags below this one. The rest stay free for other prefixes and earlier releases. */
@@ -91,6 +92,11 @@ export function expiryOf(lease: bigint): number | null {
 /** Whether another program has created the lease. */
 export function isForeign(lease: bigint): boolean {
   return lease !== 0n && expiryOf(lease) === null && lease >> BigInt(BODY_BITS) !== LOCK;
+}
+
+/** Whether this member of etcd gives such ids to programs that choose none. Its ids begin with the last 15 bits of its own. */
+export function mayBeIssuedBy(lease: bigint, memberId: bigint): boolean {
+  return lease >> BigInt(BODY_BITS) === BigInt.asUintN(MEMBER_BITS, memberId);
 }
 
 function idOf(mark: bigint, body: number): bigint {

@@ -4,6 +4,9 @@
  *
  * Leases end by themselves within one term. So one gateway of the prefix looks for them after its start and after each election, and
  * then calls etcd only when one of those is due.
+ *
+ * An id alone does not show that a lease is conclave's, because the id of another program may have the same mark. So a lease is revoked only
+ * if no member issues such ids, and either its keys are those of this prefix, or the time in its id lies within its present run.
  */
 
 import { ErrorReply } from '../../../base/resp/reply.js';
@@ -14,6 +17,8 @@ import type { EtcdClient } from '../client/etcd-client.js';
 import type { OpenLeases } from '../expiry/open-leases.js';
 import type { ClockGuard } from '../gateways/clock-guard.js';
 import type { KeyNames } from '../keys/key-names.js';
+import { mayBeIssuedBy } from '../keys/lease-ids.js';
+import type { Members } from '../members/members.js';
 import { type DueLease, findDueLeases } from '../reads/due-leases.js';
 import { type RangePages, resultOf } from '../reads/range-pages.js';
 
@@ -25,6 +30,10 @@ const CALM_MS = 5000;
 const FILLING_MS = 10_000;
 /** The pause after a search, for each lease or key that it has read. */
 const PAUSE_MS_PER_ITEM = 0.5;
+/** etcd reports the time that a lease has left in whole seconds, rounded down. */
+const ROUNDING_MS = 1000;
+/** While the leader changes, etcd reports centuries as the time that a lease has left. */
+const UNTIMED_SECONDS_MIN = 9_100_000_000;
 const LEASES_AT_ONCE = 32;
 const ANSWER_MS_MAX = 10_000;
 
@@ -34,7 +43,13 @@ interface ReaperParts {
   readonly names: KeyNames;
   readonly host: Pick<Host, 'defer' | 'nowMs'>;
   readonly guard: Pick<ClockGuard, 'clock' | 'peers' | 'skew'>;
+  readonly members: Pick<Members, 'reports'>;
   readonly openLeases: Pick<OpenLeases, 'areNeeded' | 'pledgeOf'>;
+}
+
+interface LeaseTimes {
+  readonly grantedSeconds: number;
+  readonly ttlSeconds: number;
 }
 
 export class LeaseReaper {
@@ -56,7 +71,7 @@ export class LeaseReaper {
   }
 
   tick(): void {
-    const { client, guard, host } = this.parts;
+    const { client, guard, host, members } = this.parts;
     const nowMs = host.nowMs();
     const term = client.decidedHeader?.raftTerm ?? 0;
     // A restored etcd may have the same term again.
@@ -64,7 +79,7 @@ export class LeaseReaper {
     this.term = term;
     if (this.isBusy || nowMs < this.restsUntilMs || client.endpoint === null) return;
     const overdueMs = this.overdueMs();
-    if (!guard.clock.isTrusted || !guard.peers.isSenior) return;
+    if (!guard.clock.isTrusted || !guard.peers.isSenior || members.reports.length === 0) return;
     if ((this.due.at(-1)?.expiresAtMs ?? Number.POSITIVE_INFINITY) <= overdueMs)
       this.run(this.reap(overdueMs));
     else if (nowMs < this.nextSearchMs) return;
@@ -117,21 +132,26 @@ export class LeaseReaper {
     const { due } = this;
     const count = due.slice(-LEASES_AT_ONCE).filter(({ expiresAtMs }) => expiresAtMs <= overdueMs).length;
     const leases = due.splice(-count);
-    const ended = await Promise.all(leases.map(({ id }) => this.end(id)));
+    const ended = await Promise.all(leases.map((lease) => this.end(lease)));
     due.push(...leases.filter((_, at) => !ended[at]));
     return !ended.includes(false);
   }
 
   /** Resolves to false if it should be tried again. A key that was renewed has another lease, so it is never deleted. */
-  private async end(id: bigint): Promise<boolean> {
-    const { guard, names, openLeases } = this.parts;
+  private async end({ expiresAtMs, id }: DueLease): Promise<boolean> {
+    const { members, names, openLeases } = this.parts;
     const lease = await this.call(METHODS.leaseTimeToLive, { id, keys: true }, true);
     if ('type' in lease) return isFinal(lease);
+    if (lease.grantedSeconds === 0) return true;
+    if (lease.ttlSeconds >= UNTIMED_SECONDS_MIN) return false;
+    const isProlonged = this.hasStartedBefore(lease, expiresAtMs);
     const own = lease.keys.filter((name) => names.placeOf(name) !== null);
+    // Another program may have put keys under the prefix too, with a lease that it has got from such a member.
+    if (members.reports.some((member) => mayBeIssuedBy(id, BigInt(`0x${member.id}`))))
+      return !isProlonged || this.deleteKeys(own, id);
     // Revoking would delete the keys of others too.
     if (own.length < lease.keys.length) return this.deleteKeys(own, id);
-    // An empty lease may be that of another prefix, so the clocks of this one are not evidence enough.
-    if (lease.grantedSeconds === 0 || (own.length === 0 && guard.skew.etcd === null)) return true;
+    if (own.length === 0 && !isProlonged) return true;
     if (openLeases.areNeeded) {
       const pledge = { id: openLeases.pledgeOf(id) };
       const found = await this.call(METHODS.leaseTimeToLive, pledge, true);
@@ -139,6 +159,16 @@ export class LeaseReaper {
     }
     const revoked = await this.call(METHODS.leaseRevoke, { id });
     return !('type' in revoked) || isFinal(revoked);
+  }
+
+  /**
+   * Whether etcd has last started the lease before that time, as it has if an election has prolonged a lease of conclave. The id of another
+   * program reads as any time within a century or more. The lease may be that of another prefix, so only the clock of etcd is evidence.
+   */
+  private hasStartedBefore({ grantedSeconds, ttlSeconds }: LeaseTimes, timeMs: number): boolean {
+    const { guard, host } = this.parts;
+    const etcdMs = host.nowMs() + (guard.skew.etcd?.maxMs ?? Number.POSITIVE_INFINITY);
+    return etcdMs - 1000 * (grantedSeconds - ttlSeconds) + ROUNDING_MS <= timeMs;
   }
 
   private async deleteKeys(keys: readonly string[], lease: bigint): Promise<boolean> {
