@@ -5,6 +5,7 @@ import { clusterOption } from '../src/cluster/api/clusters.js';
 import { PORT_MAX, PORT_MIN } from '../src/contracts/settings/cluster-settings.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { attachRequest, formatAttachResult, parseEndpoints } from '../src/ui/cli/clusters/attach-text.js';
+import { settingFlag } from '../src/ui/cli/clusters/setting-flags.js';
 import { ignored, type Rule } from '../src/ui/cli/flags/ignored-flags.js';
 import { fileFlag, reading, wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 
@@ -72,6 +73,11 @@ Exits with code 1 if no member of etcd can be used. With --foreground, it does s
       description: 'Keys of conclave start with it in etcd (default: "conclave/").',
       helpValue: 'TEXT',
     }),
+    'election-timeout': settingFlag(
+      'election-timeout',
+      'up',
+      'The --election-timeout of the members, if it is above 1000 ms, so that requests outlast an election.',
+    ),
     gateway: boolean({ default: false, description: 'Keep the gateway running for applications.' }),
     foreground: boolean({ description: 'Run the gateway until this command is stopped.' }),
     standalone: boolean({

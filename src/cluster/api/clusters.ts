@@ -154,6 +154,8 @@ export interface AttachRequest {
   readonly isStandalone?: boolean | undefined;
   /** Where the gateway listens for clients. Undefined: the port that it had, or a free one. */
   readonly port?: number | undefined;
+  /** The election timeout of the members, which etcd does not report. Undefined: at most etcd's default. */
+  readonly electionTimeoutMs?: number | undefined;
 }
 
 export interface ForegroundOptions extends Patience {

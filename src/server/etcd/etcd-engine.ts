@@ -160,7 +160,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     const compactor = quotaBytes === undefined ? null : new GrowthCompactor(client, quotaBytes);
     this.members = new Members(client, access, () => host.nowMs(), compactor);
     this.reaper = new LeaseReaper({ ...common, openLeases, members: this.members });
-    this.outages = new Outages(client, this.members, host);
+    this.outages = new Outages(client, this.members, host, settings.electionTimeoutMs);
     this.writes = new WriteQueue({
       ...common,
       outages: this.outages,

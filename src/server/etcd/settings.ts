@@ -10,6 +10,8 @@ export interface EtcdSettings extends LayoutSettings {
   /** The gateways of the cluster. */
   readonly configuration: Configuration;
   readonly requestTimeoutMs: number;
+  /** The election timeout of the members. Left out, or below etcd's default, it counts as that default. */
+  readonly electionTimeoutMs?: number;
   readonly access: EtcdAccess;
   readonly pin: ClusterPin;
   /** What the other gateways of the prefix see of this one. Left out, it has no entry and lists none. */

@@ -51,11 +51,12 @@ describe.skipIf(!hasEtcd)('a gateway', () => {
     expect(conclave.pids()).toEqual([]);
 
     await etcd.process.kill();
-    const second = serve(conclave, etcd.url, '--port', port);
+    const second = serve(conclave, etcd.url, '--port', port, '--election-timeout', '5s');
     await second.logs('Waiting for etcd');
     etcd.process.start();
     await second.logs(READY);
     expect(await conclave.output('get', 'a')).toBe('1');
+    expect(requireClusterRecord(conclave.home, 'default').electionTimeoutMs).toBe(5000);
     conclave.kill();
     expect(await second.outcome).toMatchObject({ code: 1, stderr: expect.stringContaining('(SIGKILL)') });
   });

@@ -1,5 +1,6 @@
 /** A write whose call to etcd is lost or late takes effect once, and gets its real reply. */
 import { describe, expect, it } from 'vitest';
+import { nodeLimits } from '../../../src/cluster/local/registry/node-limits.js';
 import { SMALL_PARTS } from './parts/small-parts.js';
 import type { Call } from './sim/model-connection.js';
 import { BARRIER, REQUEST_MS_MAX } from './sim/simulated-gateway.js';
@@ -349,6 +350,21 @@ describe('an election', () => {
       expect(String(await Promise.all([gateway.ask('GET a'), gateway.ask('INCR b')]))).toMatch(replies);
     }),
   );
+
+  it('of two slow rounds fails no request if the gateway knows the election timeout', () =>
+    simulate(async (world) => {
+      const { requestTimeoutMs } = nodeLimits(2000);
+      const gateway = world.gateway({ hasExcuses: true, requestTimeoutMs, electionTimeoutMs: 2000 });
+      await gateway.ask('MSET a 1 b 1');
+      await world.sleep(1100);
+      const endMs = world.nowMs + 8500;
+      world.members[2]!.stop();
+      gateway.intercept = (call) =>
+        world.nowMs < endMs && !/status|memberList/.test(call.method)
+          ? call.fail('etcdserver: request timed out')
+          : call.send();
+      expect(await Promise.all([gateway.ask('GET a'), gateway.ask('INCR b')])).toEqual(['1', 2]);
+    }));
 });
 
 describe('a member that', () => {

@@ -293,7 +293,7 @@ export async function recordOf(home: Home, request: AttachRequest): Promise<Atta
   const { clientPassword, isGatewayKept, isStandalone, name, password } = request;
   const ports = new Ports(home, name, [request.port]);
   const members = await ports.forNodes([GATEWAY], findBasePort(home, process.env), false);
-  const { electionTimeoutMs, heartbeatMs } = chooseTiming('normal');
+  const { electionTimeoutMs, heartbeatMs } = chooseTiming('normal', undefined, request.electionTimeoutMs);
   return {
     version: versionFor('cluster', {}),
     name,

@@ -127,6 +127,8 @@ class ForegroundGateway {
       ...kept,
       ...(fresh.password !== undefined && { password: fresh.password }),
       members: fresh.members,
+      heartbeatMs: fresh.heartbeatMs,
+      electionTimeoutMs: fresh.electionTimeoutMs,
       attached: { ...fresh.attached, foreground },
     };
     saveAttachment(home, record, request);

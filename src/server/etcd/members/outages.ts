@@ -9,8 +9,13 @@ import type { Members } from './members.js';
 /** An ordinary election is shorter. This also bounds the warnings about a quorum that comes and goes. */
 const UNREPORTED_MS = 2000;
 const REMINDER_MS = 60_000;
-/** With etcd's defaults, each round of an election takes up to two seconds. This part of one does not count. By its start, all members have been asked anew. */
-const ELECTION = { fromMs: 1000, untilMs: 4000 };
+/**
+ * The part of an election that does not count. By its start, all members have been asked anew. It ends after two rounds, each of which takes
+ * up to two election timeouts.
+ */
+const ELECTION = { fromMs: 1000, untilTimeouts: 4 };
+/** The default of etcd. */
+const ELECTION_TIMEOUT_MS_MIN = 1000;
 /** An etcd that is only busy answers some call within this time. */
 const SILENCE_MS_MAX = 1000;
 
@@ -33,6 +38,7 @@ export class Outages {
     >,
     private readonly members: Pick<Members, 'reports'>,
     private readonly host: Pick<Host, 'log' | 'nowMs' | 'timeouts'>,
+    private readonly electionTimeoutMs: number = ELECTION_TIMEOUT_MS_MIN,
   ) {}
 
   /** The error for a write that cannot even wait; null if there is no outage. */
@@ -69,7 +75,8 @@ export class Outages {
 
   /** A majority that answers but does not serve is probably electing a leader. */
   private isElecting(lastedMs: number): boolean {
-    if (lastedMs < ELECTION.fromMs || lastedMs > ELECTION.untilMs) return false;
+    const untilMs = ELECTION.untilTimeouts * Math.max(ELECTION_TIMEOUT_MS_MIN, this.electionTimeoutMs);
+    if (lastedMs < ELECTION.fromMs || lastedMs > untilMs) return false;
     const voters = this.members.reports.filter(({ isLearner }) => !isLearner);
     return 2 * voters.filter(({ reachable }) => reachable).length > voters.length;
   }

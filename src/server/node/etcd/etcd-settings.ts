@@ -30,6 +30,7 @@ export async function etcdSettings(configuration: NodeConfiguration): Promise<Et
       members,
     ),
     requestTimeoutMs: limits.requestTimeoutMs,
+    electionTimeoutMs: configuration.electionTimeoutMs,
     pin: readPin(configuration),
     identity: {
       host: hostname(),

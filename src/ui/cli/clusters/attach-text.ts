@@ -20,6 +20,7 @@ interface AttachFlags {
   readonly 'client-password-file'?: string | undefined;
   readonly standalone?: boolean | undefined;
   readonly prefix?: string | undefined;
+  readonly 'election-timeout'?: number | undefined;
   readonly gateway: boolean;
   readonly foreground?: boolean | undefined;
   readonly port?: number | undefined;
@@ -86,6 +87,7 @@ export async function attachRequest(
       gateway || flags.foreground === true || flags.standalone === true || flags.port !== undefined,
     isStandalone: flags.standalone,
     port: flags.port,
+    electionTimeoutMs: flags['election-timeout'],
   };
 }
 
