@@ -1,6 +1,8 @@
 /** A write whose call to etcd is lost or late takes effect once, and gets its real reply. */
 import { describe, expect, it } from 'vitest';
 import { nodeLimits } from '../../../src/cluster/local/registry/node-limits.js';
+import { single } from '../replica/virtual-cluster.js';
+import { plain } from '../store/machine.js';
 import { SMALL_PARTS } from './parts/small-parts.js';
 import type { Call } from './sim/model-connection.js';
 import { BARRIER, REQUEST_MS_MAX } from './sim/simulated-gateway.js';
@@ -411,3 +413,18 @@ describe('a member that', () => {
       }),
   );
 });
+
+it('a lost write is not sent again once the endpoint has given up its connection', () =>
+  simulate(async (world) => {
+    const gateway = await openGateway(world);
+    const old = { ...single('SET a old'), requester: { generation: 1, hasLeft: false } };
+    const reply = new Promise((answer) => gateway.engine.write(old, (given) => answer(plain(given))));
+    const call = await gateway.hold(WRITE);
+    gateway.generation = 2;
+    await world.gateway().ask('SET a new');
+    call.fail();
+    expect([await reply, await gateway.ask('GET a')]).toEqual([
+      expect.stringContaining('no longer wants the write'),
+      'new',
+    ]);
+  }));

@@ -52,6 +52,8 @@ export class SimulatedGateway extends Pausable {
   /** Gets each reply, with the time that its request has taken. */
   replied: (reply: Reply, tookMs: number) => void = () => {};
   isKilled = false;
+  /** The endpoint has given up its connections of lower generations. */
+  generation = 0;
   /** Its clocks move on during slow scripts, while virtual time stands still. */
   private workedMs = 0;
   private readonly pending = new Set<(reply: Reply) => void>();
@@ -117,7 +119,8 @@ export class SimulatedGateway extends Pausable {
       identity: { host: id, port: 6379, pid: 1, release: 'simulated' },
       ...given,
     };
-    this.replica = new EtcdReplica(settings, host, transport);
+    const isFenced = (_: string, generation: number) => generation < this.generation;
+    this.replica = new EtcdReplica(settings, { ...host, isFenced }, transport);
     this.engine = this.replica.engine;
     this.frontEnd = new FrontEnd(this.engine, host, settings);
     this.replica.start();
