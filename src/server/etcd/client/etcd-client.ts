@@ -371,8 +371,9 @@ export class EtcdClient {
         if (isAboutMember(failure) && mayBeStale && !provesHealth(method.path)) health.doubt();
         else if (isAboutMember(failure)) health.failed(epoch, this.host.nowMs());
         // A restored etcd does not refuse a token that names a later index of its log, but waits for that index.
-        if (token && error.status === DEADLINE_EXCEEDED && this.health.quorum === 'lost')
-          logins.logIn(member);
+        // If all its calls wait, its connection is being probed just now, so the quorum counts as unknown and not as lost.
+        const isStuck = error.status === DEADLINE_EXCEEDED && health.state === 'failing';
+        if (token && isStuck && this.health.quorum !== 'confirmed') logins.logIn(member);
         const isLearner = failure.type === 'notDone' && failure.reason === 'learner';
         member.isLearner ||= isLearner;
         failed((isLearner && this.endpoints.refusal) || failure);

@@ -114,6 +114,11 @@ export class ScriptedMembers {
       }
       if (password) this.lacksToken = false;
       if (password) this.awaitsToken = false;
+      if (token && this.awaitsToken) {
+        // A real connection without any answer is not ready until its member has answered a ping.
+        setTimeout(() => Object.assign(connection, { isReady: false }), timeoutMs);
+        setTimeout(() => Object.assign(connection, { isReady: true }), timeoutMs + 1);
+      }
       if (this.hanging.test(name) || (token && this.awaitsToken))
         return fail('there was no answer in time', timeoutMs, 4);
       if ((password ?? token) !== this.password)
@@ -133,6 +138,7 @@ export class ScriptedMembers {
       return setTimeout(() => done(answer as never), 1);
     };
     const state = { endpoint: urlOf(member), generation: 0, roundTripMs: 0, isReady: true, hasFailed: false };
-    return { ...state, call, stream: () => vi.fn(), retryIfRenewed: vi.fn(), close: vi.fn() };
+    const connection = { ...state, call, stream: () => vi.fn(), retryIfRenewed: vi.fn(), close: vi.fn() };
+    return connection;
   }
 }
