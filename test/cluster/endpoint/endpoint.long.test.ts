@@ -44,7 +44,7 @@ test('a node that returns from a pause drops the write that its client has left 
   await cluster.output('node', 'resume', node);
   // A node keeps the order of its writes, so the old one is decided once this one is.
   await cluster.output('put', 'later', '1', '--at', node);
-  expect(await cluster.output('get', 'order')).toBe('shipped\n');
+  expect(await cluster.output('get', 'order')).toBe('shipped');
 });
 
 test('without a majority, connections stay and get errors; without a node, new ones learn why', async () => {
