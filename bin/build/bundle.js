@@ -220,6 +220,8 @@ const formatByExtension = (input) => ({
   format: Object.keys(input)[0].endsWith('.cjs') ? 'cjs' : 'esm',
   entryFileNames: '[name]',
   strict: true,
+  // This one is mostly a parser. The others stay readable, because they appear in the stack traces of users' tests.
+  ...('overlap-instrument.cjs' in input && SMALLER),
 });
 
 const libraries = Object.entries(LIBRARIES).map(([name, source]) => ({ [name]: source }));
