@@ -2,6 +2,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ErrorReply, MapReply, OK, QUEUED, type Reply } from '../../../src/base/resp/reply.js';
 import { ConnectionSettings } from '../../../src/cluster/api/connection-commands.js';
+import { Call, CallOrder } from '../../../src/cluster/client/call-order.js';
 import { ClusterClient } from '../../../src/cluster/client/cluster-client.js';
 import type { ClusterClientOptions } from '../../../src/cluster/client/failover.js';
 import { DRAINING } from '../../../src/contracts/liveness/draining.js';
@@ -93,6 +94,19 @@ it('writes in doubt are asked about from the newest on, and sent again before la
   expect(await Promise.all(later)).toEqual([4, 4]);
   const inquiries = cluster.identified.map(([text]) => text).filter((text) => text.startsWith('OUTCOME'));
   expect(inquiries).toEqual(['OUTCOME SET k 3', 'OUTCOME SET k 2', 'OUTCOME SET k 1']);
+});
+
+it('a write whose turn has come still waits if an earlier one then comes into doubt', async () => {
+  const [order, connection] = [new CallOrder(), {}];
+  const [first, second] = [new Call('write', () => null), new Call('write', () => null)];
+  await order.turn(first);
+  order.start(first, connection);
+  await order.turn(second);
+  order.hold();
+  expect(order.start(second, connection)).toBe(false);
+  const again = order.turn(second);
+  order.end(first, 'succeeded');
+  expect([await again, order.start(second, connection)]).toEqual([true, true]);
 });
 
 it('no call moves to another node while its node still has earlier ones', async () => {
