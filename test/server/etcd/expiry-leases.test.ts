@@ -72,6 +72,14 @@ it('creates only so many at once, and gives up those that have waited too long',
   expect(outcomes.filter((outcome) => outcome.endsWith('true'))).toEqual(['1000 true', '2000 true']);
 });
 
+it('avoids only the ids that it has revoked lately', () => {
+  const { calls, grant, leases } = start();
+  for (let time = 100_000; time <= 150_000; time += 1) leases.retire(privateLease(time, 0)!);
+  grant(100_000);
+  grant(125_000);
+  expect(calls.map(({ request }) => request.id)).toEqual([privateLease(100_000, 0), sharedLease(125_000)]);
+});
+
 it('forgets the leases whose time has passed', () => {
   const { calls, leases } = start();
   for (let second = 0; second < 1000; second += 1) {

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { expiryOf } from '../../../src/server/etcd/keys/lease-ids.js';
 import { SMALL_PARTS } from './parts/small-parts.js';
-import { BARRIER } from './sim/simulated-gateway.js';
+import { BARRIER, type SimulatedGateway } from './sim/simulated-gateway.js';
 import { simulate, type World } from './sim/world.js';
 
 const WRITE = /"put":{"key":"p\/~receipts\/\w+\/\d/;
@@ -13,6 +13,8 @@ async function openGateway(world: World) {
   await world.sleep(1100);
   return gateway;
 }
+
+const revocationsOf = ({ calls }: SimulatedGateway) => calls.filter(({ method }) => method === 'leaseRevoke');
 
 describe('a late copy', () => {
   it.each(['SET b old', 'FLUSHALL', 'PUBLISH news old', 'LOCK ACQUIRE job me 9000', 'SET b old EX 100'])(
@@ -87,10 +89,23 @@ it('a lease for the end of an hour is not revoked early, because a copy of that 
       await gateway.ask('DEL quota');
     }
     await world.sleep(4000);
-    const revocations = gateway.calls.filter(({ method }) => method === 'leaseRevoke');
-    expect(revocations.map(({ request }) => expiryOf((request as { id: bigint }).id))).toEqual([
+    expect(revocationsOf(gateway).map(({ request }) => expiryOf((request as { id: bigint }).id))).toEqual([
       endMs - 1234,
     ]);
+  }));
+
+it('a gateway does not grant a lease again that it has revoked, so a copy of that call deletes no key', () =>
+  simulate(async (world) => {
+    const gateway = await openGateway(world);
+    const endMs = gateway.clock.wallMs() + 3_601_234;
+    // The time has only 64 private ids, so one of them would have to come back.
+    for (let round = 0; round <= 64; round += 1) {
+      await gateway.ask(`SET token ${round} PXAT ${endMs}`);
+      for (const call of revocationsOf(gateway)) await call.copy();
+      expect(await gateway.ask('DEL token')).toBe(1);
+      await world.sleep(4000);
+    }
+    expect(revocationsOf(gateway).length).toBeGreaterThan(10);
   }));
 
 it('a gateway works although every call arrives twice, and only the second copy is answered', () =>

@@ -17,7 +17,7 @@ const isOfFormat2 = (lease: bigint) => lease >> 48n === 0x636dn;
 function spread(
   etcd: EtcdModel,
   count: number,
-  { access = {}, nowMs = 0, stepMs = 1, timeMs = TIME_MS } = {},
+  { access = {}, nowMs = 0, stepMs = 1, timeMs = TIME_MS, retired = [] as bigint[] } = {},
 ) {
   const call = (
     method: Method<unknown, unknown>,
@@ -39,6 +39,7 @@ function spread(
     () => {},
     new OpenLeases(client, { ...ACCESS, ...access }, 1000),
   );
+  for (const lease of retired) leases.retire(lease);
   leases.grant(timeMs, nowMs, () => {});
   const sizes = new Map<bigint, number>();
   for (let key = 0; key < count; key += 1) {
@@ -55,6 +56,13 @@ test('leases stay small, and get wide ids only once the others are full', () => 
   expect(largest).toBeLessThanOrEqual(512);
   expect(ids.findIndex((id) => !isOfFormat2(id))).toBe(48);
   expect(spread(etcd, 2000, wholeSecond).ids.filter(isOfFormat2).length).toBeLessThanOrEqual(5);
+});
+
+test('no further lease gets an id that the gateway has revoked', () => {
+  const retired = spread(new EtcdModel(() => 0), 2000).ids;
+  const { ids } = spread(new EtcdModel(() => 0), 6000, { retired });
+  expect(ids.length).toBeGreaterThan(10);
+  expect(ids.filter((id) => retired.includes(id))).toEqual([]);
 });
 
 test('without wide ids, gateways share the open leases of their prefix and user that last long enough', () => {

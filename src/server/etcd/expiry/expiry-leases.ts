@@ -18,6 +18,8 @@ const SHORT_MS_MAX = 60_000;
 /** If all these ids are taken, the shared lease is used after all. Open leases of other prefixes may have three ids in four. */
 const ATTEMPTS_MAX = 32;
 const GRANTED_MAX = 50_000;
+/** At least this many revoked ids are remembered, and at most twice as many. */
+const RETIRED_MIN = 25_000;
 /** Leases whose time has passed are forgotten after this many grants. */
 const SWEEP_GRANTS = 1000;
 /** etcd decides on each lease by itself. With more at once, other calls would wait too long behind them. */
@@ -40,6 +42,11 @@ export class ExpiryLeases {
   private readonly requested = new Map<number, LeaseDone[]>();
   /** Requested, but not sent yet. */
   private readonly waiting: Grant[] = [];
+  /** A proxy may repeat the call that has revoked a lease. If the id had been granted again, that would delete the new keys. */
+  private retired = new Set<bigint>();
+  private retiredEarlier = new Set<bigint>();
+  private readonly isRetired = (lease: bigint): boolean =>
+    this.retired.has(lease) || this.retiredEarlier.has(lease);
   private calls = 0;
   private grants = 0;
 
@@ -80,8 +87,10 @@ export class ExpiryLeases {
     this.callNext();
   }
 
-  /** No more keys are attached to it. */
+  /** No more keys are attached to it, and its id is avoided. */
   retire(lease: bigint): void {
+    if (this.retired.size === RETIRED_MIN) [this.retiredEarlier, this.retired] = [this.retired, new Set()];
+    this.retired.add(lease);
     const expiresAtMs = expiryOf(lease) ?? 0;
     if (this.find(expiresAtMs) === lease) this.granted.delete(expiresAtMs);
   }
@@ -105,6 +114,10 @@ export class ExpiryLeases {
     const isFirstOfShort = attempts === 0 && leftMs <= SHORT_MS_MAX;
     const own =
       isFirstOfShort || attempts === ATTEMPTS_MAX ? null : privateLease(expiresAtMs, this.host.random());
+    if (own !== null && this.isRetired(own)) {
+      this.waiting.unshift({ ...grant, attempts: attempts + 1 });
+      return;
+    }
     const id = own ?? sharedLease(expiresAtMs);
     const ttlSeconds = ttlSecondsFor(leftMs);
     this.calls += 1;
@@ -149,7 +162,10 @@ export class ExpiryLeases {
         if (timeMs < expiresAtMs - leftMs - this.timeoutMs) this.granted.delete(timeMs);
     if (this.granted.size >= GRANTED_MAX) this.granted.clear();
     if (lease !== null)
-      this.granted.set(expiresAtMs, new LeaseRotation(lease, expiresAtMs, expiresAtMs - leftMs));
+      this.granted.set(
+        expiresAtMs,
+        new LeaseRotation(lease, expiresAtMs, expiresAtMs - leftMs, this.isRetired),
+      );
     for (const done of waiting) done(refusal);
   }
 }
