@@ -12,7 +12,7 @@ import type { PaxosStatus } from '../../../../contracts/report/paxos-report.js';
 import type { SnapshotReport } from '../../../../contracts/report/snapshot-report.js';
 import { UnknownEntryError } from '../../../../contracts/versions/unknown-entry.js';
 import type { MemberChange } from '../../../../protocols/consensus/member-change.js';
-import type { Configuration, NodeId } from '../../../../protocols/consensus/types.js';
+import type { Configuration } from '../../../../protocols/consensus/types.js';
 import { isSameBallot } from '../../../../protocols/paxos/ballot.js';
 import type { PaxosCore } from '../../../../protocols/paxos/core.js';
 import type { Answer as CoreAnswer, MembersAnswer, Outcome } from '../../../../protocols/paxos/effects.js';
@@ -55,13 +55,14 @@ import { RequestBatcher } from '../../shared/batcher.js';
 import { SharedScripts } from '../../shared/shared-scripts.js';
 import { SlowScriptGate } from '../../shared/slow-script-gate.js';
 import { scanByType } from '../../shared/typed-scan.js';
+import { ExpirySweep } from './expiry-sweep.js';
 import { KeySurvey } from './key-survey.js';
 import { PaxosLocks } from './paxos-locks.js';
 import type { PaxosParts } from './paxos-parts.js';
 import { RegisterCopy } from './register-copy.js';
 import type { RegisterLog } from './register-log.js';
 import type { RegisterSurveys } from './register-surveys.js';
-import { partsOfRegister, type RegisterTable, registerOf } from './register-table.js';
+import { partsOfRegister, registerOf } from './register-table.js';
 
 /** What the engine needs in addition to the shared parts. */
 export interface PaxosEngineParts extends PaxosParts {
@@ -396,60 +397,5 @@ export class PaxosEngine implements PaxosNodeEngine {
     return outcome.type === 'unknown'
       ? unknownOf(outcome.reason, waitedMs)
       : refusalOf(outcome.reason, waitedMs);
-  }
-}
-
-/** Expired keys that are looked at in one tick. */
-const KEYS_PER_TICK = 512;
-/** Keys that are being deleted at the same time. */
-const DELETED_AT_ONCE_MAX = 256;
-
-/**
- * Finds expired keys that no client reads. Each key is expired by the node that wrote it last, and is ignored by
- * the others, even if that node is down. The first voter expires the keys of former members. A node that has
- * left expired keys out of an answer expires them all, so that they do not return if its clock is set back.
- */
-class ExpirySweep {
-  private readonly deleting = new Set<string>();
-  private takesAll = false;
-
-  constructor(
-    private readonly registers: RegisterTable,
-    private readonly core: Pick<PaxosParts['core'], 'configuration' | 'id' | 'members'>,
-    private readonly random: () => number,
-  ) {}
-
-  /** Some registers whose key has expired at `nowMs`. Call `ended` for each, once it is deleted or that failed. */
-  due(nowMs: number): readonly string[] {
-    const due: string[] = [];
-    if (this.deleting.size >= DELETED_AT_ONCE_MAX) return due;
-    for (const register of this.registers.someDue(nowMs, this.isOwn, KEYS_PER_TICK, this.random)) {
-      if (this.deleting.size === DELETED_AT_ONCE_MAX) break;
-      if (this.deleting.has(register)) continue;
-      this.deleting.add(register);
-      due.push(register);
-    }
-    if (this.deleting.size === 0) this.takesAll = false;
-    return due;
-  }
-
-  get isIdle(): boolean {
-    return !this.takesAll;
-  }
-
-  /** Includes the keys of other nodes, until none is due. */
-  takeAll(): void {
-    this.takesAll = true;
-  }
-
-  private readonly isOwn = (proposer: NodeId): boolean => {
-    const { configuration, id, members } = this.core;
-    return (
-      this.takesAll || proposer === id || (configuration.voters[0] === id && !members.includes(proposer))
-    );
-  };
-
-  ended(register: string): void {
-    this.deleting.delete(register);
   }
 }
