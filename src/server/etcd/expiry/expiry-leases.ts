@@ -18,7 +18,7 @@ const SHORT_MS_MAX = 60_000;
 /** If all these ids are taken, the shared lease is used after all. Open leases of other prefixes may have three ids in four. */
 const ATTEMPTS_MAX = 32;
 const GRANTED_MAX = 50_000;
-/** At least this many revoked ids are remembered, and at most twice as many. */
+/** At least this many retired ids are remembered, and at most twice as many. */
 const RETIRED_MIN = 25_000;
 /** Leases whose time has passed are forgotten after this many grants. */
 const SWEEP_GRANTS = 1000;
@@ -87,7 +87,7 @@ export class ExpiryLeases {
     this.callNext();
   }
 
-  /** No more keys are attached to it, and its id is avoided. */
+  /** Call this before the lease is revoked. No more keys are attached to it, and its id is not granted again while it is remembered. */
   retire(lease: bigint): void {
     if (this.retired.size === RETIRED_MIN) [this.retiredEarlier, this.retired] = [this.retired, new Set()];
     this.retired.add(lease);
