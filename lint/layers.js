@@ -13,6 +13,7 @@ const nodeWith = (...packages) => ({ isPure: false, packages: ['node:*', ...pack
 const LAYERS = {
   base: {
     progress: PURE,
+    host: PURE,
     bytes: PURE,
     resp: PURE,
     errors: PURE,

@@ -1,5 +1,6 @@
 /** The timeouts of this process, on the clock of `performance.now()`. They are global because a stall is that of the whole thread. */
 
+import type { Scheduler } from '../host/scheduler.js';
 import {
   ANY_DELAY,
   type Excuses,
@@ -19,13 +20,17 @@ const own = new StarvationCheck();
 const witnesses = new Map<string, Witness>();
 let explicitTimeouts = 0;
 
-export const timeouts: Timeouts = new Timeouts({
+const time: Pick<Scheduler, 'after' | 'nowMs'> = {
   nowMs: () => performance.now(),
-  after(delayMs, action, keepsAlive) {
+  after(delayMs, action, keepsAlive = true) {
     const timer = setTimeout(action, Math.min(delayMs, WAIT_MS_MAX));
     if (!keepsAlive) timer.unref();
     return () => clearTimeout(timer);
   },
+};
+
+export const timeouts: Timeouts = new Timeouts({
+  ...time,
   names: () => [SELF, ...[...witnesses.values()].flatMap((witness) => [...witness.names()])],
   look(name) {
     const causes = [...witnesses.values()].map((witness) => witness.look(name));
@@ -33,6 +38,14 @@ export const timeouts: Timeouts = new Timeouts({
     return isStarved ? 'starvation' : (causes.find((cause) => cause !== null) ?? null);
   },
 });
+
+export const processScheduler: Scheduler = {
+  ...time,
+  timeouts,
+  wallMs: () => Date.now(),
+  defer: (action) => setImmediate(action),
+  soon: (action) => process.nextTick(action),
+};
 
 /** From now on, the timeouts take evidence from the witness with this key. */
 export function addWitness(key: string, create: () => Witness): void {

@@ -1,0 +1,76 @@
+/**
+ * A stream of bytes in both directions, with backpressure, a half-close and a reset. It is the part of a TCP socket of Node that conclave's
+ * connections use, under the same names, so a socket is a link without an adapter and without a cost. The simulator has the other kind.
+ * `test/base/host/link-contract.ts` states how both behave.
+ */
+
+export interface LinkEvents {
+  /** Only on the side that has connected. */
+  connect(): void;
+  data(chunk: Buffer): void;
+  /** The other side sends no more, and all that it has sent was read. */
+  end(): void;
+  /** A write has returned false, and everything has left since. */
+  drain(): void;
+  /** See `setTimeout`. */
+  timeout(): void;
+  /** `close` follows. Every link needs a listener for this. */
+  error(error: Error): void;
+  close(hasFailed: boolean): void;
+}
+
+export interface Link {
+  readonly localAddress?: string | undefined;
+  readonly localPort?: number | undefined;
+  readonly remoteAddress?: string | undefined;
+  readonly remotePort?: number | undefined;
+  readonly bytesRead: number;
+  readonly bytesWritten: number;
+  /** Whether more input may come. */
+  readonly readable: boolean;
+  /** Whether `end` was emitted. */
+  readonly readableEnded: boolean;
+  /** The bytes that were written, and that the system has not taken yet. */
+  readonly writableLength: number;
+  /** Whether `drain` is still to come. */
+  readonly writableNeedDrain: boolean;
+  /** Whether `end` was called. */
+  readonly writableEnded: boolean;
+  readonly writableCorked: number;
+  readonly destroyed: boolean;
+
+  on<Event extends keyof LinkEvents>(event: Event, listener: LinkEvents[Event]): this;
+  once<Event extends keyof LinkEvents>(event: Event, listener: LinkEvents[Event]): this;
+  removeAllListeners(event: keyof LinkEvents): this;
+
+  /** Takes all of the bytes. Returns false if the writer should wait for `drain`. */
+  write(bytes: Buffer | string, encoding?: 'latin1'): boolean;
+  /** Keeps writes back until `uncork`, so that they leave together. */
+  cork(): void;
+  uncork(): void;
+  /** Closes the sending side behind `last`. `sent` is called once the system has taken everything. */
+  end(last: string, sent?: () => void): this;
+  end(sent?: () => void): this;
+  /** Leaves further input to the system, whose buffers then fill up and slow the sender down. */
+  pause(): this;
+  resume(): this;
+  isPaused(): boolean;
+  /** Emits `timeout` after this long without progress in either direction; 0 turns that off. */
+  setTimeout(timeoutMs: number): this;
+  /** Closes both sides. If input is unread or arrives later, the other side gets a reset, and may lose what it has not read. */
+  destroy(): this;
+  resetAndDestroy(): this;
+  /** Whether the link keeps its process running. */
+  ref(): this;
+  unref(): this;
+}
+
+export interface LinkTarget {
+  readonly host: string;
+  readonly port: number;
+  /** Input goes into this buffer, and not to `data`. Returning false pauses the link. */
+  readonly onread?: { readonly buffer: Buffer; callback(bytes: number): boolean };
+}
+
+/** Begins to connect. The link then emits `connect` or `error`. It closes by itself once the other side has. */
+export type Connect = (target: LinkTarget) => Link;
