@@ -29,6 +29,7 @@ const LAYERS = {
     faults: PURE,
     journal: NODE,
     liveness: NODE,
+    draining: PURE,
     recording: PURE,
     report: PURE,
     trace: PURE,

@@ -1,12 +1,11 @@
 /** Waits for a condition that nothing announces, by checking it again and again. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { intervalAfter } from '../host/waiting.js';
 import type { Excuses, Timeouts } from '../progress/timeouts.js';
 import { AWAITING_CONDITION, timeouts } from './process-timeouts.js';
 
-const INTERVAL_MS_MIN = 2;
-const INTERVAL_MS = 20;
-const INTERVAL_MS_MAX = 100;
+const STALL_CHECK_MS = 100;
 
 /** A new time limit, or one that several waits share. */
 export type PollOptions = ({ readonly timeoutMs: number } | { readonly deadline: Deadline }) & {
@@ -75,21 +74,15 @@ export const pollUntil: Waiting['pollUntil'] = waitingOn(systemClock).pollUntil;
 
 /** A stall shows only in a late timer, and a check need not have one. */
 function watchForStalls(): () => void {
-  let fired = timeouts.expectTimer(INTERVAL_MS_MAX);
+  let fired = timeouts.expectTimer(STALL_CHECK_MS);
   const timer = setInterval(() => {
     fired();
-    fired = timeouts.expectTimer(INTERVAL_MS_MAX);
-  }, INTERVAL_MS_MAX).unref();
+    fired = timeouts.expectTimer(STALL_CHECK_MS);
+  }, STALL_CHECK_MS).unref();
   return () => {
     clearInterval(timer);
     fired();
   };
-}
-
-/** Many waits end within milliseconds. A long one checks less often, since checking takes time from the work that it waits for. */
-function intervalAfter(waitedMs: number): number {
-  if (waitedMs < INTERVAL_MS) return Math.max(waitedMs, INTERVAL_MS_MIN);
-  return Math.min(Math.max(waitedMs / 20, INTERVAL_MS), INTERVAL_MS_MAX);
 }
 
 /** A time limit. The delays of a slow machine do not count. If the work reports its progress, only the time without progress counts. */

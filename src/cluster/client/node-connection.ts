@@ -13,7 +13,7 @@ import { type BinaryString, PushReply, type Reply } from '../../base/resp/reply.
 import { ReplyDecoder } from '../../base/resp/reply-decoder.js';
 import { upperCase } from '../../base/resp/upper-case.js';
 import { replyTimeout } from '../../base/system/process-timeouts.js';
-import { DRAINED } from '../../contracts/liveness/draining.js';
+import { DRAINED } from '../../contracts/draining/draining.js';
 import { ID_WORDS } from '../../contracts/versions/write-ids.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';

@@ -11,12 +11,13 @@ import { takeSocketLock } from '../../base/process/socket-lock.js';
 import { isExposed } from '../../base/system/bind-address.js';
 import { FileChanges } from '../../base/system/file-changes.js';
 import { Deadline } from '../../base/system/poll.js';
+import { processScheduler } from '../../base/system/process-timeouts.js';
+import { DRAIN_TIMES } from '../../contracts/draining/draining.js';
+import { awaitReaders } from '../../contracts/draining/unread-replies.js';
 import { IncidentFile } from '../../contracts/journal/incident-file.js';
 import { progressedAtMs, witnessCluster } from '../../contracts/liveness/cluster-witness.js';
-import { DRAIN_TIMES } from '../../contracts/liveness/draining.js';
 import { beginGeneration } from '../../contracts/liveness/generations.js';
 import { killScripts } from '../../contracts/liveness/script-files.js';
-import { awaitReaders } from '../../contracts/liveness/unread-replies.js';
 import {
   clientPassword,
   endpointFile,
@@ -107,7 +108,12 @@ async function drain(): Promise<void> {
   for (const client of clients) if (!client.writableEnded && !router.hasAdmitted(client)) client.destroy();
   router.drain();
   const readers = [...clients].flatMap((client) => readerOf(client) ?? []);
-  await awaitReaders(readers, DRAIN_TIMES.readMs, new Deadline(DRAIN_TIMES.totalMs + CLOSE_MS));
+  await awaitReaders(
+    readers,
+    DRAIN_TIMES.readMs,
+    new Deadline(DRAIN_TIMES.totalMs + CLOSE_MS),
+    processScheduler,
+  );
 }
 
 function newServer(): Server {

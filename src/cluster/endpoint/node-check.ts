@@ -1,7 +1,7 @@
 /** Checks whether one node can serve, with a read that needs a majority, or by the slots that it reaches. */
 
 import { ErrorReply, MapReply } from '../../base/resp/reply.js';
-import { DRAIN_TIMES, isDraining } from '../../contracts/liveness/draining.js';
+import { DRAIN_TIMES, isDraining } from '../../contracts/draining/draining.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';

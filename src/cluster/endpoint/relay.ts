@@ -5,9 +5,9 @@
 import { connect, type Socket } from 'node:net';
 import { SLOW_MACHINE } from '../../base/progress/timeouts.js';
 import { timeouts } from '../../base/system/process-timeouts.js';
+import { DRAIN_TIMES } from '../../contracts/draining/draining.js';
+import type { Reader } from '../../contracts/draining/unread-replies.js';
 import type { IncidentFile } from '../../contracts/journal/incident-file.js';
-import { DRAIN_TIMES } from '../../contracts/liveness/draining.js';
-import type { Reader } from '../../contracts/liveness/unread-replies.js';
 import { GreetingReplies, withGeneration } from './greeting.js';
 import type { Route, Router } from './router.js';
 

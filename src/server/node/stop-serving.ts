@@ -2,7 +2,7 @@
 
 import { Deadline } from '../../base/system/poll.js';
 import type { NodeConfiguration } from '../../contracts/configuration/configuration.js';
-import { DRAIN_TIMES } from '../../contracts/liveness/draining.js';
+import { DRAIN_TIMES } from '../../contracts/draining/draining.js';
 import type { NodeReplica } from '../replica/contract/node-replica.js';
 import type { ClientServer } from './clients/connections/client-server.js';
 import type { EtcdProcess } from './etcd/etcd-process.js';

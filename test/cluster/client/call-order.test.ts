@@ -5,7 +5,7 @@ import { ConnectionSettings } from '../../../src/cluster/api/connection-commands
 import { Call, CallOrder } from '../../../src/cluster/client/call-order.js';
 import { ClusterClient } from '../../../src/cluster/client/cluster-client.js';
 import type { ClusterClientOptions } from '../../../src/cluster/client/failover.js';
-import { DRAINING } from '../../../src/contracts/liveness/draining.js';
+import { DRAINING } from '../../../src/contracts/draining/draining.js';
 import { ID_WORDS, NEVER_DONE, NUMBER_TOO_LOW } from '../../../src/contracts/versions/write-ids.js';
 import { eventually } from '../../eventually.js';
 import { type Behaviour, greeting, ListeningNode } from './listening-node.js';

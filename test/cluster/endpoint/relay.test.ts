@@ -7,9 +7,9 @@ import { timeouts } from '../../../src/base/system/process-timeouts.js';
 import { OpenRequests } from '../../../src/cluster/endpoint/open-requests.js';
 import { readerOf, relay } from '../../../src/cluster/endpoint/relay.js';
 import type { Router } from '../../../src/cluster/endpoint/router.js';
+import { DRAIN_TIMES } from '../../../src/contracts/draining/draining.js';
+import { awaitReaders } from '../../../src/contracts/draining/unread-replies.js';
 import { IncidentFile } from '../../../src/contracts/journal/incident-file.js';
-import { DRAIN_TIMES } from '../../../src/contracts/liveness/draining.js';
-import { awaitReaders } from '../../../src/contracts/liveness/unread-replies.js';
 import { eventually } from '../../eventually.js';
 
 async function listen() {

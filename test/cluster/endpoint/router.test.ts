@@ -5,7 +5,7 @@ import { SELF, Timeouts, type Witness } from '../../../src/base/progress/timeout
 import { ErrorReply } from '../../../src/base/resp/reply.js';
 import { timeouts } from '../../../src/base/system/process-timeouts.js';
 import { Router } from '../../../src/cluster/endpoint/router.js';
-import { DRAINING } from '../../../src/contracts/liveness/draining.js';
+import { DRAINING } from '../../../src/contracts/draining/draining.js';
 import { greeting, ListeningNode } from '../client/listening-node.js';
 import { raftStatus } from '../client/raft-status.js';
 

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { hasCode, UserError } from '../../../base/errors/user-error.js';
-import { DRAIN_TIMES } from '../../../contracts/liveness/draining.js';
+import { DRAIN_TIMES } from '../../../contracts/draining/draining.js';
 import { clusterOption, type UpResult } from '../../api/clusters.js';
 import type { EndpointChoice } from '../../api/endpoint.js';
 import { type EndpointStatus, endpointState } from '../../api/status.js';

@@ -1,7 +1,7 @@
 /** A node that is no member any more cannot finish the commands of its clients, so it drains before it is removed. */
 
 import { SLOW_MACHINE } from '../../../base/progress/timeouts.js';
-import { DRAIN_TIMES } from '../../../contracts/liveness/draining.js';
+import { DRAIN_TIMES } from '../../../contracts/draining/draining.js';
 import { ClientError } from '../../api/client-error.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import type { Connection } from '../machine.js';

@@ -20,9 +20,9 @@ import {
   type NodeConfiguration,
   type NodeLimits,
 } from '../../../../src/contracts/configuration/configuration.js';
+import type { DrainTimes } from '../../../../src/contracts/draining/draining.js';
 import { JOURNALS_FOLDER } from '../../../../src/contracts/faults/journal.js';
 import { IncidentFile } from '../../../../src/contracts/journal/incident-file.js';
-import type { DrainTimes } from '../../../../src/contracts/liveness/draining.js';
 import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { ClientServer } from '../../../../src/server/node/clients/connections/client-server.js';
 import type { DrainClock } from '../../../../src/server/node/clients/connections/connection-drain.js';

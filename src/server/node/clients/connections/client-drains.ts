@@ -2,7 +2,7 @@
 
 import { setImmediate as afterInput } from 'node:timers/promises';
 import { Deadline, pollUntil } from '../../../../base/system/poll.js';
-import type { DrainTimes } from '../../../../contracts/liveness/draining.js';
+import type { DrainTimes } from '../../../../contracts/draining/draining.js';
 import type { Client } from '../context/server-context.js';
 import { ConnectionDrain, type DrainClock, type DrainedClient } from './connection-drain.js';
 

@@ -5,10 +5,10 @@ import { OWN_STALLS } from '../../../../base/progress/timeouts.js';
 import { TOO_MANY_CLIENTS } from '../../../../base/resp/error-code.js';
 import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import type { Deadline } from '../../../../base/system/poll.js';
-import { timeouts } from '../../../../base/system/process-timeouts.js';
+import { processScheduler, timeouts } from '../../../../base/system/process-timeouts.js';
 import { isAttached } from '../../../../contracts/configuration/configuration.js';
-import { DRAIN_TIMES, type DrainTimes } from '../../../../contracts/liveness/draining.js';
-import { awaitReaders, type Reader } from '../../../../contracts/liveness/unread-replies.js';
+import { DRAIN_TIMES, type DrainTimes } from '../../../../contracts/draining/draining.js';
+import { awaitReaders, type Reader } from '../../../../contracts/draining/unread-replies.js';
 import type { Host } from '../../../replica/contract/host.js';
 import { BlockedClients } from '../../../replica/services/blocking/blocked-clients.js';
 import { DEFAULT_KEYS_MAX } from '../../../replica/services/tracking/tracked-keys.js';
@@ -226,7 +226,7 @@ export class ClientServer {
 
   /** Call this after `close`. Once it resolves, the process may end, which closes the sockets that are left. */
   awaitReaders(deadline: Deadline): Promise<void> {
-    return awaitReaders(this.readers, this.drainTimes.readMs, deadline);
+    return awaitReaders(this.readers, this.drainTimes.readMs, deadline, processScheduler);
   }
 
   /** Between two runs of a command. The checks of the endpoint keep their connections. */

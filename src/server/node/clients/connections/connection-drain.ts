@@ -8,8 +8,8 @@
 
 import { SLOW_MACHINE, type Timeouts } from '../../../../base/progress/timeouts.js';
 import type { BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
+import { DRAINED, DRAINING, type DrainTimes } from '../../../../contracts/draining/draining.js';
 import { isForApplications, isToolCommand } from '../../../../contracts/faults/tool-commands.js';
-import { DRAINED, DRAINING, type DrainTimes } from '../../../../contracts/liveness/draining.js';
 import type { Client } from '../context/server-context.js';
 import type { Interceptor } from '../interception/interceptor.js';
 import type { RequestInterpreter } from '../requests/request-interpreter.js';

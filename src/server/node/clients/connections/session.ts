@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 import { ProtocolError } from '../../../../base/resp/protocol-error.js';
 import { type BinaryString, ErrorReply, PushReply, type Reply } from '../../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
-import type { Reader } from '../../../../contracts/liveness/unread-replies.js';
+import type { Reader } from '../../../../contracts/draining/unread-replies.js';
 import { ID_WORDS } from '../../../../contracts/versions/write-ids.js';
 import { requestFailed } from '../../../store/request-bugs.js';
 import { ClientCache } from '../context/client-cache.js';

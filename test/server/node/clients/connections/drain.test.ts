@@ -4,7 +4,7 @@ import { encodeRequest } from '../../../../../src/base/resp/encode-request.js';
 import { Deadline } from '../../../../../src/base/system/poll.js';
 import { timeouts } from '../../../../../src/base/system/process-timeouts.js';
 import { NodeConnection } from '../../../../../src/cluster/client/node-connection.js';
-import { DRAINING, type DrainTimes } from '../../../../../src/contracts/liveness/draining.js';
+import { DRAINING, type DrainTimes } from '../../../../../src/contracts/draining/draining.js';
 import type { DrainClock } from '../../../../../src/server/node/clients/connections/connection-drain.js';
 import { eventually } from '../../../../eventually.js';
 import { type Host, startHost, type TestClient, turns, until } from '../harness.js';

@@ -5,9 +5,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { NULL_ARRAY } from '../../../../../src/base/resp/reply.js';
+import { DRAIN_TIMES } from '../../../../../src/contracts/draining/draining.js';
 import { faultWordsOf } from '../../../../../src/contracts/faults/fault-words.js';
 import { planFault } from '../../../../../src/contracts/faults/plan-fault.js';
-import { DRAIN_TIMES } from '../../../../../src/contracts/liveness/draining.js';
 import {
   decodeRecording,
   ORDER_FILE,

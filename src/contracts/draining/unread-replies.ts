@@ -3,12 +3,13 @@
  * show that it has read them. So a node or an endpoint that stops keeps a socket open for a while after its last reply.
  */
 
-import type { Socket } from 'node:net';
-import { type Deadline, pollUntil } from '../../base/system/poll.js';
+import type { Link } from '../../base/host/link.js';
+import type { Scheduler } from '../../base/host/scheduler.js';
+import { pollUntil, type TimeLimit } from '../../base/host/waiting.js';
 
 export interface Reader {
-  readonly socket: Pick<Socket, 'destroyed' | 'writableEnded' | 'writableNeedDrain'>;
-  /** When it was last sent a reply, by `performance.now()`. */
+  readonly socket: Pick<Link, 'destroyed' | 'writableEnded' | 'writableNeedDrain'>;
+  /** When it was last sent a reply, on the monotonic clock. */
   readonly sentMs: number;
 }
 
@@ -19,11 +20,12 @@ export interface Reader {
 export async function awaitReaders(
   readers: readonly Reader[],
   readMs: number,
-  deadline: Deadline,
+  limit: TimeLimit,
+  scheduler: Scheduler,
 ): Promise<void> {
   const isDone = ({ sentMs, socket }: Reader): boolean => {
     const hasAllItTakes = socket.writableEnded || socket.writableNeedDrain;
-    return socket.destroyed || (hasAllItTakes && performance.now() - sentMs >= readMs);
+    return socket.destroyed || (hasAllItTakes && scheduler.nowMs() - sentMs >= readMs);
   };
-  await pollUntil({ deadline }, () => readers.every(isDone));
+  await pollUntil(scheduler, limit, () => readers.every(isDone));
 }
