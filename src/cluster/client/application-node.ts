@@ -14,17 +14,13 @@ export interface Entrances {
   readonly nodes: readonly NodeAddress[];
 }
 
-/** A connection through the endpoint. While it is open, the endpoint gives its clients the same node. */
-interface Reservation {
-  /** Resolves when it has ended, as it does once the endpoint gives up the node. */
-  readonly ended: Promise<void>;
-  close(): void;
-}
-
 export interface ApplicationNode {
   readonly address: NodeAddress;
-  /** Null unless it is the node of the endpoint. The caller closes it. */
-  readonly reservation: Reservation | null;
+  /**
+   * A connection through the endpoint, or null for another node. While it is open, the endpoint gives its clients the same node. It ends once
+   * the endpoint gives up the node. The caller closes it.
+   */
+  readonly reservation: Pick<NodeConnection, 'close' | 'closed'> | null;
 }
 
 /** `timeoutMs` holds for the endpoint, and then again for the nodes. */
@@ -61,23 +57,18 @@ async function askEndpoint(
   nodes: readonly NodeAddress[],
   { cluster, ...options }: SearchOptions,
 ): Promise<Candidate | null> {
-  let closed = (): void => undefined;
-  const ended = new Promise<void>((resolve) => {
-    closed = resolve;
-  });
-  const connection = await connectToNode(endpoint, options, { closed });
-  const close = (): void => connection.close();
+  const connection = await connectToNode(endpoint, options);
   try {
     const [{ id }, clients] = await Promise.all([
       nodeReport(connection, cluster.engine, options.timeoutMs),
       countClients(connection, options.timeoutMs),
     ]);
     const address = nodes.find((node) => node.id === id);
-    if (address !== undefined) return { address, clients, reservation: { ended, close } };
-    close();
+    if (address !== undefined) return { address, clients, reservation: connection };
+    connection.close();
     return null;
   } catch (error) {
-    close();
+    connection.close();
     throw error;
   }
 }

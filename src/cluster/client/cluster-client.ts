@@ -279,7 +279,7 @@ export class ClusterClient {
       const following = await followCommand(connection, command, attempt.remainingMs(), onReply);
       void following.ended.then(release);
       // A node that the endpoint has given up still gets Pub/Sub messages, but no longer the commands of the application.
-      if (nameOf(command) === 'MONITOR') void found?.reservation?.ended.then(following.close);
+      if (nameOf(command) === 'MONITOR') void found?.reservation?.closed.then(following.close);
       return following;
     } catch (error) {
       release();

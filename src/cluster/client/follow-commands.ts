@@ -1,11 +1,12 @@
 /** The commands that applications send to any node of a cluster, in the order in which their reports arrive. */
 
-import { ErrorReply, type Reply } from '../../base/resp/reply.js';
+import type { ErrorReply, Reply } from '../../base/resp/reply.js';
 import { pause } from '../../base/system/poll.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import type { EventStream, FollowedCommands } from '../api/observer.js';
-import { type ClusterIdentity, connectToNode } from './connect-to-node.js';
+import type { ClusterIdentity } from './connect-to-node.js';
+import { followFeed } from './follow-feed.js';
 import { parseSeenCommand } from './parse-event.js';
 
 const ANSWER_TIMEOUT_MS = 1000;
@@ -93,7 +94,7 @@ export class ClusterCommands implements EventStream {
   }
 
   /** One connection, from its opening to its end. Returns the error of a node that refuses. */
-  private async followOnce(
+  private followOnce(
     member: NodeAddress,
     { cluster, password }: Access,
     signal: AbortSignal,
@@ -104,27 +105,8 @@ export class ClusterCommands implements EventStream {
       const seen = parseSeenCommand(items[1]);
       if (seen !== null) onSeen(seen);
     };
-    let closed = (): void => {};
-    const ended = new Promise<void>((resolve) => {
-      closed = resolve;
-    });
-    const connection = await connectToNode(
-      member,
-      { cluster, password, signal, timeoutMs: ANSWER_TIMEOUT_MS },
-      { push, closed },
-    );
-    signal.addEventListener('abort', closed);
-    try {
-      if (signal.aborted) return null;
-      const rate = perSecondMax === undefined ? [] : [String(perSecondMax)];
-      const reply = await connection.call(['TRACE', 'COMMANDS', ...rate], ANSWER_TIMEOUT_MS);
-      if (reply instanceof ErrorReply) return reply;
-      began();
-      await ended;
-      return null;
-    } finally {
-      signal.removeEventListener('abort', closed);
-      connection.close();
-    }
+    const rate = perSecondMax === undefined ? [] : [String(perSecondMax)];
+    const options = { cluster, password, signal, timeoutMs: ANSWER_TIMEOUT_MS };
+    return followFeed(member, options, ['TRACE', 'COMMANDS', ...rate], push, began);
   }
 }

@@ -43,6 +43,11 @@ export class NodeConnection {
   /** Whether MULTI was sent, and WATCH, and nothing since that ends them. */
   isInTransaction = false;
   isWatching = false;
+  private noteClosed = (): void => undefined;
+  /** Resolves when the connection has ended, whichever side closed it. */
+  readonly closed: Promise<void> = new Promise((resolve) => {
+    this.noteClosed = resolve;
+  });
   private readonly decoder = new ReplyDecoder(REPLY_LIMITS);
   private readonly pending: PendingCall[] = [];
   private receivedMs = performance.now();
@@ -241,6 +246,7 @@ export class NodeConnection {
       call.reject(errorFor(call.isRead));
     }
     this.handlers.closed?.();
+    this.noteClosed();
   }
 
   private lost(reason: string): ClientError {

@@ -4,6 +4,7 @@
  */
 
 import { ErrorReply, type Reply } from '../../base/resp/reply.js';
+import { pause } from '../../base/system/poll.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
@@ -50,7 +51,6 @@ export interface NodeEventOptions extends Pick<ConnectOptions, 'shard'> {
 
 export class NodeEvents {
   private connection: NodeConnection | null = null;
-  private wakeUp: () => void = () => {};
   private readonly closing = new AbortController();
   private isFirstAttempt = true;
   /** The last permanent error that was reported, or null. */
@@ -78,14 +78,13 @@ export class NodeEvents {
       this.connection?.close();
       if (this.isFirstAttempt) this.handlers.recent([]);
       this.isFirstAttempt = false;
-      if (!this.closing.signal.aborted) await this.pause();
+      await pause(RECONNECT_PAUSE_MS, this.closing.signal);
     }
   }
 
   close(): void {
     this.closing.abort();
     this.connection?.close();
-    this.wakeUp();
   }
 
   private isGivenUp(error: ClientError): boolean {
@@ -103,11 +102,7 @@ export class NodeEvents {
       if (early === null) this.deliver(event);
       else early.push(event);
     };
-    let closed = (): void => {};
-    const ended = new Promise<void>((resolve) => {
-      closed = resolve;
-    });
-    const connection = await this.connect({ push, closed });
+    const connection = await this.connect({ push });
     this.failure = null;
     // Following starts first: an event in between then arrives twice and is dropped, instead of being missed.
     const [, recent] = await Promise.all([
@@ -117,7 +112,7 @@ export class NodeEvents {
     const newest = this.catchUp(recent);
     for (const event of early) if (event.sequence > newest) this.deliver(event);
     early = null;
-    await ended;
+    await connection.closed;
   }
 
   private async connect(handlers: ConnectionHandlers): Promise<NodeConnection> {
@@ -163,16 +158,6 @@ export class NodeEvents {
   private deliver(event: ClusterEvent): void {
     this.last = event;
     this.handlers.event(event);
-  }
-
-  private pause(): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, RECONNECT_PAUSE_MS);
-      this.wakeUp = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-    });
   }
 }
 

@@ -4,7 +4,7 @@ import { ErrorReply, MapReply } from '../../base/resp/reply.js';
 import { DRAIN_TIMES, isDraining } from '../../contracts/draining/draining.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
-import { ClientError } from '../api/client-error.js';
+import { ClientError, unanswered } from '../api/client-error.js';
 import { type ClusterIdentity, connectToNode } from '../client/connect-to-node.js';
 import type { NodeConnection } from '../client/node-connection.js';
 import { quorumRead } from '../client/quorum-read.js';
@@ -79,11 +79,7 @@ export class NodeCheck {
 
   /** Has the node end the connections that have come through the endpoint. False if it is too old for that. */
   async drain(): Promise<boolean> {
-    const reply = await this.connection
-      ?.call(['DRAIN', 'ENDPOINT'], DRAIN_TIMES.totalMs)
-      .catch((error: unknown) => {
-        if (!(error instanceof ClientError)) throw error;
-      });
+    const reply = await this.connection?.call(['DRAIN', 'ENDPOINT'], DRAIN_TIMES.totalMs).catch(unanswered);
     return !(reply instanceof ErrorReply);
   }
 
