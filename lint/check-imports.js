@@ -123,7 +123,9 @@ function objection(importer, imported) {
 /** The reason of the barrier between two paths within `src`, or null if there is none. */
 function barrier(importer, imported) {
   const covers = (folders, name) => folders.some((folder) => isWithin(name, folder));
-  return BARRIERS.find(({ from, to }) => covers(from, importer) && covers(to, imported))?.reason ?? null;
+  const applies = ({ from, to, except = [] }) =>
+    covers(from, importer) && covers(to, imported) && !except.includes(importer);
+  return BARRIERS.find(applies)?.reason ?? null;
 }
 
 /** `ink` allows all of that package, `node:*` every module of Node. */

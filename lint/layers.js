@@ -54,7 +54,7 @@ const LAYERS = {
     api: PURE,
     settings: NODE,
     discovery: nodeWith('dotenv', 'jsonc-parser', 'yaml'),
-    client: NODE,
+    client: PURE,
     local: nodeWith('conf', 'valibot'),
     endpoint: NODE,
     schedule: NODE,
@@ -100,7 +100,7 @@ export const INJECTED_IO = ['server/wal'];
 
 const CONSENSUS = ['protocols/consensus', 'protocols/raft', 'protocols/paxos'];
 
-/** No layer, module or folder in `from` imports one in `to`. */
+/** No layer, module or folder in `from` imports one in `to`, apart from the modules in `except`. */
 export const BARRIERS = [
   {
     from: ['protocols'],
@@ -136,6 +136,8 @@ export const BARRIERS = [
   {
     from: ['cluster/schedule', 'cluster/transfer', 'verify', 'ui', 'commands'],
     to: ['cluster/client', 'cluster/endpoint'],
+    // The simulator runs the shipped code on its own hosts.
+    except: ['verify/sim'],
     reason: 'tools reach a cluster through cluster/api',
   },
   {

@@ -3,7 +3,9 @@
  * rounds. Each contender and watcher has a connection of its own, to the leader. Needs Debian's packages etcd-server, golang-go
  * and golang-etcd-server-dev. `npm run benchmark -- coordination 1` sets the number of rounds.
  */
+
 import { setMaxListeners } from 'node:events';
+import { processHost } from '../../src/base/system/process-host.js';
 import { ClusterClient } from '../../src/cluster/client/cluster-client.js';
 import type { ClusterClientOptions } from '../../src/cluster/client/failover.js';
 import { ClusterLocks } from '../../src/cluster/client/locks/cluster-locks.js';
@@ -32,6 +34,7 @@ await BenchmarkCluster.run((raft) =>
     const node = await start(raft, 'raft');
     const member = await start(etcd, 'etcd');
     const options = {
+      host: processHost,
       members: () => [node],
       password: null,
       consistency: 'linearizable',

@@ -3,11 +3,12 @@
  * to the frame that shows it (goal: 100 ms), its share of a core when idle (goal: 5 %) and under load, and
  * how much it slows down writes.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
 import { parseEvent } from '../../src/cluster/client/parse-event.js';
 import type { ClusterEvent } from '../../src/contracts/trace/events.js';
+import { connectToNode } from '../connect-to-node.js';
 import { BenchmarkCluster, summary } from './harness.js';
 import { OpenDashboard } from './load/open-dashboard.js';
 

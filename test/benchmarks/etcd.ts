@@ -2,14 +2,15 @@
  * Gateways beside etcd's own protocol: the same work, on the same three members, in one run. Prints requests per second and
  * latency of both, and how many times as fast the gateway is.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import { nodeReport } from '../../src/cluster/client/node-report.js';
 import type { EtcdReport } from '../../src/contracts/report/etcd-report.js';
 import { measureSystems } from '../../src/verify/bench/measurement/measure-systems.js';
 import type { System } from '../../src/verify/bench/measurement/system.js';
 import { freePorts } from '../../src/verify/bench/rivals/rival.js';
 import type { Workload } from '../../src/verify/bench/workload.js';
+import { connectToNode } from '../connect-to-node.js';
 import { EtcdCluster, type EtcdNode } from '../server/etcd/etcd-cluster.js';
 import { median, requireProgram } from './harness.js';
 

@@ -3,6 +3,7 @@
  * a key costs in memory, the longest reply to a PING meanwhile, elections, and a restart with all the keys.
  * `npm run benchmark -- fill 2000000` sets the number of keys.
  */
+import { processHost } from '../../src/base/system/process-host.js';
 import { ClusterCounters } from '../../src/cluster/client/cluster-counters.js';
 import type { MemberAddress } from '../../src/contracts/configuration/configuration.js';
 import { KEYS_MAX } from '../../src/verify/bench/protocols/request-template.js';
@@ -18,7 +19,7 @@ function ofEach(members: readonly MemberAddress[], values: readonly number[]): s
 }
 
 async function residentMegabytes(members: readonly MemberAddress[]): Promise<number[]> {
-  const counters = await ClusterCounters.open(members, null);
+  const counters = await ClusterCounters.open(processHost, members, null);
   const nodes = await counters.readEach();
   counters.close();
   return nodes.map(({ rssBytes }) => rssBytes / 1e6);

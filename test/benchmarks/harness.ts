@@ -1,4 +1,5 @@
 /** Shared by all benchmarks: a temporary cluster, functions to run programs, and statistics. */
+
 import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,7 +7,6 @@ import { delimiter, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
 import { nodeReport } from '../../src/cluster/client/node-report.js';
 import { realHome } from '../../src/cluster/local/real-machine/real-machine.js';
@@ -15,6 +15,7 @@ import type { MemberAddress } from '../../src/contracts/configuration/configurat
 import type { PaxosReport } from '../../src/contracts/report/paxos-report.js';
 import type { RaftReport } from '../../src/contracts/report/raft-report.js';
 import type { ClusterEvent } from '../../src/contracts/trace/events.js';
+import { connectToNode } from '../connect-to-node.js';
 
 export const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
 const FAST_REQUESTS = ['--no-sync', '--lease-reads'];

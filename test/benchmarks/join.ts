@@ -2,6 +2,7 @@
  * Adds a node to a cluster with a gigabyte of data. Measures how long that takes, the memory of the nodes, and the latency of
  * clients before and meanwhile. `npm run benchmark -- join 100000` sets the number of values, of 1 KiB each.
  */
+import { processHost } from '../../src/base/system/process-host.js';
 import { ClusterCounters } from '../../src/cluster/client/cluster-counters.js';
 import { BenchmarkCluster, timed } from './harness.js';
 import { fillKeys } from './load/fill-keys.js';
@@ -17,7 +18,7 @@ function latencyText(latencies: readonly number[]): string {
 }
 
 async function memoryText(cluster: BenchmarkCluster): Promise<string> {
-  const counters = await ClusterCounters.open(cluster.members, null);
+  const counters = await ClusterCounters.open(processHost, cluster.members, null);
   const nodes = await counters.readEach();
   counters.close();
   return cluster.members

@@ -2,8 +2,10 @@
  * Measures the memory of three Raft nodes after 10,000 and after 100,000 of conclave's own clients, each of which connects, writes once
  * and leaves. The nodes keep a receipt for each such write. Goal: at most 1.1 times as much.
  */
+
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { processHost } from '../../src/base/system/process-host.js';
 import { ClusterClient } from '../../src/cluster/client/cluster-client.js';
 import type { ClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { BenchmarkCluster } from './harness.js';
@@ -20,7 +22,7 @@ await BenchmarkCluster.run(async (cluster) => {
     const keepWriting = async (): Promise<void> => {
       while (clients < total) {
         clients += 1;
-        const client = new ClusterClient({ ...options, consistency: 'linearizable' });
+        const client = new ClusterClient({ ...options, host: processHost, consistency: 'linearizable' });
         await client.call(['INCR', 'clients']);
         client.close();
       }

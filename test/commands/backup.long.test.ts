@@ -1,4 +1,5 @@
 /** Backups of running clusters, and new clusters made from them. */
+
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
@@ -6,10 +7,10 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { OutputBuffer } from '../../src/base/bytes/output-buffer.js';
 import type { Reply } from '../../src/base/resp/reply.js';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
 import { ArchiveWriter } from '../../src/contracts/archive/archive-writer.js';
 import { beginRecord } from '../../src/contracts/archive/record.js';
+import { connectToNode } from '../connect-to-node.js';
 import { eventually } from '../eventually.js';
 import { temporaryFolder } from '../temporary-folder.js';
 import { Conclave } from './conclave.js';

@@ -1,12 +1,13 @@
 /** Nodes with a full disk reject writes, answer reads, keep running, and accept writes again when there is space. */
+
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { systemErrorCode } from '../../src/base/errors/user-error.js';
 import { ErrorReply } from '../../src/base/resp/reply.js';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
+import { connectToNode } from '../connect-to-node.js';
 import { Conclave } from './conclave.js';
 
 /** Filling memory holds nodes up, and an election would reject a write for another reason than the disk. */

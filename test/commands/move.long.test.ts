@@ -1,10 +1,11 @@
 /** Moves between real clusters of different engines, with interruptions. */
+
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Reply } from '../../src/base/resp/reply.js';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
 import type { EngineName } from '../../src/contracts/report/engines.js';
+import { connectToNode } from '../connect-to-node.js';
 import { eventually } from '../eventually.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { Conclave } from './conclave.js';

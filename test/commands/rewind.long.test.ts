@@ -1,4 +1,5 @@
 /** `rewind` on real nodes, beside clients and failures. `test/server/past/rewind.long.test.ts` has its rules one by one. */
+
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,9 +9,9 @@ import { Random } from '../../src/base/random/random.js';
 import { flatReply } from '../../src/base/resp/flat-reply.js';
 import { ErrorReply, type Reply } from '../../src/base/resp/reply.js';
 import { ClientError } from '../../src/cluster/api/client-error.js';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import { nodeDataFolder, requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { listPins } from '../../src/server/wal/pins.js';
+import { connectToNode } from '../connect-to-node.js';
 import { IS_CAMPAIGN, TEST_SEED } from '../seed.js';
 import { temporaryFolder } from '../temporary-folder.js';
 import { Conclave } from './conclave.js';

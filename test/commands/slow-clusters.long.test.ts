@@ -1,8 +1,9 @@
 /** A cluster with a slow network or a long log becomes ready, and says what it is doing until then. */
+
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Reply } from '../../src/base/resp/reply.js';
 import type { ClusterStatus, NodeStatus } from '../../src/cluster/api/status.js';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
+import { connectToNode } from '../connect-to-node.js';
 import { eventually } from '../eventually.js';
 import { IS_CAMPAIGN } from '../seed.js';
 import { Conclave } from './conclave.js';

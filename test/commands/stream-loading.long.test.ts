@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { flatReply } from '../../src/base/resp/flat-reply.js';
 import { ErrorReply } from '../../src/base/resp/reply.js';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
 import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
+import { connectToNode } from '../connect-to-node.js';
 import { Conclave } from './conclave.js';
 
 const ANSWER_MS_MAX = 60_000;

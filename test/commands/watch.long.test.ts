@@ -1,7 +1,8 @@
 /** `conclave watch` on real clusters, while nodes fail. */
+
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
+import { connectToNode } from '../connect-to-node.js';
 import { eventually } from '../eventually.js';
 import { IS_CAMPAIGN } from '../seed.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';

@@ -1,4 +1,5 @@
 /** A cluster of real node processes, started and stopped by the real command in a separate home folder. */
+
 import { spawn } from 'node:child_process';
 import { existsSync, openSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -6,7 +7,6 @@ import { fileURLToPath } from 'node:url';
 import { expect, onTestFailed, onTestFinished } from 'vitest';
 import { identityOf, stateOf } from '../../src/base/process/process-identity.js';
 import type { Backend } from '../../src/cluster/api/backend.js';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
 import { nodeReport, type ReportDetail } from '../../src/cluster/client/node-report.js';
 import { LocalClusters } from '../../src/cluster/local/local-clusters.js';
@@ -22,6 +22,7 @@ import type { RaftReport } from '../../src/contracts/report/raft-report.js';
 import type { ClusterEvent } from '../../src/contracts/trace/events.js';
 import { freeBasePort } from '../cluster/local/free-ports.js';
 import { Conclave, type ConclaveOptions, type Outcome } from '../commands/conclave.js';
+import { connectToNode } from '../connect-to-node.js';
 
 const NODE_ENTRY = fileURLToPath(new URL('../../dist/node/main.js', import.meta.url));
 const ANSWER_MS_MAX = 20_000;

@@ -1,9 +1,10 @@
 /** Failover: nodes crash, freeze, stop or lose their disk. */
+
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { type ErrorReply, OK, type Reply } from '../../src/base/resp/reply.js';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
+import { connectToNode } from '../connect-to-node.js';
 import { IS_CAMPAIGN } from '../seed.js';
 import { Cluster } from './cluster.js';
 import { Load } from './load.js';

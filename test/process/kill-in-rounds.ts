@@ -1,8 +1,8 @@
 /** Repeatedly kills and restarts nodes under load. No acknowledged write may be lost. */
 
 import { expect } from 'vitest';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { LocalTestCluster } from '../../src/cluster/library/local-test-cluster.js';
+import { connectToNode } from '../connect-to-node.js';
 import { Generator } from '../protocols/raft/generator.js';
 import { IS_CAMPAIGN, TEST_SEED } from '../seed.js';
 import { Cluster } from './cluster.js';

@@ -1,12 +1,13 @@
 /** The commands that change the members of a running cluster, as users run them. */
+
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import { whileCatchingUp } from '../../src/cluster/local/members/catching-up.js';
 import { requestContext } from '../../src/cluster/local/members/request-change.js';
 import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { parseMembers } from '../../src/contracts/report/member-report.js';
+import { connectToNode } from '../connect-to-node.js';
 import { Cluster } from './cluster.js';
 
 const ANSWER_MS_MAX = 20_000;

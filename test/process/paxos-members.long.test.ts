@@ -1,12 +1,13 @@
 /** Members of a cluster of real Paxos nodes change while clients write. */
+
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { type MapReply, OK, type Reply } from '../../src/base/resp/reply.js';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
 import type { MemberAddress } from '../../src/contracts/configuration/configuration.js';
 import { freeBasePort } from '../cluster/local/free-ports.js';
+import { connectToNode } from '../connect-to-node.js';
 import { Cluster } from './cluster.js';
 import { Load } from './load.js';
 

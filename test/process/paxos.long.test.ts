@@ -1,9 +1,10 @@
 /** A cluster of real Paxos nodes: its replies, and its behaviour when nodes crash, freeze or stop. */
+
 import { writeFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { ErrorReply, type MapReply, OK, type Reply } from '../../src/base/resp/reply.js';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
+import { connectToNode } from '../connect-to-node.js';
 import { Cluster } from './cluster.js';
 
 const upPaxos = (nodes = 3): Promise<Cluster> =>

@@ -1,4 +1,5 @@
 /** Lets the clients of the workload use nodes that a test knows only by their addresses. */
+import { processHost } from '../../src/base/system/process-host.js';
 import type { NodeAddress } from '../../src/cluster/api/backend.js';
 import { ClusterKeys } from '../../src/cluster/client/cluster-keys.js';
 import { ENGINES } from '../../src/contracts/report/engines.js';
@@ -18,7 +19,10 @@ export function targetOf(cluster: ObservedCluster): Target {
       const members = (): readonly NodeAddress[] =>
         cluster.members.filter(({ id }) => nodes?.includes(id) ?? true);
       // The traits do not affect commands that are sent as they are.
-      return new ClusterKeys({ members, password: null, consistency, timeoutMs }, ENGINES.raft);
+      return new ClusterKeys(
+        { host: processHost, members, password: null, consistency, timeoutMs },
+        ENGINES.raft,
+      );
     },
   };
 }

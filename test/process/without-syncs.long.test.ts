@@ -1,17 +1,18 @@
 /** Which clusters skip their syncs, and what they still survive. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { OK, type Reply } from '../../src/base/resp/reply.js';
 import { builtFile } from '../../src/base/system/built-file.js';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { LocalTestCluster } from '../../src/cluster/library/local-test-cluster.js';
 import { startLocalCluster } from '../../src/cluster/library/start-cluster.js';
 import type { TestNode } from '../../src/cluster/library/test-cluster.js';
 import { LocalClusters } from '../../src/cluster/local/local-clusters.js';
 import { clusterWords } from '../../src/verify/chaos/trial.js';
 import { Conclave } from '../commands/conclave.js';
+import { connectToNode } from '../connect-to-node.js';
 import { Cluster } from './cluster.js';
 import { killAllNodes, ROUNDS, ROUNDS_MS_MAX } from './kill-in-rounds.js';
 

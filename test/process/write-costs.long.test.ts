@@ -2,13 +2,14 @@
  * What a write costs, in counts that do not depend on the speed of the machine. A change that makes each write more
  * expensive fails here, even if no one notices it in a benchmark.
  */
+
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { VerbatimReply } from '../../src/base/resp/reply.js';
-import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
+import { connectToNode } from '../connect-to-node.js';
 import { Cluster } from './cluster.js';
 
 const PRELOAD = fileURLToPath(new URL('count-allocations.js', import.meta.url));

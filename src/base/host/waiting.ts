@@ -28,6 +28,28 @@ export async function sleep(scheduler: Scheduler, ms: number): Promise<void> {
   fired();
 }
 
+/** Ends early, and without an error, if the signal is aborted. */
+export function pause(scheduler: Scheduler, ms: number, signal?: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      cancel();
+      signal?.removeEventListener('abort', end);
+      resolve();
+    };
+    const cancel = scheduler.after(ms, end);
+    signal?.addEventListener('abort', end);
+    if (signal?.aborted) end();
+  });
+}
+
+/** Returns whether `work` has ended in time. It goes on otherwise. */
+export function settlesWithin(scheduler: Scheduler, work: Promise<unknown>, ms: number): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    const cancel = scheduler.after(Math.max(ms, 0), () => resolve(false));
+    work.then(() => resolve(true), reject).finally(cancel);
+  });
+}
+
 /** Checks a condition that nothing announces, until it holds or the time is over. */
 export async function pollUntil(
   scheduler: Scheduler,

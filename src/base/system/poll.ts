@@ -1,9 +1,9 @@
 /** Waits for a condition that nothing announces, by checking it again and again. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { intervalAfter } from '../host/waiting.js';
+import { intervalAfter, settlesWithin } from '../host/waiting.js';
 import type { Excuses, Timeouts } from '../progress/timeouts.js';
-import { AWAITING_CONDITION, timeouts } from './process-timeouts.js';
+import { AWAITING_CONDITION, processScheduler, timeouts } from './process-timeouts.js';
 
 const STALL_CHECK_MS = 100;
 
@@ -134,8 +134,5 @@ export function pause(ms: number, signal: AbortSignal): Promise<void> {
 
 /** Returns whether `work` has ended in time. It goes on otherwise. */
 export function waitAtMost(timeMs: number, work: Promise<unknown>): Promise<boolean> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(resolve, Math.max(timeMs, 0), false);
-    work.then(() => resolve(true), reject).finally(() => clearTimeout(timer));
-  });
+  return settlesWithin(processScheduler, work, timeMs);
 }

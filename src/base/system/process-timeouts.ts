@@ -1,15 +1,7 @@
 /** The timeouts of this process, on the clock of `performance.now()`. They are global because a stall is that of the whole thread. */
 
 import type { Scheduler } from '../host/scheduler.js';
-import {
-  ANY_DELAY,
-  type Excuses,
-  SELF,
-  SLOW_MACHINE,
-  type Timeout,
-  Timeouts,
-  type Witness,
-} from '../progress/timeouts.js';
+import { ANY_DELAY, type Excuses, SELF, SLOW_MACHINE, Timeouts, type Witness } from '../progress/timeouts.js';
 import { WAIT_MS_MAX } from '../text/duration.js';
 import { StarvationCheck, sampleOf } from './starvation.js';
 
@@ -74,7 +66,7 @@ export async function underTimeout<T>(named: number | undefined, work: () => Pro
 }
 
 /** For a timeout that the user may have named. */
-export function unlessExplicit(excuses: Excuses): Excuses {
+function unlessExplicit(excuses: Excuses): Excuses {
   return (cause, name) => explicitTimeouts === 0 && excuses(cause, name);
 }
 
@@ -82,13 +74,3 @@ export function unlessExplicit(excuses: Excuses): Excuses {
 export const AWAITING_REPLY: Excuses = unlessExplicit(ANY_DELAY);
 /** For a tool that waits for a condition. Clients that keep a node at work must not prolong that. */
 export const AWAITING_CONDITION: Excuses = unlessExplicit(SLOW_MACHINE);
-
-/** Runs `expired` if a tool gets no reply in time. */
-export function replyTimeout(timeoutMs: number, expired: () => void, excuses = AWAITING_REPLY): Timeout {
-  return timeouts.start(timeoutMs, expired, { excuses });
-}
-
-/** What remains of a tool's time for a command, in whole milliseconds and at least 1, as the timeout of its next step. */
-export function remainingMsOf(sinceMs: number, timeoutMs: number): number {
-  return Math.max(1, Math.round(timeouts.leftMs(sinceMs, timeoutMs, AWAITING_REPLY)));
-}

@@ -24,7 +24,7 @@ export interface ApplicationNode {
 }
 
 /** `timeoutMs` holds for the endpoint, and then again for the nodes. */
-type SearchOptions = Pick<ConnectOptions, 'password' | 'signal' | 'timeoutMs'> & {
+type SearchOptions = Pick<ConnectOptions, 'host' | 'password' | 'signal' | 'timeoutMs'> & {
   readonly cluster: ClusterIdentity;
 };
 

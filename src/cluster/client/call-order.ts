@@ -6,6 +6,8 @@
  * Those then go first, except for a write that a later one has overtaken.
  */
 
+import type { Scheduler } from '../../base/host/scheduler.js';
+
 /**
  * - `write`: later calls depend on its outcome.
  * - `alone`: a write that runs when all earlier calls have ended, and before any later one is sent.
@@ -35,7 +37,7 @@ export class Call {
 }
 
 export class CallOrder {
-  /** When a call last succeeded, by `performance.now()`. */
+  /** When a call last succeeded, on the monotonic clock. */
   succeededMs = Number.NEGATIVE_INFINITY;
   /** The next to be sent is the last of `front`, or else the first of `back`. */
   private front: Call[] = [];
@@ -49,6 +51,8 @@ export class CallOrder {
   /** The calls that have come back and the writes that were done behind them, in their order. */
   private unsettled: Call[] = [];
   private hasReturnedWrite = false;
+
+  constructor(private readonly clock: Pick<Scheduler, 'nowMs'>) {}
 
   /**
    * Call this for a new call, and to try one again. Resolves once it is the one to be sent: then call `start`, `turn` or `end`.
@@ -107,7 +111,7 @@ export class CallOrder {
   end(call: Call, outcome: 'succeeded' | 'unknown' | 'refused'): void {
     const { state } = call;
     call.state = 'over';
-    if (outcome === 'succeeded') this.succeededMs = performance.now();
+    if (outcome === 'succeeded') this.succeededMs = this.clock.nowMs();
     if (state === 'sending') this.sending = null;
     if (state === 'running') {
       call.isDone = call.kind === 'write' && outcome !== 'refused';

@@ -1,9 +1,7 @@
 /** The connections of one `ClusterClient`: the one that takes its calls, and those that it has left. */
 
-import { setMaxListeners } from 'node:events';
-import { delaysOf } from '../../base/progress/timeouts.js';
+import { awaitingNode } from '../../base/host/client-host.js';
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
-import { unlessExplicit } from '../../base/system/process-timeouts.js';
 import { TOOL_NAME } from '../../contracts/faults/tool-commands.js';
 import type { NodeAddress } from '../api/backend.js';
 import { unanswered } from '../api/client-error.js';
@@ -29,8 +27,8 @@ export class ClientConnections {
   private readonly closing = new AbortController();
 
   constructor(private readonly options: ClusterClientOptions) {
-    // Calls that start at the same time may all connect. Node.js would warn of more than ten listeners.
-    setMaxListeners(0, this.closing.signal);
+    // Calls that start at the same time may all connect.
+    options.host.allowManyListeners(this.closing.signal);
   }
 
   /** It is aborted by `close`. */
@@ -88,7 +86,7 @@ export class ClientConnections {
     if (!connection.isIdleFor(SILENT_MS_MAX) || connection.isInTransaction || attempt.left.length === 1)
       return true;
     const probeMs = Math.min(PROBE_MS_MAX, attempt.remainingMs());
-    const excuses = unlessExplicit(delaysOf(connection.address.id));
+    const excuses = awaitingNode(connection.host, connection.address.id);
     const reply = await connection.call(['PING', TOOL_NAME], probeMs, excuses).catch(unanswered);
     if (reply !== null && clusterError(reply, connection.address) === null) return true;
     this.retire(connection);

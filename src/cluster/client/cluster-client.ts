@@ -4,6 +4,8 @@
  * Commands take effect in the order of the calls: see `call-order.ts`.
  */
 
+import type { ClientHost } from '../../base/host/client-host.js';
+import { settlesWithin } from '../../base/host/waiting.js';
 import { blockingMsOf } from '../../base/resp/blocking-time.js';
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../base/resp/reply.js';
 import { shardOfKey } from '../../contracts/shards/slots.js';
@@ -22,7 +24,7 @@ import { type ApplicationNode, findApplicationNode } from './application-node.js
 import { callOf, firstKeyOf } from './call-kinds.js';
 import { Call, CallOrder } from './call-order.js';
 import { ClientConnections } from './client-connections.js';
-import { Attempt, type ClusterClientOptions, databaseOf, resultOf, settlesWithin } from './failover.js';
+import { Attempt, type ClusterClientOptions, databaseOf, resultOf } from './failover.js';
 import { followCommand } from './follow-command.js';
 import { IdentifiedWrites, LostWrite } from './identified-writes.js';
 import type { NodeConnection } from './node-connection.js';
@@ -51,19 +53,22 @@ interface Request extends CallOptions {
 export class ClusterClient {
   /** Null: calls are not watched. */
   watcher: CallWatcher | null = null;
+  private readonly host: ClientHost;
   private readonly connections: ClientConnections;
   private readonly writes: IdentifiedWrites;
-  private readonly order = new CallOrder();
+  private readonly order: CallOrder;
   private readonly quorum: QuorumCheck;
   private searchedMs = Number.NEGATIVE_INFINITY;
 
   /** Connects on the first command. */
   constructor(private readonly options: ClusterClientOptions) {
+    this.host = options.host;
+    this.order = new CallOrder(options.host);
     this.connections = new ClientConnections(options);
     this.quorum = new QuorumCheck(options);
     this.writes = new IdentifiedWrites(
-      options.members,
-      (nodes, timeoutMs) => this.connections.open(new Attempt(options.members, timeoutMs), nodes),
+      options,
+      (nodes, timeoutMs) => this.connections.open(new Attempt({ ...options, timeoutMs }), nodes),
       this.connections.closed,
     );
   }
@@ -83,7 +88,7 @@ export class ClusterClient {
   ): Promise<Reply> {
     if (isBound && this.connectedTo === null) throw connectionGone();
     if (!isBound && isScriptKill(commandArguments) && (await this.options.killScripts?.())) return OK;
-    const attempt = new Attempt(this.options.members, this.options.timeoutMs);
+    const attempt = new Attempt(this.options);
     const joined =
       !isBound && this.needsSearch(commandArguments) ? await this.joinApplication(attempt) : null;
     const request = { command: commandArguments, attempt, isBound, transaction };
@@ -99,7 +104,7 @@ export class ClusterClient {
   /** Runs a write that has a connection of its own, after all earlier calls and before all later ones. */
   alone<Result>(write: () => Promise<Result>): Promise<Result> {
     return this.inOrder(new Call('alone', () => null), async (call) => {
-      const attempt = new Attempt(this.options.members, this.options.timeoutMs);
+      const attempt = new Attempt(this.options);
       do await this.awaitTurn(call, attempt);
       while (!this.order.start(call));
       return write();
@@ -141,14 +146,14 @@ export class ClusterClient {
       this.clearSettingsFor(request);
       const isJoined = joined !== null && joined === this.connections.usable(attempt);
       const connection = isJoined ? joined : await this.connections.connect(attempt, false);
-      const askedAt = performance.now();
+      const askedAt = this.host.nowMs();
       const outcome = await this.tryNode(request, call, connection);
       if (outcome !== undefined && !(outcome instanceof ClientError)) return outcome;
       if (outcome !== undefined && outcome.code !== 'OVERLOADED')
         attempt.refused(
           connection.address,
           outcome,
-          outcome instanceof LostWrite ? 0 : performance.now() - askedAt,
+          outcome instanceof LostWrite ? 0 : this.host.nowMs() - askedAt,
         );
       // The calls that come back together pause together.
       const pause = outcome?.code === 'OVERLOADED' ? attempt.backOff(outcome) : null;
@@ -173,7 +178,8 @@ export class ClusterClient {
     if (call.kind !== 'read') return sent;
     // Once the client has moved on, the reads behind the first need not wait as long again.
     const hedgeMs = this.connections.current === connection ? READ_HEDGE_MS : 0;
-    return firstAnswer(sent, hedgeMs, () => this.askOther(connection, command, attempt));
+    if (await settlesWithin(this.host, sent, hedgeMs)) return sent;
+    return firstAnswer(sent, this.askOther(connection, command, attempt));
   }
 
   /** The command leaves before this returns. */
@@ -216,7 +222,7 @@ export class ClusterClient {
     const turn = this.order.turn(call);
     const mustWait = call.state !== 'sending';
     // Only such a call waits for later ones, which have later deadlines.
-    while (hasReturned && !(await settlesWithin(turn, attempt.remainingMs()))) {
+    while (hasReturned && !(await settlesWithin(this.host, turn, attempt.remainingMs()))) {
       if (attempt.isOver) throw attempt.refusal ?? waitedTooLong();
     }
     const mayBeSent = await turn;
@@ -226,23 +232,23 @@ export class ClusterClient {
 
   private needsSearch(command: readonly BinaryString[]): boolean {
     if (this.options.joinsApplication !== true) return false;
-    const isRecent = this.connectedTo !== null && performance.now() - this.searchedMs < SEARCH_PAUSE_MS;
+    const isRecent = this.connectedTo !== null && this.host.nowMs() - this.searchedMs < SEARCH_PAUSE_MS;
     return isAboutClients(command) || (isBetterNearClients(command) && !isRecent);
   }
 
   /** Null if any node will do. */
   private async findApplication(attempt: Attempt): Promise<ApplicationNode | null> {
-    const { cluster, entrances, members, password } = this.options;
+    const { cluster, entrances, host, members, password } = this.options;
     if (entrances === undefined || cluster === undefined || members().length === 1) return null;
     const timeoutMs = Math.min(Math.ceil(attempt.remainingMs() * SEARCH_SHARE), SEARCH_MS_MAX);
-    const options = { cluster: cluster(), password, timeoutMs, signal: this.connections.closed };
+    const options = { cluster: cluster(), host, password, timeoutMs, signal: this.connections.closed };
     return findApplicationNode(await entrances(timeoutMs), options);
   }
 
   /** Moves the connection to the node of the application, where later commands use it too. Null if any node will do. */
   private async joinApplication(attempt: Attempt): Promise<NodeConnection | null> {
     const found = await this.findApplication(attempt);
-    this.searchedMs = performance.now();
+    this.searchedMs = this.host.nowMs();
     if (found === null) return null;
     found.reservation?.close();
     const present = this.connections.usable(attempt);
@@ -267,7 +273,7 @@ export class ClusterClient {
 
   /** See `Keys.follow`. */
   async follow(command: readonly BinaryString[], onReply: (reply: Reply) => void): Promise<Following> {
-    const attempt = new Attempt(this.options.members, this.options.timeoutMs);
+    const attempt = new Attempt(this.options);
     const found = this.needsSearch(command) ? await this.findApplication(attempt) : null;
     const release = (): void => found?.reservation?.close();
     try {
@@ -362,17 +368,11 @@ function answered(error: ClientError): boolean {
   return error.code !== 'TIMEOUT' && error.code !== 'UNKNOWN_OUTCOME';
 }
 
-/**
- * The result of `first`, or, if that takes longer than `hedgeMs`, the first answer of `first` or
- * `askSecond`. If both fail, the error of `first`. Neither promise may reject.
- */
-async function firstAnswer<Answer>(
+/** The answer that comes first. If both fail, the error of `first`. Neither promise may reject. */
+function firstAnswer<Answer>(
   first: Promise<Answer | ClientError>,
-  hedgeMs: number,
-  askSecond: () => Promise<Answer | ClientError>,
+  second: Promise<Answer | ClientError>,
 ): Promise<Answer | ClientError> {
-  if (await settlesWithin(first, hedgeMs)) return first;
-  const second = askSecond();
   return new Promise((resolve) => {
     let failures = 0;
     const take = (outcome: Answer | ClientError): void => {

@@ -1,5 +1,6 @@
 /** The counters of the nodes of a cluster, read from their `INFO`. */
 
+import type { ClientHost } from '../../base/host/client-host.js';
 import { VerbatimReply } from '../../base/resp/reply.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
@@ -15,8 +16,12 @@ const COUNTERS_TIMEOUT_MS = 5000;
 export class ClusterCounters implements CountersReader {
   private constructor(private readonly connections: readonly NodeConnection[]) {}
 
-  static async open(members: readonly NodeAddress[], password: string | null): Promise<ClusterCounters> {
-    const options = { password, timeoutMs: COUNTERS_TIMEOUT_MS };
+  static async open(
+    host: ClientHost,
+    members: readonly NodeAddress[],
+    password: string | null,
+  ): Promise<ClusterCounters> {
+    const options = { host, password, timeoutMs: COUNTERS_TIMEOUT_MS };
     const attempts = members.map((member) => connectToNode(member, options));
     try {
       return new ClusterCounters(await Promise.all(attempts));

@@ -3,7 +3,8 @@
  */
 
 import { errorMessage } from '../../base/errors/user-error.js';
-import { remainingMsOf } from '../../base/system/process-timeouts.js';
+import { remainingMsOf } from '../../base/host/client-host.js';
+import type { Cancel } from '../../base/host/scheduler.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import { type ConnectOptions, connectToNode } from './connect-to-node.js';
@@ -39,26 +40,28 @@ class ConnectionRace {
   private started = 0;
   private readonly won = new AbortController();
   private readonly errors: unknown[] = [];
-  private timer: NodeJS.Timeout | undefined;
-  private readonly sinceMs: number = performance.now();
+  private cancelNext: Cancel | undefined;
+  private readonly sinceMs: number;
 
   constructor(
     private readonly addresses: readonly NodeAddress[],
     private readonly options: ConnectOptions,
     private readonly resolve: (connection: NodeConnection) => void,
     private readonly reject: (error: unknown) => void,
-  ) {}
+  ) {
+    this.sinceMs = options.host.nowMs();
+  }
 
   startNext(): void {
-    clearTimeout(this.timer);
+    this.cancelNext?.();
     const address = this.addresses[this.started];
     if (address === undefined) {
       if (this.errors.length === this.addresses.length) this.reject(summary(this.errors));
       return;
     }
     this.started += 1;
-    this.timer = setTimeout(() => this.startNext(), STAGGER_MS);
-    const timeoutMs = remainingMsOf(this.sinceMs, this.options.timeoutMs);
+    this.cancelNext = this.options.host.after(STAGGER_MS, () => this.startNext());
+    const timeoutMs = remainingMsOf(this.options.host, this.sinceMs, this.options.timeoutMs);
     connectToNode(address, { ...this.options, timeoutMs, signal: this.won.signal }).then(
       (connection) => this.finish(connection),
       (error: unknown) => this.fail(error),
@@ -66,13 +69,13 @@ class ConnectionRace {
   }
 
   cancel(): void {
-    clearTimeout(this.timer);
+    this.cancelNext?.();
     this.won.abort();
     this.reject(new ClientError('UNREACHABLE', 'the attempt to connect was cancelled', 'try again'));
   }
 
   private finish(connection: NodeConnection): void {
-    clearTimeout(this.timer);
+    this.cancelNext?.();
     // Two handshakes may complete in the same turn.
     if (this.won.signal.aborted) connection.close();
     this.won.abort();

@@ -3,9 +3,8 @@
  * right node, under one deadline.
  */
 
-import { delaysOf } from '../../base/progress/timeouts.js';
+import { awaitingNode, remainingMsOf } from '../../base/host/client-host.js';
 import { type BinaryString, ErrorReply } from '../../base/resp/reply.js';
-import { remainingMsOf, unlessExplicit } from '../../base/system/process-timeouts.js';
 import { toReadable } from '../../base/text/printable.js';
 import { TOOL_NAME } from '../../contracts/faults/tool-commands.js';
 import type { EngineName } from '../../contracts/report/engines.js';
@@ -15,7 +14,7 @@ import type { NodeAddress } from '../api/backend.js';
 import { ClientError, type ClientErrorCode } from '../api/client-error.js';
 import { IdSupport } from './id-support.js';
 import { describeAddress } from './node-address.js';
-import { type ConnectionHandlers, NodeConnection } from './node-connection.js';
+import { type ConnectionHandlers, NodeConnection, type OpenOptions } from './node-connection.js';
 import { memberReport, nodeReport } from './node-report.js';
 import { clusterError } from './translate-errors.js';
 
@@ -27,11 +26,9 @@ export interface ClusterIdentity {
 
 const NOT_A_STATUS: readonly ClientErrorCode[] = ['PROTOCOL', 'NOT_SUPPORTED'];
 
-export interface ConnectOptions {
+export interface ConnectOptions extends OpenOptions {
   /** One char per byte, as it is sent; null: no password. */
   readonly password: string | null;
-  /** For the connection and the handshake together. */
-  readonly timeoutMs: number;
   /** Reads on this connection may be answered from the node's own state, without the leader. */
   readonly stale?: boolean;
   /** Refuse any other program: the port of a node that is down may belong to another cluster by now. */
@@ -48,8 +45,6 @@ export interface ConnectOptions {
   readonly isVisible?: boolean;
   /** Commands that end the handshake. */
   readonly setup?: readonly (readonly BinaryString[])[] | undefined;
-  /** Cancels the attempt. Has no effect once the connection is open. */
-  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -61,13 +56,13 @@ export async function connectToNode(
   options: ConnectOptions,
   handlers: ConnectionHandlers = {},
 ): Promise<NodeConnection> {
-  const sinceMs = performance.now();
-  const { signal, timeoutMs } = options;
-  const connection = await NodeConnection.open(address, timeoutMs, handlers, signal);
+  const { host, signal, timeoutMs } = options;
+  const sinceMs = host.nowMs();
+  const connection = await NodeConnection.open(address, options, handlers);
   const giveUp = (): void => connection.close();
   signal?.addEventListener('abort', giveUp);
   try {
-    const remainingMs = remainingMsOf(sinceMs, timeoutMs);
+    const remainingMs = remainingMsOf(host, sinceMs, timeoutMs);
     const checks = [
       ...greetings(options).map((greeting) => greet(connection, greeting, remainingMs)),
       ...(options.cluster === undefined ? [] : [checkMember(connection, options.cluster, remainingMs)]),
@@ -101,7 +96,7 @@ async function checkMember(
     if (error instanceof ClientError && NOT_A_STATUS.includes(error.code)) return null;
     throw beforeFirstCommand(error);
   });
-  if (report?.engine === 'raft') connection.ids = new IdSupport(report);
+  if (report?.engine === 'raft') connection.ids = new IdSupport(connection.host, report);
   if (report !== null) return;
   throw new ClientError(
     'UNREACHABLE',
@@ -115,7 +110,7 @@ export async function checkIds(connection: NodeConnection, timeoutMs: number): P
   const report = await nodeReport(connection, 'raft', timeoutMs).catch((error: unknown) => {
     throw beforeFirstCommand(error);
   });
-  connection.ids = new IdSupport(report);
+  connection.ids = new IdSupport(connection.host, report);
 }
 
 /** The caller's command was not sent yet, so another node may be tried. */
@@ -144,7 +139,7 @@ async function greet(
   hint = 'another program may be using the port: run `conclave doctor`',
 ): Promise<void> {
   // A node answers these by itself.
-  const excuses = unlessExplicit(delaysOf(connection.address.id));
+  const excuses = awaitingNode(connection.host, connection.address.id);
   const reply = await connection.call(greeting, timeoutMs, excuses).catch((error: unknown) => {
     throw beforeFirstCommand(error);
   });

@@ -2,6 +2,7 @@
  * Merges the events of several nodes into one stream ordered by time. Each event is held back briefly, so
  * that an earlier event of another node can still go first. Events of one node always keep their order.
  */
+import type { Cancel, Scheduler } from '../../base/host/scheduler.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 
 /** How long an event is held back: longer than a turn of a busy node, too short for a person to notice. */
@@ -17,27 +18,30 @@ interface HeldEvent {
 export class EventMerge {
   private held: HeldEvent[] = [];
   private readonly lastOrderTime = new Map<string, number>();
-  private timer: NodeJS.Timeout | undefined;
+  private cancelTimer: Cancel | undefined;
 
-  constructor(private readonly emit: (event: ClusterEvent) => void) {}
+  constructor(
+    private readonly scheduler: Scheduler,
+    private readonly emit: (event: ClusterEvent) => void,
+  ) {}
 
   /** Events of one node must be added in sequence. */
   add(event: ClusterEvent): void {
     const orderTime = Math.max(event.time, this.lastOrderTime.get(event.node) ?? Number.NEGATIVE_INFINITY);
     this.lastOrderTime.set(event.node, orderTime);
-    this.held.push({ event, orderTime, arrivedAt: performance.now() });
-    this.timer ??= setTimeout(() => this.release(), WINDOW_MS);
+    this.held.push({ event, orderTime, arrivedAt: this.scheduler.nowMs() });
+    this.cancelTimer ??= this.scheduler.after(WINDOW_MS, () => this.release());
   }
 
   /** Discards the events that are held back. */
   close(): void {
-    clearTimeout(this.timer);
+    this.cancelTimer?.();
     this.held = [];
   }
 
   private release(): void {
-    this.timer = undefined;
-    const arrivedBefore = performance.now() - WINDOW_MS + 1;
+    this.cancelTimer = undefined;
+    const arrivedBefore = this.scheduler.nowMs() - WINDOW_MS + 1;
     const newestDue = this.held.reduce(
       (newest, held) => (held.arrivedAt <= arrivedBefore ? Math.max(newest, held.orderTime) : newest),
       Number.NEGATIVE_INFINITY,
@@ -45,7 +49,7 @@ export class EventMerge {
     // Events earlier than a due event are released with it; otherwise they would appear out of order.
     const due = this.held.filter((held) => held.orderTime <= newestDue).sort(byTime);
     this.held = this.held.filter((held) => held.orderTime > newestDue);
-    if (this.held.length > 0) this.timer = setTimeout(() => this.release(), WINDOW_MS);
+    if (this.held.length > 0) this.cancelTimer = this.scheduler.after(WINDOW_MS, () => this.release());
     for (const { event } of due) this.emit(event);
   }
 }

@@ -3,8 +3,9 @@
  * commands that must not run twice. Calls of locks are safe to repeat and a watch resumes, so those two choose nodes more freely.
  */
 
+import { type ClientHost, remainingMsOf } from '../../base/host/client-host.js';
+import { pause } from '../../base/host/waiting.js';
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
-import { remainingMsOf } from '../../base/system/process-timeouts.js';
 import type { Consistency } from '../../contracts/report/engines.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
@@ -22,6 +23,7 @@ const RETRY_TIME_FACTOR = 1.25;
 
 export interface ClusterClientOptions
   extends Pick<KeysOptions, 'database' | 'isProbe' | 'joinsApplication' | 'settings'> {
+  readonly host: ClientHost;
   /** The members at this moment, in the order in which they are tried. Called whenever another node is needed. */
   readonly members: () => readonly NodeAddress[];
   /** `joinsApplication` needs this, and `cluster`. */
@@ -46,8 +48,9 @@ export interface ClusterClientOptions
 
 /** What every new connection of a client sends first. */
 export function handshakeOf(options: ClusterClientOptions): Omit<ConnectOptions, 'timeoutMs'> {
-  const { cluster, password, runsRaft, sharding } = options;
+  const { cluster, host, password, runsRaft, sharding } = options;
   return {
+    host,
     password,
     cluster: cluster?.(),
     runsRaft,
@@ -76,17 +79,17 @@ export class Attempt {
   private readonly refusing = new Set<string>();
   /** A node that may be paused; null: none. */
   private silent: string | null = null;
-  readonly calledMs: number = performance.now();
-  private sinceMs = this.calledMs;
+  readonly calledMs: number;
+  private sinceMs: number;
 
-  constructor(
-    private readonly members: () => readonly NodeAddress[],
-    private readonly timeoutMs: number,
-  ) {}
+  constructor(private readonly options: Pick<ClusterClientOptions, 'host' | 'members' | 'timeoutMs'>) {
+    this.calledMs = options.host.nowMs();
+    this.sinceMs = this.calledMs;
+  }
 
   /** The present members that have not refused yet. */
   get left(): readonly NodeAddress[] {
-    const left = this.members().filter((member) => this.mayAsk(member));
+    const left = this.options.members().filter((member) => this.mayAsk(member));
     const isSilent = ({ id }: NodeAddress): boolean => id === this.silent;
     return [...left.filter((member) => !isSilent(member)), ...left.filter(isSilent)];
   }
@@ -106,7 +109,7 @@ export class Attempt {
 
   /** At least 1. */
   remainingMs(): number {
-    return remainingMsOf(this.sinceMs, this.timeoutMs);
+    return remainingMsOf(this.options.host, this.sinceMs, this.options.timeoutMs);
   }
 
   get isOver(): boolean {
@@ -117,7 +120,7 @@ export class Attempt {
   async backOff(error: ClientError): Promise<void> {
     this.refusal = error;
     if (this.remainingMs() <= 2 * OVERLOADED_PAUSE_MS) throw error;
-    await new Promise((resolve) => setTimeout(resolve, OVERLOADED_PAUSE_MS));
+    await pause(this.options.host, OVERLOADED_PAUSE_MS);
     // On a busy machine the pause may end too late for another answer.
     if (this.remainingMs() < OVERLOADED_PAUSE_MS) throw error;
   }
@@ -132,16 +135,6 @@ export class Attempt {
     const hasTime = this.remainingMs() > tookMs * RETRY_TIME_FACTOR;
     if (!isWorthIt || !hasTime || this.left.length === 0) throw this.refusal;
   }
-}
-
-export function settlesWithin(promise: Promise<unknown>, ms: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(() => resolve(false), ms);
-    void promise.then(() => {
-      clearTimeout(timer);
-      resolve(true);
-    });
-  });
 }
 
 /** The answer to the command itself, or the error if the cluster could not run it. */

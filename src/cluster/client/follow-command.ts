@@ -1,8 +1,8 @@
 /** Commands whose answers never end: SUBSCRIBE, its other forms, and MONITOR. */
 
 import { UserError } from '../../base/errors/user-error.js';
+import { replyTimeout } from '../../base/host/client-host.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
-import { replyTimeout } from '../../base/system/process-timeouts.js';
 import { toReadable } from '../../base/text/printable.js';
 import { ClientError } from '../api/client-error.js';
 import type { Following } from '../api/keys.js';
@@ -29,7 +29,7 @@ export function followCommand(
         `${describeAddress(address)} did not confirm ${command[0]}`,
         'see `conclave status`',
       );
-    const timer = replyTimeout(timeoutMs, () => fail(unanswered()));
+    const timer = replyTimeout(connection.host, timeoutMs, () => fail(unanswered()));
     const ended = new Promise<void>((end) => {
       const closed = (): void => {
         timer.cancel();

@@ -1,7 +1,8 @@
 /** The commands that applications send to any node of a cluster, in the order in which their reports arrive. */
 
+import type { ClientHost } from '../../base/host/client-host.js';
+import { pause } from '../../base/host/waiting.js';
 import type { ErrorReply, Reply } from '../../base/resp/reply.js';
-import { pause } from '../../base/system/poll.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import type { EventStream, FollowedCommands } from '../api/observer.js';
@@ -14,6 +15,7 @@ const ANSWER_TIMEOUT_MS = 1000;
 const RECONNECT_PAUSE_MS = 100;
 
 interface Access {
+  readonly host: ClientHost;
   readonly members: readonly NodeAddress[];
   /** One char per byte; null: no password. */
   readonly password: string | null;
@@ -89,14 +91,14 @@ export class ClusterCommands implements EventStream {
           ? `${id} does not answer. Its commands are shown when it does.`
           : `${id} does not report its commands. If it runs an earlier release, run: conclave upgrade`,
       );
-      await pause(refusal === null ? RECONNECT_PAUSE_MS : ANSWER_TIMEOUT_MS, signal);
+      await pause(access.host, refusal === null ? RECONNECT_PAUSE_MS : ANSWER_TIMEOUT_MS, signal);
     }
   }
 
   /** One connection, from its opening to its end. Returns the error of a node that refuses. */
   private followOnce(
     member: NodeAddress,
-    { cluster, password }: Access,
+    { cluster, host, password }: Access,
     signal: AbortSignal,
     began: () => void,
   ): Promise<ErrorReply | null> {
@@ -106,7 +108,7 @@ export class ClusterCommands implements EventStream {
       if (seen !== null) onSeen(seen);
     };
     const rate = perSecondMax === undefined ? [] : [String(perSecondMax)];
-    const options = { cluster, password, signal, timeoutMs: ANSWER_TIMEOUT_MS };
+    const options = { cluster, host, password, signal, timeoutMs: ANSWER_TIMEOUT_MS };
     return followFeed(member, options, ['TRACE', 'COMMANDS', ...rate], push, began);
   }
 }

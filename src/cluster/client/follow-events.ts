@@ -1,5 +1,6 @@
 /** The events of a whole cluster, reported by all its nodes, as one stream ordered by time. */
 
+import type { ClientHost } from '../../base/host/client-host.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { NodeAddress } from '../api/backend.js';
@@ -10,6 +11,7 @@ import { EventMerge, mergeRecent } from './event-merge.js';
 import { NodeEvents, rememberedEvents } from './node-events.js';
 
 export interface FollowOptions extends Omit<FollowedEvents, 'nodes'> {
+  readonly host: ClientHost;
   readonly members: readonly NodeAddress[];
   /** One char per byte; null: no password. */
   readonly password: string | null;
@@ -28,7 +30,7 @@ export class ClusterEvents implements EventStream {
   private readonly waiting: ClusterEvent[] = [];
 
   constructor(private readonly options: FollowOptions) {
-    this.merge = new EventMerge(options.onEvent);
+    this.merge = new EventMerge(options.host, options.onEvent);
     this.ended = new Promise((resolve, reject) => {
       this.end = (error) => {
         for (const node of this.nodes.values()) node.close();
@@ -58,11 +60,18 @@ export class ClusterEvents implements EventStream {
 
   /** `recentCount`: null for a node that has just joined, all of whose events are new. */
   private follow(member: NodeAddress, recentCount: number | null): void {
-    const { cluster, password, shard } = this.options;
+    const { cluster, host, password, shard } = this.options;
     const options =
       recentCount === null
-        ? { password, cluster, shard, recentCount: Number.POSITIVE_INFINITY, recentWithoutSamples: true }
-        : { password, cluster, shard, recentCount };
+        ? {
+            host,
+            password,
+            cluster,
+            shard,
+            recentCount: Number.POSITIVE_INFINITY,
+            recentWithoutSamples: true,
+          }
+        : { host, password, cluster, shard, recentCount };
     const event = (one: ClusterEvent): void => {
       if (this.awaited.size === 0) this.merge.add(one);
       else this.waiting.push(one);
@@ -93,6 +102,7 @@ export class ClusterEvents implements EventStream {
  * answers.
  */
 export async function recentEvents(options: {
+  readonly host: ClientHost;
   readonly members: readonly NodeAddress[];
   readonly password: string | null;
   readonly cluster?: ClusterIdentity;

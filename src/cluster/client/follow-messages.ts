@@ -1,7 +1,8 @@
 /** The messages that the nodes of a cluster send each other, for as long as they are watched, through restarts of nodes. */
 
+import type { ClientHost } from '../../base/host/client-host.js';
+import { pause } from '../../base/host/waiting.js';
 import type { Reply } from '../../base/resp/reply.js';
-import { pause } from '../../base/system/poll.js';
 import type { EngineName } from '../../contracts/report/engines.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { SentMessage } from '../../contracts/trace/peer-message.js';
@@ -15,6 +16,7 @@ const SUBSCRIBE_TIMEOUT_MS = 1000;
 const RECONNECT_PAUSE_MS = 250;
 
 export interface MessageOptions {
+  readonly host: ClientHost;
   readonly members: readonly NodeAddress[];
   /** One char per byte; null: none. */
   readonly password: string | null;
@@ -44,12 +46,12 @@ async function followNode(
     const message = parseMessage(items[1]);
     if (message !== null && !signal.aborted) onMessage(message);
   };
-  const { password, shard } = options;
-  const connecting = { password, cluster: options, shard, timeoutMs: SUBSCRIBE_TIMEOUT_MS, signal };
+  const { host, password, shard } = options;
+  const connecting = { host, password, cluster: options, shard, timeoutMs: SUBSCRIBE_TIMEOUT_MS, signal };
   while (!signal.aborted) {
     // A node that is down, or of an older version, has no messages to show.
     await followFeed(member, connecting, ['TRACE', 'MESSAGES'], push).catch(unanswered);
     // Aborting ends the pause early.
-    await pause(RECONNECT_PAUSE_MS, signal);
+    await pause(host, RECONNECT_PAUSE_MS, signal);
   }
 }

@@ -1,5 +1,6 @@
 /** The individual steps of commands, reported for a short while by all reachable nodes of a cluster. */
 
+import type { ClientHost } from '../../base/host/client-host.js';
 import { ErrorReply, type Reply } from '../../base/resp/reply.js';
 import type { EngineName } from '../../contracts/report/engines.js';
 import type { NodeReport } from '../../contracts/report/node-report.js';
@@ -13,6 +14,7 @@ import { memberReport } from './node-report.js';
 import { parseStep } from './parse-event.js';
 
 export interface StepOptions {
+  readonly host: ClientHost;
   /** The first nodes to contact; they report the others. */
   readonly members: readonly NodeAddress[];
   /** One char per byte; null: no password. */
@@ -74,7 +76,7 @@ export class StepStream {
   }
 
   private async follow(member: NodeAddress, options: StepOptions): Promise<void> {
-    const { password, stepsMax = STEPS_MAX, timeoutMs } = options;
+    const { host, password, stepsMax = STEPS_MAX, timeoutMs } = options;
     const push = (items: readonly Reply[]): void => {
       const step = parseStep(items[1]);
       if (step === null) return;
@@ -85,7 +87,7 @@ export class StepStream {
       if (!this.isClosed && this.connections.has(member.id)) this.cutOff.add(member.id);
     };
     try {
-      const connection = await connectToNode(member, { password, timeoutMs }, { push, closed });
+      const connection = await connectToNode(member, { host, password, timeoutMs }, { push, closed });
       this.connections.set(member.id, connection);
       const report = await memberReport(connection, options, timeoutMs);
       const reply = report === null ? null : await connection.call(['TRACE', 'FOLLOW'], timeoutMs);

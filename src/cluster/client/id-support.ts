@@ -2,6 +2,7 @@
  * What a node has last said about the ids of writes. A client asks again from time to time, because an upgrade may bring receipts while it is
  * connected, and because its numbers must keep pace with those of other clients.
  */
+import type { Scheduler } from '../../base/host/scheduler.js';
 import { NUMBERS_PER_MILLISECOND, WRITE_IDS_VERSION } from '../../contracts/versions/write-ids.js';
 
 /** Far less than the life of a receipt, so no number is that of a write which the cluster has forgotten. */
@@ -17,23 +18,28 @@ interface IdReport {
 export class IdSupport {
   readonly takesIds: boolean;
   private readonly numberMin: number;
-  private readonly heardMs = performance.now();
-  private askedMs = this.heardMs;
+  private readonly heardMs: number;
+  private askedMs: number;
 
-  constructor({ clusterVersion, writeNumberMin }: IdReport) {
+  constructor(
+    private readonly clock: Scheduler,
+    { clusterVersion, writeNumberMin }: IdReport,
+  ) {
+    this.heardMs = clock.nowMs();
+    this.askedMs = this.heardMs;
     this.takesIds = clusterVersion >= WRITE_IDS_VERSION;
     // Nodes of 0.11.0 name no number, and their other clients go by their own clocks.
-    this.numberMin = writeNumberMin ?? Date.now() * NUMBERS_PER_MILLISECOND;
+    this.numberMin = writeNumberMin ?? clock.wallMs() * NUMBERS_PER_MILLISECOND;
   }
 
   /** It never depends on this process's wall clock, which may be wrong and would then raise the horizon for everyone. */
   get nextNumberMin(): number {
-    return this.numberMin + Math.floor((performance.now() - this.heardMs) * NUMBERS_PER_MILLISECOND);
+    return this.numberMin + Math.floor((this.clock.nowMs() - this.heardMs) * NUMBERS_PER_MILLISECOND);
   }
 
   /** True once for each time that the node should be asked again. */
   takeDue(): boolean {
-    const nowMs = performance.now();
+    const nowMs = this.clock.nowMs();
     if (nowMs - this.askedMs < (this.takesIds ? FRESH_MS : FRESH_MS_WITHOUT_IDS)) return false;
     this.askedMs = nowMs;
     return true;

@@ -2,20 +2,20 @@
  * Gives writes an id, so that another node can say what became of one whose own node was lost, hangs or has lost its majority. The write
  * itself is never sent twice under one id: the inquiry either finds its reply, or makes sure that it never happens.
  */
-import { randomInt } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
+
+import { replyTimeout } from '../../base/host/client-host.js';
+import { pause, settlesWithin } from '../../base/host/waiting.js';
 import { blockingMsOf } from '../../base/resp/blocking-time.js';
 import { describedCommand } from '../../base/resp/catalog/catalog.js';
 import { REQUEST_ARGUMENTS_MAX } from '../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
-import { replyTimeout } from '../../base/system/process-timeouts.js';
 import { ID_WORDS, NEVER_DONE, NUMBER_TOO_LOW, ONCE, OUTCOME } from '../../contracts/versions/write-ids.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError, unanswered } from '../api/client-error.js';
 import { nameOf } from '../api/connection-commands.js';
 import type { CallWatcher } from '../api/keys.js';
 import { checkIds } from './connect-to-node.js';
-import { type Attempt, settlesWithin } from './failover.js';
+import type { Attempt, ClusterClientOptions } from './failover.js';
 import { describeAddress } from './node-address.js';
 import type { NodeConnection } from './node-connection.js';
 import { clusterError } from './translate-errors.js';
@@ -26,7 +26,8 @@ type Result = Reply | ClientError;
 /** After this long without a reply, a node has as long again to show on a new connection that it still runs. */
 const SILENT_MS = 500;
 const INQUIRY_PAUSE_MS = 50;
-const SENDERS = 2 ** 48 - 1;
+const SENDER_BYTES = 6;
+const SENDER_MAX = 2 ** 48 - 2;
 const PREPARE_MS_MAX = 200;
 
 /** Connects to one of `nodes`, with the settings of the client. Rejects with `ClientError`. */
@@ -56,7 +57,7 @@ export class LostWrite extends ClientError {
 }
 
 export class IdentifiedWrites {
-  private readonly sender = randomInt(1, SENDERS);
+  private readonly sender: number;
   private lastNumber = 0;
   /** In rising order. */
   private readonly open = new Map<number, { readonly connection: NodeConnection; doubt(): void }>();
@@ -67,18 +68,24 @@ export class IdentifiedWrites {
   private sharers = 0;
 
   constructor(
-    private readonly members: () => readonly NodeAddress[],
+    private readonly options: Pick<ClusterClientOptions, 'host' | 'members'>,
     private readonly connect: Connect,
     private readonly closed: AbortSignal,
-  ) {}
+  ) {
+    this.sender = 1 + (options.host.randomBytes(SENDER_BYTES).readUIntBE(0, SENDER_BYTES) % SENDER_MAX);
+  }
 
   /** Call this before a write or a transaction. It asks the node about ids if that is due, but does not wait for one that is slow. */
   async prepare(connection: NodeConnection, attempt: Attempt): Promise<void> {
-    if (connection.isInTransaction || connection.ids?.takeDue() !== true || this.members().length === 1)
+    if (
+      connection.isInTransaction ||
+      connection.ids?.takeDue() !== true ||
+      this.options.members().length === 1
+    )
       return;
     const checked = checkIds(connection, attempt.remainingMs()).catch(unanswered);
     await new Promise<void>((resolve) => {
-      const limit = replyTimeout(PREPARE_MS_MAX, resolve);
+      const limit = replyTimeout(connection.host, PREPARE_MS_MAX, resolve);
       void checked.then(limit.cancel).then(resolve);
     });
   }
@@ -135,7 +142,7 @@ export class IdentifiedWrites {
       isBound || connection.isInTransaction
         ? transaction !== undefined && nameOf(command) === 'EXEC'
         : describedCommand(command[0] ?? '')?.kind === 'write';
-    return isWrite && blockingMsOf(command) === 0 && this.members().length > 1;
+    return isWrite && blockingMsOf(command) === 0 && this.options.members().length > 1;
   }
 
   private withId(verb: string, number: number, command: Words): Words {
@@ -160,7 +167,7 @@ export class IdentifiedWrites {
 
   /** True as soon as the node seems to hang, or does not know the outcome. */
   private async isInDoubt({ connection }: Write, sent: Promise<Result>): Promise<boolean> {
-    while (!(await settlesWithin(sent, SILENT_MS))) {
+    while (!(await settlesWithin(connection.host, sent, SILENT_MS))) {
       if (!(await Promise.race([sent.then(() => true), this.isRunning(connection)]))) return true;
     }
     return isUnknown(await sent);
@@ -183,7 +190,7 @@ export class IdentifiedWrites {
   /** Asks until there is an answer. Undefined if there is none in time. */
   private async inquire(write: Write, number: number): Promise<Result | undefined> {
     const { attempt, command, connection } = write;
-    const others = this.members().filter(({ id }) => id !== connection.address.id);
+    const others = this.options.members().filter(({ id }) => id !== connection.address.id);
     for (let turn = 0; this.open.has(number) && !this.closed.aborted; turn += 1) {
       const first = turn % others.length;
       const nodes = [...others.slice(first), ...others.slice(0, first)];
@@ -197,7 +204,7 @@ export class IdentifiedWrites {
         return clusterError(outcome, connection.address) ?? outcome;
       }
       if (isFinal(reply) || attempt.remainingMs() <= 2 * INQUIRY_PAUSE_MS) return undefined;
-      await sleep(INQUIRY_PAUSE_MS);
+      await pause(connection.host, INQUIRY_PAUSE_MS);
     }
     return undefined;
   }

@@ -4,18 +4,16 @@ import { CLIENTS_FIELDS } from '../../contracts/report/client-report.js';
 import { readFields } from '../../contracts/report/fields.js';
 import type { NodeAddress } from '../api/backend.js';
 import type { NodeClients } from '../api/observer.js';
-import { connectToNode } from './connect-to-node.js';
+import { type ConnectOptions, connectToNode } from './connect-to-node.js';
 
 /** See `Observer.listClients`. */
-export async function clientsOf(
-  member: NodeAddress,
-  password: string | null,
-  timeoutMs: number,
-): Promise<NodeClients> {
+export async function clientsOf(member: NodeAddress, options: ConnectOptions): Promise<NodeClients> {
   const node = member.id;
   try {
-    const connection = await connectToNode(member, { password, timeoutMs });
-    const reply = await connection.call(['TRACE', 'CLIENTS'], timeoutMs).finally(() => connection.close());
+    const connection = await connectToNode(member, options);
+    const reply = await connection
+      .call(['TRACE', 'CLIENTS'], options.timeoutMs)
+      .finally(() => connection.close());
     if (!(reply instanceof ErrorReply)) return { node, ...readFields(CLIENTS_FIELDS, reply), failure: null };
     const isOld = /unknown subcommand/i.test(reply.message);
     return {

@@ -3,7 +3,8 @@
  * each call learns whether its command certainly had no effect, or whether its outcome is unknown.
  */
 
-import { connect as connectSocket, type Socket } from 'node:net';
+import { type ClientHost, replyTimeout } from '../../base/host/client-host.js';
+import type { Link } from '../../base/host/link.js';
 import type { Excuses, Timeout } from '../../base/progress/timeouts.js';
 import { changesNothing } from '../../base/resp/catalog/read-commands.js';
 import { encodeRequest, requestText } from '../../base/resp/encode-request.js';
@@ -12,7 +13,6 @@ import { ProtocolError } from '../../base/resp/protocol-error.js';
 import { type BinaryString, PushReply, type Reply } from '../../base/resp/reply.js';
 import { ReplyDecoder } from '../../base/resp/reply-decoder.js';
 import { upperCase } from '../../base/resp/upper-case.js';
-import { replyTimeout } from '../../base/system/process-timeouts.js';
 import { DRAINED } from '../../contracts/draining/draining.js';
 import { ID_WORDS } from '../../contracts/versions/write-ids.js';
 import type { NodeAddress } from '../api/backend.js';
@@ -27,6 +27,14 @@ export interface ConnectionHandlers {
   readonly push?: (items: readonly Reply[]) => void;
   /** Called once when the connection has ended, whichever side closed it. */
   readonly closed?: () => void;
+}
+
+export interface OpenOptions {
+  readonly host: ClientHost;
+  /** For the connection and any handshake together. */
+  readonly timeoutMs: number;
+  /** Cancels the attempt. Has no effect once the connection is open. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** A call waiting for its answer. Answers arrive in the order of the calls. */
@@ -50,16 +58,18 @@ export class NodeConnection {
   });
   private readonly decoder = new ReplyDecoder(REPLY_LIMITS);
   private readonly pending: PendingCall[] = [];
-  private receivedMs = performance.now();
+  private receivedMs: number;
   private ended = false;
   private isRetired = false;
   private follower: ((reply: Reply) => void) | null = null;
 
   private constructor(
+    readonly host: ClientHost,
     readonly address: NodeAddress,
-    private readonly socket: Socket,
+    private readonly socket: Link,
     private handlers: ConnectionHandlers,
   ) {
+    this.receivedMs = host.nowMs();
     socket.on('data', (chunk) => this.receive(chunk));
     socket.on('error', (error) => this.end(error.message));
     socket.on('close', () => this.end('the node closed the connection'));
@@ -73,12 +83,11 @@ export class NodeConnection {
    */
   static open(
     address: NodeAddress,
-    timeoutMs: number,
+    { host, signal, timeoutMs }: OpenOptions,
     handlers: ConnectionHandlers,
-    signal: AbortSignal | undefined,
   ): Promise<NodeConnection> {
     return new Promise((resolve, reject) => {
-      const socket = connectSocket({ host: address.host, port: address.clientPort, noDelay: true });
+      const socket = host.connect({ host: address.host, port: address.clientPort });
       const settle = (): void => {
         timer.cancel();
         signal?.removeEventListener('abort', giveUp);
@@ -92,12 +101,12 @@ export class NodeConnection {
         reject(unreachable(address, reason, cause));
       };
       const giveUp = (): void => fail('the attempt was cancelled');
-      const timer = replyTimeout(timeoutMs, () => fail(`no connection within ${timeoutMs} ms`));
+      const timer = replyTimeout(host, timeoutMs, () => fail(`no connection within ${timeoutMs} ms`));
       signal?.addEventListener('abort', giveUp);
       socket.once('error', (error) => fail(error.message, error));
       socket.once('connect', () => {
         settle();
-        resolve(new NodeConnection(address, socket, handlers));
+        resolve(new NodeConnection(host, address, socket, handlers));
       });
     });
   }
@@ -109,7 +118,7 @@ export class NodeConnection {
 
   /** Whether no call is pending and nothing was received for `ms`. */
   isIdleFor(ms: number): boolean {
-    return this.pending.length === 0 && performance.now() - this.receivedMs > ms;
+    return this.pending.length === 0 && this.host.nowMs() - this.receivedMs > ms;
   }
 
   get isOpen(): boolean {
@@ -121,7 +130,11 @@ export class NodeConnection {
    * UNREACHABLE or TOO_LARGE if it certainly had no effect, TIMEOUT if a command that only reads took longer
    * than `timeoutMs`, UNKNOWN_OUTCOME if any other command was sent and its answer will never be known.
    */
-  call(commandArguments: readonly BinaryString[], timeoutMs: number, excuses?: Excuses): Promise<Reply> {
+  call(
+    commandArguments: readonly BinaryString[],
+    timeoutMs: number,
+    excuses: Excuses = this.host.awaitingReply,
+  ): Promise<Reply> {
     if (this.ended) return Promise.reject(unreachable(this.address, 'the connection is closed'));
     const request = encodeRequest(commandArguments);
     if (request.length > REQUEST_BYTES_MAX) return Promise.reject(tooLarge(request.length));
@@ -130,7 +143,9 @@ export class NodeConnection {
       const call: PendingCall = {
         isRead: changesNothing(commandArguments),
         // The call keeps its place after the timeout: its answer may still arrive, and is dropped.
-        timer: replyTimeout(timeoutMs, () => reject(this.late(call.isRead, timeoutMs)), excuses),
+        timer: this.host.timeouts.start(timeoutMs, () => reject(this.late(call.isRead, timeoutMs)), {
+          excuses,
+        }),
         resolve,
         reject,
       };
@@ -146,7 +161,9 @@ export class NodeConnection {
   ): Promise<readonly (Reply | ClientError)[]> {
     if (commands.length === 0) return Promise.resolve([]);
     return new Promise((resolve) => {
-      const timer = replyTimeout(timeoutMs, () => this.endWith((isRead) => this.late(isRead, timeoutMs)));
+      const timer = replyTimeout(this.host, timeoutMs, () =>
+        this.endWith((isRead) => this.late(isRead, timeoutMs)),
+      );
       const outcomes: (Reply | ClientError)[] = [];
       const take = (outcome: Reply | ClientError): void => {
         if (outcomes.push(outcome) < commands.length) return;
@@ -187,7 +204,7 @@ export class NodeConnection {
   private write(request: Buffer): void {
     if (this.socket.writableCorked === 0) {
       this.socket.cork();
-      process.nextTick(() => this.socket.uncork());
+      this.host.soon(() => this.socket.uncork());
     }
     this.socket.write(request);
   }
@@ -204,7 +221,7 @@ export class NodeConnection {
   }
 
   private receive(chunk: Buffer): void {
-    this.receivedMs = performance.now();
+    this.receivedMs = this.host.nowMs();
     this.decoder.push(chunk);
     try {
       for (let reply = this.decoder.next(); reply !== undefined && !this.ended; reply = this.decoder.next()) {

@@ -3,8 +3,8 @@
  * restarts of the node and lost connections, and never delivers an event twice.
  */
 
+import { pause } from '../../base/host/waiting.js';
 import { ErrorReply, type Reply } from '../../base/resp/reply.js';
-import { pause } from '../../base/system/poll.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
@@ -36,7 +36,7 @@ export interface NodeEventHandlers {
   failed(error: ClientError): void;
 }
 
-export interface NodeEventOptions extends Pick<ConnectOptions, 'shard'> {
+export interface NodeEventOptions extends Pick<ConnectOptions, 'host' | 'shard'> {
   readonly password: string | null;
   readonly recentCount: number;
   /** Programs at the address that are not this node of this cluster are ignored; undefined: not checked. */
@@ -57,13 +57,15 @@ export class NodeEvents {
   private failure: string | null = null;
   /** The newest event seen, from which the next connection continues. */
   private last: ClusterEvent | null = null;
-  private readonly startedAt = Date.now();
+  private readonly startedAt: number;
 
   constructor(
     private readonly address: NodeAddress,
     private readonly options: NodeEventOptions,
     private readonly handlers: NodeEventHandlers,
-  ) {}
+  ) {
+    this.startedAt = options.host.wallMs();
+  }
 
   /** Runs until it is closed, or has failed permanently. */
   async run(): Promise<void> {
@@ -78,7 +80,7 @@ export class NodeEvents {
       this.connection?.close();
       if (this.isFirstAttempt) this.handlers.recent([]);
       this.isFirstAttempt = false;
-      await pause(RECONNECT_PAUSE_MS, this.closing.signal);
+      await pause(this.options.host, RECONNECT_PAUSE_MS, this.closing.signal);
     }
   }
 
@@ -117,8 +119,8 @@ export class NodeEvents {
 
   private async connect(handlers: ConnectionHandlers): Promise<NodeConnection> {
     const { signal } = this.closing;
-    const { cluster, password, shard } = this.options;
-    const options = { password, cluster, shard, timeoutMs: ANSWER_TIMEOUT_MS, signal };
+    const { cluster, host, password, shard } = this.options;
+    const options = { host, password, cluster, shard, timeoutMs: ANSWER_TIMEOUT_MS, signal };
     this.connection = await connectToNode(this.address, options, handlers);
     if (signal.aborted) this.connection.close();
     return this.connection;
@@ -183,7 +185,7 @@ function noEvents(address: NodeAddress, reason: string): ClientError {
 /** All events that a node still has, oldest first. Rejects with ClientError. */
 export async function rememberedEvents(
   address: NodeAddress,
-  options: Pick<ConnectOptions, 'password' | 'cluster' | 'shard' | 'timeoutMs'>,
+  options: Pick<ConnectOptions, 'host' | 'password' | 'cluster' | 'shard' | 'timeoutMs'>,
 ): Promise<readonly ClusterEvent[]> {
   const connection = await connectToNode(address, options);
   try {

@@ -38,7 +38,7 @@ export class QuorumCheck {
     if (read === null || (passedMs[shard] ?? Number.NEGATIVE_INFINITY) > attempt.calledMs) return null;
     const outcome = await resultOf(connection, read, attempt.remainingMs());
     if (outcome instanceof ClientError) return outcome;
-    passedMs[shard] = performance.now();
+    passedMs[shard] = this.options.host.nowMs();
     this.passedMs.set(connection, passedMs);
     return null;
   }

@@ -1,6 +1,7 @@
 /** Checks whether one node can serve, with a read that needs a majority, or by the slots that it reaches. */
 
 import { ErrorReply, MapReply } from '../../base/resp/reply.js';
+import { processHost } from '../../base/system/process-host.js';
 import { DRAIN_TIMES, isDraining } from '../../contracts/draining/draining.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
@@ -95,7 +96,12 @@ export class NodeCheck {
     this.doubtedMs ??= beganMs;
     this.silentMs ??= beganMs;
     if (!this.connection?.isOpen)
-      this.connection = await connectToNode(this.address, { cluster, password, timeoutMs });
+      this.connection = await connectToNode(this.address, {
+        cluster,
+        host: processHost,
+        password,
+        timeoutMs,
+      });
     // A status would also show the role, but a gateway asks every member of etcd for that.
     const hello = await this.connection.call(['HELLO', '3'], timeoutMs);
     this.silentMs = null;

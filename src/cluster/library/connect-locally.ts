@@ -1,6 +1,7 @@
 /** Does the work of `connect`, in the thread that calls it. */
 
 import { usageError } from '../../base/errors/user-error.js';
+import { processHost } from '../../base/system/process-host.js';
 import { ENGINES } from '../../contracts/report/engines.js';
 import { PORT_MAX } from '../../contracts/settings/cluster-settings.js';
 import type { NodeAddress } from '../api/backend.js';
@@ -55,6 +56,7 @@ function byAddresses(
   const members = parsed.map(({ address }) => address);
   const secret = password ? encoded(password) : (parsed.find((one) => one.password)?.password ?? null);
   const options = {
+    host: processHost,
     members: () => members,
     password: secret,
     consistency: 'linearizable',

@@ -126,7 +126,7 @@ export interface Network {
   /** It needs no answer, since a process that is busy or paused still has its port. */
   acceptsConnections(host: string, port: number, timeoutMs: number): Promise<boolean>;
   isEndpointAnswering(host: string, port: number, pid: number, timeoutMs: number): Promise<boolean>;
-  connectToNode(address: NodeAddress, options: ConnectOptions): Promise<Connection>;
+  connectToNode(address: NodeAddress, options: Omit<ConnectOptions, 'host'>): Promise<Connection>;
 }
 
 /** What one cluster tells the other homes of this user about its ports. Claims may be lost or left over, and never fail. */

@@ -1,6 +1,8 @@
 /** The calls of one client take effect in their order when it loses its node. Two scripted nodes share one log and its receipts. */
+
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ErrorReply, MapReply, OK, QUEUED, type Reply } from '../../../src/base/resp/reply.js';
+import { processHost } from '../../../src/base/system/process-host.js';
 import { ConnectionSettings } from '../../../src/cluster/api/connection-commands.js';
 import { Call, CallOrder } from '../../../src/cluster/client/call-order.js';
 import { ClusterClient } from '../../../src/cluster/client/cluster-client.js';
@@ -66,7 +68,11 @@ async function start(given: Partial<ClusterClientOptions> = { runsRaft: true }) 
   const nodes = [await listen('n1'), await listen('n2')];
   let members = nodes.slice(0, 1);
   const options = { password: null, consistency: 'linearizable', timeoutMs: 60_000, ...given } as const;
-  const client = new ClusterClient({ ...options, members: () => members.map(({ address }) => address) });
+  const client = new ClusterClient({
+    ...options,
+    host: processHost,
+    members: () => members.map(({ address }) => address),
+  });
   onTestFinished(async () => {
     client.close();
     await Promise.all(nodes.map((node) => node.stop()));
@@ -97,7 +103,7 @@ it('writes in doubt are asked about from the newest on, and sent again before la
 });
 
 it('a write whose turn has come still waits if an earlier one then comes into doubt', async () => {
-  const [order, connection] = [new CallOrder(), {}];
+  const [order, connection] = [new CallOrder(processHost), {}];
   const [first, second] = [new Call('write', () => null), new Call('write', () => null)];
   await order.turn(first);
   order.start(first, connection);

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ErrorReply, OK } from '../../../src/base/resp/reply.js';
+import { processHost } from '../../../src/base/system/process-host.js';
 import type { NodeAddress } from '../../../src/cluster/api/backend.js';
 import { ClientError, withClusterOption } from '../../../src/cluster/api/client-error.js';
 import { ConnectionSettings } from '../../../src/cluster/api/connection-commands.js';
@@ -24,6 +25,7 @@ function open(
   options: Partial<ClusterClientOptions> = {},
 ): ClusterClient {
   const client = new ClusterClient({
+    host: processHost,
     members: () => members.map((member) => (member instanceof ListeningNode ? member.address : member)),
     password: null,
     consistency: 'linearizable',

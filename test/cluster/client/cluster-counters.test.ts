@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
+import { processHost } from '../../../src/base/system/process-host.js';
 import { ClusterCounters } from '../../../src/cluster/client/cluster-counters.js';
 import { eventually } from '../../eventually.js';
 import { ClusterInProcess } from '../api/in-process/cluster.js';
 
 test('every node is counted by itself, and their sum is that of the cluster', async () => {
   const { nodes } = await ClusterInProcess.start();
-  const counters = await ClusterCounters.open(nodes, null);
+  const counters = await ClusterCounters.open(processHost, nodes, null);
   const each = await counters.readEach();
   expect(each.map(({ id }) => id)).toEqual(['n1', 'n2', 'n3']);
   for (const { cpuMs, rssBytes } of each) {
@@ -20,7 +21,9 @@ test('every node is counted by itself, and their sum is that of the cluster', as
 test('if a node does not answer, the connections to the others are closed', async () => {
   const cluster = await ClusterInProcess.start();
   await cluster.node('n3').stop();
-  await expect(ClusterCounters.open(cluster.nodes, null)).rejects.toMatchObject({ code: 'UNREACHABLE' });
+  await expect(ClusterCounters.open(processHost, cluster.nodes, null)).rejects.toMatchObject({
+    code: 'UNREACHABLE',
+  });
   const keys = await cluster.keys({ nodes: ['n1'], consistency: 'linearizable', timeoutMs: 5000 });
   // Only the connection that asks is left.
   await eventually(async () =>

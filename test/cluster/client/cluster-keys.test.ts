@@ -1,5 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { ErrorReply, OK, type Reply } from '../../../src/base/resp/reply.js';
+import { processHost } from '../../../src/base/system/process-host.js';
 import type { Keys } from '../../../src/cluster/api/keys.js';
 import { ClusterClient } from '../../../src/cluster/client/cluster-client.js';
 import { ClusterKeys } from '../../../src/cluster/client/cluster-keys.js';
@@ -24,7 +25,7 @@ function keysOf(replies: readonly Reply[], engine: EngineName = 'raft'): { keys:
     consistency: 'linearizable',
     timeoutMs: 1,
   } as const;
-  return { keys: new ClusterKeys(options, ENGINES[engine]), sent };
+  return { keys: new ClusterKeys({ ...options, host: processHost }, ENGINES[engine]), sent };
 }
 
 test('put sends the condition and the expiry', async () => {

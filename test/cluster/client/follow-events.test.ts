@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ErrorReply, OK, PushReply, type Reply } from '../../../src/base/resp/reply.js';
+import { processHost } from '../../../src/base/system/process-host.js';
 import type { EventStream } from '../../../src/cluster/api/observer.js';
 import { EventMerge, mergeRecent } from '../../../src/cluster/client/event-merge.js';
 import { ClusterEvents, recentEvents } from '../../../src/cluster/client/follow-events.js';
@@ -66,7 +67,7 @@ function follow(
 ): { received: ClusterEvent[]; stream: ClusterEvents } {
   const received: ClusterEvent[] = [];
   const onEvent = (one: ClusterEvent): void => void received.push(one);
-  const stream = new ClusterEvents({ members, password: null, recentCount, onEvent });
+  const stream = new ClusterEvents({ host: processHost, members, password: null, recentCount, onEvent });
   streams.push(stream);
   return { received, stream };
 }
@@ -212,7 +213,7 @@ it('closes at once even if a node does not answer', async () => {
 });
 
 describe('recent events', () => {
-  const options = { password: null, count: 3, timeoutMs: 2000 };
+  const options = { host: processHost, password: null, count: 3, timeoutMs: 2000 };
 
   it('are the newest of all nodes that answer', async () => {
     const first = await new EventfulNode([event('n1', 1, 10), event('n1', 2, 40)]).listen('n1');
@@ -244,7 +245,7 @@ describe('order', () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
     try {
       const received: ClusterEvent[] = [];
-      const merge = new EventMerge((one) => received.push(one));
+      const merge = new EventMerge(processHost, (one) => received.push(one));
       merge.add(event('n1', 1, 300));
       vi.advanceTimersByTime(40);
       merge.add(event('n2', 1, 200));
@@ -260,7 +261,7 @@ describe('order', () => {
 
   it('sorts events that arrive out of order within the window', async () => {
     const received: ClusterEvent[] = [];
-    const merge = new EventMerge((one) => received.push(one));
+    const merge = new EventMerge(processHost, (one) => received.push(one));
     merge.add(event('n1', 1, 300));
     merge.add(event('n2', 1, 200));
     merge.add(event('n2', 2, 100));
@@ -314,7 +315,11 @@ describe('following one node', () => {
       event: (one: ClusterEvent) => void received.push(one),
       failed: () => undefined,
     };
-    const node = new NodeEvents(address, { password: null, recentCount: 10, ...options }, handlers);
+    const node = new NodeEvents(
+      address,
+      { host: processHost, password: null, recentCount: 10, ...options },
+      handlers,
+    );
     streams.push({ ended: node.run(), close: () => node.close() });
     return received;
   }

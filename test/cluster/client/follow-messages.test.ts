@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
+import { processHost } from '../../../src/base/system/process-host.js';
 import { followMessages, type MessageOptions } from '../../../src/cluster/client/follow-messages.js';
 import type { SentMessage } from '../../../src/contracts/trace/peer-message.js';
 import { eventually } from '../../eventually.js';
@@ -17,7 +18,7 @@ async function follow(
   const received: SentMessage[] = [];
   const members = [{ id: 'n1', host: '127.0.0.1', clientPort: host.port }, await deadAddress('n2')];
   const options = { members, password: null, clusterId: 'cluster-1', engine: 'raft', ...changes } as const;
-  const stop = followMessages(options, (message) => received.push(message));
+  const stop = followMessages({ ...options, host: processHost }, (message) => received.push(message));
   onTestFinished(stop);
   return { received, stop };
 }

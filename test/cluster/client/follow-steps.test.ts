@@ -1,5 +1,7 @@
 /** Following the steps of nodes: which nodes report, which do not, and when there are too many steps. */
+
 import { expect, it, onTestFinished } from 'vitest';
+import { processHost } from '../../../src/base/system/process-host.js';
 import type { NodeAddress } from '../../../src/cluster/api/backend.js';
 import { type StepOptions, StepStream } from '../../../src/cluster/client/follow-steps.js';
 import { eventually } from '../../eventually.js';
@@ -16,6 +18,7 @@ async function follow(
   options: Partial<StepOptions> = {},
 ): Promise<StepStream> {
   const stream = await StepStream.open({
+    host: processHost,
     members,
     password: null,
     timeoutMs: 2000,

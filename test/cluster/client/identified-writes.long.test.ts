@@ -1,7 +1,9 @@
 /** conclave's own client loses its node at a chosen moment. The nodes are real and in this process, and n1 is behind a relay. */
+
 import { connect, createServer, type Socket } from 'node:net';
 import pino from 'pino';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { processHost } from '../../../src/base/system/process-host.js';
 import type { Backend } from '../../../src/cluster/api/backend.js';
 import { ClusterKeys } from '../../../src/cluster/client/cluster-keys.js';
 import { nodeLimits } from '../../../src/cluster/local/registry/node-limits.js';
@@ -85,7 +87,10 @@ async function start(shards: number) {
     } as const;
     // Only n1 is offered until the relay has struck, so that a busy machine cannot make the client begin elsewhere.
     const offered = () => (keys.connectedTo === null && relay.loses !== null ? usable.slice(0, 1) : usable);
-    const keys: ClusterKeys = new ClusterKeys({ ...options, ...given, members: offered }, ENGINES.raft);
+    const keys: ClusterKeys = new ClusterKeys(
+      { ...options, ...given, host: processHost, members: offered },
+      ENGINES.raft,
+    );
     onTestFinished(() => keys.close());
     return keys;
   };

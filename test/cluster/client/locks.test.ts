@@ -3,6 +3,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { ErrorReply, MapReply, OK, QUEUED, type Reply } from '../../../src/base/resp/reply.js';
+import { processHost } from '../../../src/base/system/process-host.js';
 import type { HeldLock } from '../../../src/cluster/api/locks.js';
 import { ClusterKeys } from '../../../src/cluster/client/cluster-keys.js';
 import { ENGINES } from '../../../src/contracts/report/engines.js';
@@ -33,7 +34,7 @@ async function clusterOf(...behaviours: Behaviour[]): Promise<{ keys: ClusterKey
     consistency: 'linearizable',
     timeoutMs: 10_000,
   } as const;
-  const keys = new ClusterKeys(options, ENGINES.raft);
+  const keys = new ClusterKeys({ ...options, host: processHost }, ENGINES.raft);
   onTestFinished(async () => {
     keys.close();
     await Promise.all(nodes.map((node) => node.stop()));

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ErrorReply, OK, PushReply } from '../../../src/base/resp/reply.js';
-import { connectToNode } from '../../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../../src/cluster/client/node-connection.js';
+import { connectToNode } from '../../connect-to-node.js';
 import { eventually } from '../../eventually.js';
 import { useSteadyClock } from '../../steady-clock.js';
 import { type Behaviour, deadAddress, greeting, ListeningNode } from './listening-node.js';

@@ -1,8 +1,8 @@
 import { afterEach, expect, it } from 'vitest';
 import { ErrorReply, MapReply, type Reply } from '../../../src/base/resp/reply.js';
-import { connectToNode } from '../../../src/cluster/client/connect-to-node.js';
 import { nodeReport, type ReportDetail } from '../../../src/cluster/client/node-report.js';
 import { parseReport } from '../../../src/contracts/report/node-report.js';
+import { connectToNode } from '../../connect-to-node.js';
 import { greeting, ListeningNode } from './listening-node.js';
 import { raftStatus } from './raft-status.js';
 

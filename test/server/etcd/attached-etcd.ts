@@ -1,4 +1,5 @@
 /** A single real etcd, a proxy before it, and attachments to them. Everything ends with the test. */
+
 import { cpSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:http2';
 import { tmpdir } from 'node:os';
@@ -6,9 +7,9 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { expect, onTestFinished, vi } from 'vitest';
 import type { AttachResult } from '../../../src/cluster/api/clusters.js';
-import { connectToNode } from '../../../src/cluster/client/connect-to-node.js';
 import { freePort } from '../../cluster/local/free-ports.js';
 import { Conclave } from '../../commands/conclave.js';
+import { connectToNode } from '../../connect-to-node.js';
 import { eventually } from '../../eventually.js';
 import { plain } from '../store/machine.js';
 import { type ReceivedCall, respond, startServer } from './client/grpc-server.js';

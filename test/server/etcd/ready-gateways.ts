@@ -1,9 +1,9 @@
 /** Ports for an etcd cluster of a test, and waiting until its gateways serve clients. */
 
 import { ErrorReply } from '../../../src/base/resp/reply.js';
-import { connectToNode } from '../../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../../src/cluster/client/node-connection.js';
 import { freePort } from '../../cluster/local/free-ports.js';
+import { connectToNode } from '../../connect-to-node.js';
 import { eventually } from '../../eventually.js';
 import type { EtcdCluster, EtcdNode } from './etcd-cluster.js';
 

@@ -1,9 +1,8 @@
 /** The locks of a cluster, through the LOCK commands of its nodes. */
 
-import { randomBytes } from 'node:crypto';
-import { hostname } from 'node:os';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
+import type { ClientHost } from '../../../base/host/client-host.js';
+import { pause } from '../../../base/host/waiting.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../base/resp/reply.js';
 import { toBinary } from '../../../base/text/binary-text.js';
 import { durationText } from '../../../base/text/duration.js';
@@ -40,7 +39,11 @@ export class ClusterLocks implements Locks {
     const waiter = new AbortController();
     const abort = (): void => waiter.abort(signal?.reason);
     signal?.addEventListener('abort', abort);
-    const acquired = this.take({ name, owner: newOwner(), ttlMs }, options, waiter.signal);
+    const acquired = this.take(
+      { name, owner: newOwner(this.connections.host), ttlMs },
+      options,
+      waiter.signal,
+    );
     this.waiting.set(waiter, acquired);
     try {
       return await acquired;
@@ -106,7 +109,7 @@ export class ClusterLocks implements Locks {
       async (error: unknown) => {
         // The release may overtake the call that was given up, which is on another connection.
         if ((await this.leaveQueue(claim)) === 0 && signal.aborted) {
-          await sleep(OVERTAKEN_MS);
+          await pause(this.connections.host, OVERTAKEN_MS);
           await this.leaveQueue(claim);
         }
         throw error;
@@ -152,8 +155,8 @@ export class ClusterLocks implements Locks {
 }
 
 /** It tells people where to look for the holder. */
-function newOwner(): BinaryString {
-  return `${toBinary(hostname()).slice(0, HOST_LENGTH_MAX)}:${process.pid}:${randomBytes(8).toString('hex')}`;
+function newOwner(host: ClientHost): BinaryString {
+  return `${toBinary(host.hostname()).slice(0, HOST_LENGTH_MAX)}:${host.pid}:${host.randomBytes(8).toString('hex')}`;
 }
 
 function lockStateOf(reply: Reply): LockState {
@@ -215,11 +218,11 @@ async function waitForTurn(
     String(ttlMs),
     ...(value === undefined ? [] : ['VALUE', value]),
   ];
-  const endMs = performance.now() + waitMs;
+  const endMs = pool.host.nowMs() + waitMs;
   let isQueued = false;
   let lateGrants = 0;
   for (;;) {
-    const leftMs = Math.max(0, Math.ceil(endMs - performance.now()));
+    const leftMs = Math.max(0, Math.ceil(endMs - pool.host.nowMs()));
     const tellsSoon = !isQueued && onQueued !== undefined;
     const blockingMs = Math.min(leftMs, renewalMsOf(claim), tellsSoon ? UNNOTICED_MS : leftMs);
     // A cluster that is down from the start is an error. One who is queued already sits out a failure.
@@ -230,10 +233,10 @@ async function waitForTurn(
     if (reply instanceof ErrorReply) throw refusedBy(reply, 'LOCK');
     if (typeof reply === 'number') {
       // After a delay or a pause, the lease may be over already. The next call finds out, and renews it.
-      if (performance.now() - sentMs < ttlMs / 2) return { token: reply, sentMs };
+      if (pool.host.nowMs() - sentMs < ttlMs / 2) return { token: reply, sentMs };
       lateGrants += 1;
       if (lateGrants === LATE_GRANTS_MAX) throw leaseTooShort(ttlMs);
-    } else if (performance.now() >= endMs) return null;
+    } else if (pool.host.nowMs() >= endMs) return null;
     else {
       if (tellsSoon) onQueued();
       isQueued = true;

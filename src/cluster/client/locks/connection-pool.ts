@@ -1,6 +1,6 @@
 /** Lends connections to one user at a time: a call that waits for a lock, or a transaction, blocks its connection. */
 
-import { setMaxListeners } from 'node:events';
+import type { ClientHost } from '../../../base/host/client-host.js';
 import type { NodeAddress } from '../../api/backend.js';
 import { connectToAny } from '../connect-to-any.js';
 import { connectToNode } from '../connect-to-node.js';
@@ -16,14 +16,16 @@ export class ConnectionPool {
   private preferred: string | null = null;
   private readonly users = new Set<AbortController>();
   private readonly closing = new AbortController();
+  readonly host: ClientHost;
   readonly writes: IdentifiedWrites;
 
   constructor(readonly options: ClusterClientOptions) {
     const { signal } = this.closing;
-    // Many writes may ask at once. Node.js would warn of more than ten listeners.
-    setMaxListeners(0, signal);
+    this.host = options.host;
+    // Many writes may ask at once.
+    options.host.allowManyListeners(signal);
     this.writes = new IdentifiedWrites(
-      options.members,
+      options,
       (nodes, timeoutMs) => connectToAny(nodes, { ...handshakeOf(options), timeoutMs, signal }),
       signal,
     );

@@ -1,6 +1,7 @@
 /** The lease of a lock that is held: it is renewed, and given up in time if that fails. */
 
 import { errorMessage, sentence, UserError } from '../../../base/errors/user-error.js';
+import type { Cancel } from '../../../base/host/scheduler.js';
 import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { durationText } from '../../../base/text/duration.js';
 import { toPrintable, toReadable } from '../../../base/text/printable.js';
@@ -35,7 +36,7 @@ export class Lease implements HeldLock {
   private readonly losing = new AbortController();
   private readonly renewing = new AbortController();
   private endMs = 0;
-  private timers: readonly NodeJS.Timeout[] = [];
+  private timers: readonly Cancel[] = [];
   private released: Promise<void> | null = null;
 
   /** `sentMs`: of the call that got the token. `leave` sends the release. */
@@ -52,7 +53,7 @@ export class Lease implements HeldLock {
   }
 
   remainingMs(): number {
-    return Math.max(0, this.endMs - performance.now());
+    return Math.max(0, this.endMs - this.pool.host.nowMs());
   }
 
   check(): void {
@@ -81,10 +82,10 @@ export class Lease implements HeldLock {
   /** The cluster starts a lease at some time after the call was sent, so only that moment is safe to count from. */
   private extend(sentMs: number): void {
     const { ttlMs } = this.claim;
-    for (const timer of this.timers) clearTimeout(timer);
+    for (const cancel of this.timers) cancel();
     this.endMs = sentMs + ttlMs;
-    const at = (ms: number, action: () => void): NodeJS.Timeout =>
-      setTimeout(action, Math.max(0, ms - performance.now()));
+    const at = (ms: number, action: () => void): Cancel =>
+      this.pool.host.after(Math.max(0, ms - this.pool.host.nowMs()), action);
     this.timers = [
       at(sentMs + renewalMsOf(this.claim), () => void this.renew()),
       at(this.endMs - ttlMs * LEASE_SHARE_LEFT_AT_LOSS, () => this.expire()),
@@ -122,7 +123,7 @@ export class Lease implements HeldLock {
   }
 
   private stopRenewing(): void {
-    for (const timer of this.timers) clearTimeout(timer);
+    for (const cancel of this.timers) cancel();
     this.renewing.abort(null);
   }
 }

@@ -3,9 +3,9 @@
  * open while the next node is asked, and the first answer counts.
  */
 
-import { setMaxListeners } from 'node:events';
+import { replyTimeout } from '../../../base/host/client-host.js';
+import type { Cancel } from '../../../base/host/scheduler.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
-import { AWAITING_REPLY, replyTimeout, timeouts } from '../../../base/system/process-timeouts.js';
 import { WAIT_MS_MAX } from '../../../base/text/duration.js';
 import type { NodeAddress } from '../../api/backend.js';
 import { ClientError, type ClientErrorCode } from '../../api/client-error.js';
@@ -39,7 +39,7 @@ export interface CallTimes {
 export interface Answer {
   /** May be an error in the command itself. */
   readonly reply: Reply;
-  /** When the call that got this reply was sent, by `performance.now`. */
+  /** When the call that got this reply was sent, on the monotonic clock. */
   readonly sentMs: number;
 }
 
@@ -59,10 +59,10 @@ class RepeatedCall {
   private reject: (error: unknown) => void = () => undefined;
   /** The nodes that have not answered yet. */
   private readonly asked = new Set<string>();
-  private readonly startedMs = performance.now();
+  private readonly startedMs: number;
   private turn = 0;
   private failure: ClientError | null = null;
-  private next: NodeJS.Timeout | undefined;
+  private cancelNext: Cancel | undefined;
 
   constructor(
     private readonly pool: ConnectionPool,
@@ -74,13 +74,14 @@ class RepeatedCall {
       this.resolve = resolve;
       this.reject = reject;
     });
+    this.startedMs = pool.host.nowMs();
     const totalMs = times.blockingMs + times.timeoutMs;
-    const limit = totalMs > WAIT_MS_MAX ? undefined : replyTimeout(totalMs, () => this.giveUp());
-    // Each node that is asked listens, and Node.js would warn of more than ten listeners.
-    setMaxListeners(0, over);
+    const limit = totalMs > WAIT_MS_MAX ? undefined : replyTimeout(pool.host, totalMs, () => this.giveUp());
+    // Each node that is asked listens.
+    pool.host.allowManyListeners(over);
     over.addEventListener('abort', () => {
       limit?.cancel();
-      clearTimeout(this.next);
+      this.cancelNext?.();
       this.reject(over.reason);
     });
     this.askNext();
@@ -91,16 +92,17 @@ class RepeatedCall {
     this.ask().catch((error: unknown) => {
       if (!(error instanceof ClientError) || !PASSING.includes(error.code)) return this.reject(error);
       this.failure = moreInformative(this.failure, error);
+      const { awaitingReply, timeouts } = this.pool.host;
       // The time for blocking counts only while a node has the call.
-      if (this.asked.size === 0 && timeouts.leftMs(this.startedMs, this.times.timeoutMs, AWAITING_REPLY) < 0)
+      if (this.asked.size === 0 && timeouts.leftMs(this.startedMs, this.times.timeoutMs, awaitingReply) < 0)
         return this.giveUp();
       this.askIn(Math.min(PAUSE_MS * 2 ** Math.floor(this.turn / 3), this.times.hedgeMs / 2));
     });
   }
 
   private askIn(ms: number): void {
-    clearTimeout(this.next);
-    if (!this.over.aborted) this.next = setTimeout(() => this.askNext(), ms);
+    this.cancelNext?.();
+    if (!this.over.aborted) this.cancelNext = this.pool.host.after(ms, () => this.askNext());
   }
 
   private async ask(): Promise<void> {
@@ -126,7 +128,7 @@ class RepeatedCall {
   }
 
   private async send(connection: NodeConnection): Promise<Answer> {
-    const sentMs = performance.now();
+    const sentMs = this.pool.host.nowMs();
     const reply = await connection.call(this.command, this.times.blockingMs + SILENT_MS_MAX);
     const error = clusterError(reply, connection.address);
     if (error !== null) throw error;

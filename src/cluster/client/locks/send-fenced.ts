@@ -18,11 +18,11 @@ export function sendFenced(
   command: readonly BinaryString[],
 ): Promise<Reply> {
   const { patienceMs = 0, timeoutMs } = pool.options;
-  const { members } = pool;
-  const attempt = new Attempt(() => members, timeoutMs);
+  const { host, members } = pool;
+  const attempt = new Attempt({ host, members: () => members, timeoutMs });
   return pool.scope(undefined, async (over) => {
     for (const address of members) {
-      const askedMs = performance.now();
+      const askedMs = host.nowMs();
       // A node that hangs leaves time for the others.
       const shareMs = Math.ceil(attempt.remainingMs() / (attempt.left.length + 1));
       try {
@@ -47,7 +47,7 @@ export function sendFenced(
         if (!(error instanceof ClientError)) throw error;
         // The next node could not report a missing quorum in time.
         if (error.code === 'NO_QUORUM' && attempt.remainingMs() < patienceMs) throw error;
-        attempt.refused(address, error, error instanceof LostWrite ? 0 : performance.now() - askedMs);
+        attempt.refused(address, error, error instanceof LostWrite ? 0 : host.nowMs() - askedMs);
       }
     }
     throw new ClientError('UNREACHABLE', 'no nodes left to try', 'see `conclave status`');

@@ -1,10 +1,9 @@
 /** Follows the changes of one shard, or of a cluster without shards, on one node after another. */
 
 import { sentence, UserError } from '../../../base/errors/user-error.js';
+import { pause } from '../../../base/host/waiting.js';
 import { WATCH_PROGRESS_MS } from '../../../base/resp/changes.js';
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
-import { pause } from '../../../base/system/poll.js';
-import { AWAITING_REPLY, timeouts } from '../../../base/system/process-timeouts.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { NodeAddress } from '../../api/backend.js';
 import type { GroupRequest, KeyChange } from '../../api/changes.js';
@@ -51,7 +50,7 @@ export class GroupWatch {
     private readonly signal: AbortSignal,
   ) {
     this.position = new WatchPosition(request);
-    this.sinceMs = performance.now();
+    this.sinceMs = options.host.nowMs();
     this.waitingBytesMax = options.shard === undefined ? WAITING_BYTES_MAX : SHARD_WAITING_BYTES_MAX;
     signal.addEventListener('abort', () => this.connection?.close());
   }
@@ -96,7 +95,7 @@ export class GroupWatch {
   }
 
   private async connect(): Promise<void> {
-    const { members, shard, timeoutMs } = this.options;
+    const { host, members, shard, timeoutMs } = this.options;
     const { signal } = this;
     const failed = [...this.failures.keys()];
     const nodes = members().toSorted((one, other) => failed.indexOf(one.id) - failed.indexOf(other.id));
@@ -105,11 +104,11 @@ export class GroupWatch {
     const hasTriedAll = open.every(({ id }) => this.failures.has(id));
     // A slow consumer may have used up the time.
     const isLate =
-      timeouts.leftMs(this.sinceMs, timeoutMs, AWAITING_REPLY) < 0 &&
+      host.timeouts.leftMs(this.sinceMs, timeoutMs, host.awaitingReply) < 0 &&
       (hasTriedAll || this.position.revision === null);
     if (failure !== null && (open.length === 0 || isLate || failure.code === 'NOT_SUPPORTED')) throw failure;
     // Aborting ends the pause early.
-    if (failure !== null && hasTriedAll) await pause(RETRY_MS, signal);
+    if (failure !== null && hasTriedAll) await pause(host, RETRY_MS, signal);
     if (signal.aborted) return;
     let connection: NodeConnection | null = null;
     try {
@@ -130,17 +129,17 @@ export class GroupWatch {
   }
 
   private follow(connection: NodeConnection): void {
-    const { address } = connection;
+    const { address, host } = connection;
     const name = describeAddress(address);
     let failure: Failure | null = new ClientError('UNREACHABLE', `${name} closed the connection`, HINT);
     const leave = (reason: Failure | null): void => {
       failure = reason;
       connection.close();
     };
-    const silence = timeouts.start(
+    const silence = host.timeouts.start(
       SILENT_MS_MAX + (this.options.patienceMs ?? 0) * Number(this.position.revision === null),
       () => leave(new ClientError('TIMEOUT', `${name} has gone silent`, HINT)),
-      { excuses: (cause, node) => cause === 'stall' || AWAITING_REPLY(cause, node) },
+      { excuses: (cause, node) => cause === 'stall' || host.awaitingReply(cause, node) },
     );
     const received = (reply: Reply): void => {
       silence.restart();
@@ -187,7 +186,7 @@ export class GroupWatch {
       this.failures.set(id, failure);
     }
     this.lastFailure = failure;
-    if (isFinal(failure)) this.sinceMs = Math.min(this.sinceMs, performance.now());
+    if (isFinal(failure)) this.sinceMs = Math.min(this.sinceMs, this.options.host.nowMs());
     if (!this.isLive) return;
     this.isLive = false;
     this.request.onState?.({ kind: 'lost', reason: failure.message });

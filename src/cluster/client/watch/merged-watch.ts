@@ -2,7 +2,6 @@
  * Watches a prefix in all shards. Their changes have no common order, so each is passed on as it comes, with the position of all
  * shards. It begins once all of them have; after that, a shard without a majority holds up no other.
  */
-import { setMaxListeners } from 'node:events';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { ChangesRequest, KeyChange, WatchState } from '../../api/changes.js';
 import { GroupWatch, type WatchOptions } from './group-watch.js';
@@ -25,8 +24,7 @@ export class MergedWatch {
     from: readonly (number | undefined)[],
     private readonly signal: AbortSignal,
   ) {
-    // Node.js would warn of more than ten listeners.
-    setMaxListeners(0, signal);
+    options.host.allowManyListeners(signal);
     this.watches = from.map((revision, shard) => {
       const onState = (state: WatchState): void => this.note(shard, state);
       return new GroupWatch({ ...options, shard }, { ...request, from: revision, onState }, signal);

@@ -3,6 +3,7 @@
  * demand, since every command pays for the imports of this file.
  */
 
+import { processHost } from '../../../base/system/process-host.js';
 import { witnessCluster } from '../../../contracts/liveness/cluster-witness.js';
 import { killScripts } from '../../../contracts/liveness/script-files.js';
 import type { PastBeginning } from '../../../contracts/past/past.js';
@@ -154,6 +155,7 @@ export class LocalBackend implements Backend {
       (await import('../state/entrances.js')).entrancesOf(this.home, this.record, timeoutMs);
     const options = {
       ...given,
+      host: processHost,
       members,
       ...(nodes === null && { entrances }),
       killScripts: (): Promise<boolean> => killScripts(this.home.clusterFolder(this.name)),

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server } from 'node:net';
 import { systemErrorCode, UserError } from '../../../base/errors/user-error.js';
-import { AWAITING_CONDITION, replyTimeout } from '../../../base/system/process-timeouts.js';
+import { AWAITING_CONDITION, timeouts } from '../../../base/system/process-timeouts.js';
 import { HEALTH_CHECK, healthReply } from '../registry/endpoint-file.js';
 import { LOOPBACK } from '../registry/node-ports.js';
 
@@ -44,7 +44,8 @@ export function isEndpointAnswering(
   timeoutMs: number,
 ): Promise<boolean> {
   const socket = connect({ host, port }).setEncoding('latin1');
-  const timeout = replyTimeout(Math.max(1, timeoutMs), () => socket.destroy(), AWAITING_CONDITION);
+  const excuses = AWAITING_CONDITION;
+  const timeout = timeouts.start(Math.max(1, timeoutMs), () => socket.destroy(), { excuses });
   socket.write(HEALTH_CHECK);
   return new Promise<boolean>((resolve) => {
     // An endpoint of an earlier release passes the request to a node, and returns its error.

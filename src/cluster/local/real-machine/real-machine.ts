@@ -16,6 +16,7 @@ import {
 import { removeDeadSocketsBelow } from '../../../base/process/socket-file.js';
 import { isTableRefused } from '../../../base/process/table/system-table.js';
 import { systemClock, waitingOn } from '../../../base/system/poll.js';
+import { processHost } from '../../../base/system/process-host.js';
 import { isLocked } from '../../../server/wal/files/folder-lock.js';
 import { connectToNode } from '../../client/connect-to-node.js';
 import type { Machine } from '../machine.js';
@@ -33,9 +34,10 @@ export const realMachine: Machine = {
   ...network,
   ...systemClock,
   ...waitingOn(systemClock),
-  ...{ isLocked, removeDeadSocketsBelow, obstacleAt, connectToNode },
+  ...{ isLocked, removeDeadSocketsBelow, obstacleAt },
   ...{ ownIdentity, findServers, countMemoryKills, namespaceOf, isTableRefused },
   ...{ stateOf, refreshStates, isEnding, maySignal, signalProcess },
+  connectToNode: (address, options) => connectToNode(address, { ...options, host: processHost }),
   portClaims: (clusterFolder) => new LinkedClaims(clusterFolder),
   startNode: async (order) => (await import('./start-servers.js')).startNode(order),
   startEndpoint: async (file, logFile) => (await import('./start-servers.js')).startEndpoint(file, logFile),

@@ -6,7 +6,8 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { usageError } from '../../../base/errors/user-error.js';
-import { remainingMsOf } from '../../../base/system/process-timeouts.js';
+import { remainingMsOf } from '../../../base/host/client-host.js';
+import { processHost } from '../../../base/system/process-host.js';
 import type { ArchivedPiece } from '../../../contracts/archive/record.js';
 import { BACKUP_FIELDS, type BackupReport } from '../../../contracts/report/backup-report.js';
 import { listOf, readFields, text } from '../../../contracts/report/fields.js';
@@ -128,7 +129,7 @@ export class ShardCopies implements KeyCopies {
       } catch (error) {
         close();
         const nowMs = performance.now();
-        const hasTime = remainingMsOf(sinceMs, timeoutMs) > nowMs - startedMs + RETRY_MS;
+        const hasTime = remainingMsOf(processHost, sinceMs, timeoutMs) > nowMs - startedMs + RETRY_MS;
         if (!(error instanceof ClientError && TEMPORARY.includes(error.code) && hasTime))
           throw ofShard(error, shard);
         for (const each of node === null ? nodes : [node]) failed.add(each);

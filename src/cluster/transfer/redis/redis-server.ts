@@ -6,8 +6,9 @@
 import { isIP } from 'node:net';
 import { Command, Redis } from 'ioredis';
 import { errorMessage, UserError } from '../../../base/errors/user-error.js';
+import { replyTimeout } from '../../../base/host/client-host.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
-import { replyTimeout } from '../../../base/system/process-timeouts.js';
+import { processHost } from '../../../base/system/process-host.js';
 import type { Certificates, RedisAddress } from './redis-address.js';
 import { explainRedisError } from './redis-errors.js';
 
@@ -111,7 +112,7 @@ export class RedisServer {
   private explained<Result>(pending: Promise<Result>): Promise<Result> {
     // The timeout of ioredis would also count the time in which the machine stands still.
     const timed = new Promise<Result>((resolve, reject) => {
-      const timeout = replyTimeout(this.timeoutMs, () => reject(new Error('Command timed out')));
+      const timeout = replyTimeout(processHost, this.timeoutMs, () => reject(new Error('Command timed out')));
       void pending.then(resolve, reject).then(timeout.cancel);
     });
     return timed.catch((error: unknown) => {

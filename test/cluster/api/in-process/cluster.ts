@@ -7,6 +7,7 @@
 import { join } from 'node:path';
 import { UserError } from '../../../../src/base/errors/user-error.js';
 import { ErrorReply } from '../../../../src/base/resp/reply.js';
+import { processHost } from '../../../../src/base/system/process-host.js';
 import type { Backend } from '../../../../src/cluster/api/backend.js';
 import { ClientError } from '../../../../src/cluster/api/client-error.js';
 import type { Condition } from '../../../../src/cluster/api/condition.js';
@@ -131,7 +132,7 @@ export class ClusterInProcess implements Backend {
   async keys({ nodes, ...given }: KeysOptions): Promise<Keys> {
     const members = (): readonly NodeInProcess[] =>
       this.nodes.filter(({ id }) => nodes === null || nodes.includes(id));
-    return new ClusterKeys({ ...given, members, password: null }, this.traits);
+    return new ClusterKeys({ ...given, host: processHost, members, password: null }, this.traits);
   }
 
   async explain(error: unknown): Promise<unknown> {
@@ -144,10 +145,11 @@ export class ClusterInProcess implements Backend {
     followIncidents: async () => () => undefined,
     followUnsupported: () => () => undefined,
     longScripts: () => [],
-    counters: () => ClusterCounters.open(this.nodes, null),
-    recentEvents: (options: RecentEvents) => recentEvents({ ...options, ...this.membersOf(options.nodes) }),
+    counters: () => ClusterCounters.open(processHost, this.nodes, null),
+    recentEvents: (options: RecentEvents) =>
+      recentEvents({ ...options, host: processHost, ...this.membersOf(options.nodes) }),
     followEvents: async (options: FollowedEvents) =>
-      new ClusterEvents({ ...options, ...this.membersOf(options.nodes) }),
+      new ClusterEvents({ ...options, host: processHost, ...this.membersOf(options.nodes) }),
   } satisfies Partial<Observer> as unknown as Observer;
 
   readonly control = {

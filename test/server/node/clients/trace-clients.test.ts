@@ -1,7 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { connectToNode } from '../../../../src/cluster/client/connect-to-node.js';
+import { processHost } from '../../../../src/base/system/process-host.js';
 import { clientsOf } from '../../../../src/cluster/client/list-clients.js';
 import { TOOL_NAME } from '../../../../src/contracts/faults/tool-commands.js';
+import { connectToNode } from '../../../connect-to-node.js';
 import { startHost } from './harness.js';
 
 const TIMEOUT_MS = 30_000;
@@ -23,7 +24,7 @@ it("lists what each client waits for or subscribes to, without conclave's own co
   const popped = worker.ask('blpop urgent jobs 0', 'PING');
   const locked = waiter.ask('LOCK ACQUIRE backup two 60000 WAIT 60000');
   await listener.ask('SUBSCRIBE news', 'PSUBSCRIBE log.*');
-  const list = () => clientsOf(member, null, TIMEOUT_MS);
+  const list = () => clientsOf(member, { host: processHost, password: null, timeoutMs: TIMEOUT_MS });
   await expect.poll(list).toMatchObject({
     count: 3,
     failure: null,

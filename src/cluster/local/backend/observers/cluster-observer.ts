@@ -1,5 +1,6 @@
 /** Observes the nodes of a cluster: receives their events and polls their reports. */
 
+import { processHost } from '../../../../base/system/process-host.js';
 import { longScriptsIn } from '../../../../contracts/liveness/script-files.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
 import { type ClusterEvent, isSample } from '../../../../contracts/trace/events.js';
@@ -83,7 +84,7 @@ export class ClusterObserver {
     this.stopMessages = null;
     if (!isShown) return;
     this.stopMessages = followMessages(
-      { ...this.record, password: clientPassword(this.record), shard: this.shard },
+      { ...this.record, host: processHost, password: clientPassword(this.record), shard: this.shard },
       (message) => this.observe({ type: 'message', ...message }),
     );
   }
@@ -96,6 +97,7 @@ export class ClusterObserver {
 
   private followEvents(record: ClusterRecord, member: MemberAddress): NodeEvents {
     const options = {
+      host: processHost,
       password: clientPassword(record),
       cluster: record,
       shard: this.shard,

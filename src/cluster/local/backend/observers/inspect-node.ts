@@ -1,6 +1,7 @@
 /** Details that are queried only while the user looks at them: the log of a node, its log file, and the registers of Paxos. */
 
 import { MapReply, type Reply } from '../../../../base/resp/reply.js';
+import { processHost } from '../../../../base/system/process-host.js';
 import { toBinary } from '../../../../base/text/binary-text.js';
 import { toPrintable } from '../../../../base/text/printable.js';
 import { hasOwnLog } from '../../../../contracts/report/engines.js';
@@ -82,6 +83,7 @@ async function withLog<T>(
   const member = record.members.find(({ id }) => id === node);
   if (member === undefined) return null;
   const connection = await connectToNode(member, {
+    host: processHost,
     password: clientPassword(record),
     shard,
     timeoutMs: answerTimeoutMs(record),
@@ -132,7 +134,7 @@ export async function inspectRegisters(
   key: string,
 ): Promise<readonly RegisterInspection[]> {
   const timeoutMs = answerTimeoutMs(record);
-  const options = { password: clientPassword(record), timeoutMs };
+  const options = { host: processHost, password: clientPassword(record), timeoutMs };
   const connection = await connectToAny(record.members, options);
   try {
     const found = await someKeys(connection, timeoutMs);

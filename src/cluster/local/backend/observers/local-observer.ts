@@ -1,6 +1,8 @@
 /** Observes the nodes of a cluster on this machine, through their client ports and their log files. */
 
 import { join } from 'node:path';
+import type { ClientHost } from '../../../../base/host/client-host.js';
+import { processHost } from '../../../../base/system/process-host.js';
 import { longScriptsIn } from '../../../../contracts/liveness/script-files.js';
 import type { LongScript } from '../../../../contracts/report/long-script.js';
 import { UNSUPPORTED_FILE, type Unsupported } from '../../../../contracts/report/unsupported.js';
@@ -129,14 +131,14 @@ export class LocalObserver implements Observer {
 
   async listClients(timeoutMs: number): Promise<readonly NodeClients[]> {
     const { clientsOf } = await import('../../../client/list-clients.js');
-    const { members, password } = this.access(null);
-    return Promise.all(members.map((member) => clientsOf(member, password, timeoutMs)));
+    const { host, members, password } = this.access(null);
+    return Promise.all(members.map((member) => clientsOf(member, { host, password, timeoutMs })));
   }
 
   async counters(): Promise<CountersReader> {
     const { ClusterCounters } = await import('../../../client/cluster-counters.js');
-    const { members, password } = this.access(null);
-    return ClusterCounters.open(members, password);
+    const { host, members, password } = this.access(null);
+    return ClusterCounters.open(host, members, password);
   }
 
   async steps(timeoutMs: number): Promise<Steps> {
@@ -164,12 +166,13 @@ export class LocalObserver implements Observer {
 
   /** `nodes`: null for all. */
   private access(nodes: readonly string[] | null): {
+    readonly host: ClientHost;
     readonly members: readonly NodeAddress[];
     readonly password: string | null;
     readonly cluster: ClusterRecord;
   } {
     const { record } = this;
     const members = record.members.filter(({ id }) => nodes?.includes(id) ?? true);
-    return { members, password: clientPassword(record), cluster: record };
+    return { host: processHost, members, password: clientPassword(record), cluster: record };
   }
 }

@@ -1,5 +1,6 @@
 /** Checks the process of one node and polls its report over a persistent connection. */
 
+import { processHost } from '../../../../base/system/process-host.js';
 import { WAIT_MS_MAX } from '../../../../base/text/duration.js';
 import { mapOf } from '../../../../contracts/report/fields.js';
 import type { NodeReport } from '../../../../contracts/report/node-report.js';
@@ -132,6 +133,7 @@ export class NodeObserver {
         if (!this.isClosed) setImmediate(this.lost);
       };
       const options = {
+        host: processHost,
         password: clientPassword(this.record),
         shard: this.shard,
         timeoutMs: WAIT_MS_MAX,

@@ -1,7 +1,9 @@
 /** A node that drains ends each connection so that a command is either answered, or has done nothing. */
+
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { encodeRequest } from '../../../../../src/base/resp/encode-request.js';
 import { Deadline } from '../../../../../src/base/system/poll.js';
+import { processHost } from '../../../../../src/base/system/process-host.js';
 import { timeouts } from '../../../../../src/base/system/process-timeouts.js';
 import { NodeConnection } from '../../../../../src/cluster/client/node-connection.js';
 import { DRAINING, type DrainTimes } from '../../../../../src/contracts/draining/draining.js';
@@ -375,7 +377,7 @@ describe("conclave's own client", () => {
   it('knows that a write which has crossed the close did nothing', async () => {
     const host = await start();
     const address = { id: 'n1', host: '127.0.0.1', clientPort: host.port };
-    const connection = await NodeConnection.open(address, NEVER, {}, undefined);
+    const connection = await NodeConnection.open(address, { host: processHost, timeoutMs: NEVER }, {});
     onTestFinished(() => connection.close());
     await connection.call(AS_TOOL.split(' '), NEVER);
     await host.server.drain();

@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { connectToNode } from '../../../../../src/cluster/client/connect-to-node.js';
 import { TOOL_NAME } from '../../../../../src/contracts/faults/tool-commands.js';
 import { readFields } from '../../../../../src/contracts/report/fields.js';
 import { USAGE_FIELDS } from '../../../../../src/contracts/report/usage-report.js';
+import { connectToNode } from '../../../../connect-to-node.js';
 import { startHost } from '../harness.js';
 
 const TIMEOUT_MS = 30_000;

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { connectToNode } from '../../../../../src/cluster/client/connect-to-node.js';
 import { realHome } from '../../../../../src/cluster/local/real-machine/real-machine.js';
 import type { ClusterRecord } from '../../../../../src/cluster/local/registry/cluster-record.js';
 import { queryNode } from '../../../../../src/cluster/local/state/node-probe.js';
 import { PROBE_NAME } from '../../../../../src/contracts/report/probe-name.js';
+import { connectToNode } from '../../../../connect-to-node.js';
 import { memberOf, startHost, until } from '../harness.js';
 import { followed, monitored } from './monitoring.js';
 
