@@ -19,7 +19,7 @@ export const HELPERS = {
 
 export const SERVERS = {
   main: 'src/server/node/main.ts',
-  'endpoint-main': 'src/cluster/endpoint/main.ts',
+  'endpoint-main': 'src/cluster/endpoint/process/main.ts',
   past: 'src/server/past/main.ts',
 };
 

@@ -79,6 +79,7 @@ describe('the rules that matter most are in the table', () => {
     ['cluster/api', 'cluster/client'],
     ['cluster/api', 'cluster/local'],
     ['cluster/client', 'base/system'],
+    ['verify/sim', 'cluster/endpoint/process'],
     ['verify/workload', 'cluster/client'],
     ['verify/sim/campaigns', 'cluster/client'],
     ['ui/cli', 'cluster/local'],

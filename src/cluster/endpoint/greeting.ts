@@ -2,17 +2,22 @@
 
 import { encodeRequest } from '../../base/resp/encode-request.js';
 import { TOO_MANY_CLIENTS } from '../../base/resp/error-code.js';
-import { isLoopback } from '../../base/system/loopback.js';
-import type { EndpointSettings } from '../local/for-endpoint.js';
 
 const LINE_FEED = 10;
+
+export interface GreetingSettings {
+  readonly port: number;
+  /** Its clients see one Redis without cluster support. */
+  readonly standalone: boolean;
+  isLoopback(host: string): boolean;
+}
 
 /**
  * With shards, the clients of the endpoint see one server with all keys: it selects all shards for them, which also ends `MOVED`.
  * `host` is the address to which the client has connected.
  */
 export function greetingOf(
-  { port, standalone }: EndpointSettings,
+  { isLoopback, port, standalone }: GreetingSettings,
   hasShards: boolean,
   host: string | undefined,
 ): readonly Buffer[] {

@@ -1,7 +1,7 @@
 /** Checks whether one node can serve, with a read that needs a majority, or by the slots that it reaches. */
 
+import type { ClientHost } from '../../base/host/client-host.js';
 import { ErrorReply, MapReply } from '../../base/resp/reply.js';
-import { processHost } from '../../base/system/process-host.js';
 import { DRAIN_TIMES, isDraining } from '../../contracts/draining/draining.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
@@ -28,7 +28,7 @@ export interface ServedCluster extends ClusterIdentity {
   beginGeneration(id: string): number | null;
 }
 
-/** All times are those of `performance.now()`. */
+/** All times are on the monotonic clock. */
 export class NodeCheck {
   /** When the last successful check began. */
   servedMs = Number.NEGATIVE_INFINITY;
@@ -52,6 +52,7 @@ export class NodeCheck {
   private isClosed = false;
 
   constructor(
+    private readonly host: ClientHost,
     readonly address: NodeAddress,
     private readonly cluster: () => ServedCluster,
     private readonly served: () => void,
@@ -92,13 +93,13 @@ export class NodeCheck {
   private async check(): Promise<void> {
     const cluster = this.cluster();
     const { password, requestTimeoutMs: timeoutMs } = cluster;
-    const beganMs = performance.now();
+    const beganMs = this.host.nowMs();
     this.doubtedMs ??= beganMs;
     this.silentMs ??= beganMs;
     if (!this.connection?.isOpen)
       this.connection = await connectToNode(this.address, {
         cluster,
-        host: processHost,
+        host: this.host,
         password,
         timeoutMs,
       });

@@ -10,10 +10,9 @@
  * Before a client can go on at another node, the earlier connections are fenced: see `contracts/liveness/generations.ts`.
  */
 
-import { EventEmitter, once } from 'node:events';
-import type { Socket } from 'node:net';
+import type { ClientHost } from '../../base/host/client-host.js';
+import type { Link } from '../../base/host/link.js';
 import { delaysOf, type Excuses, SLOW_MACHINE } from '../../base/progress/timeouts.js';
-import { timeouts } from '../../base/system/process-timeouts.js';
 import type { NodeAddress } from '../api/backend.js';
 import { NodeCheck, type ServedCluster } from './node-check.js';
 import { OpenRequests } from './open-requests.js';
@@ -34,9 +33,9 @@ const RETURN_MS_MAX = 60_000;
 export interface Route {
   readonly check: NodeCheck;
   /** A client that has left stays here until the node has ended its connection, because its last writes may still be running. */
-  readonly clients: Set<Socket>;
+  readonly clients: Set<Link>;
   /** The endpoint's own connections to the node, one for each client. */
-  readonly links: Set<Socket>;
+  readonly links: Set<Link>;
   /** The generation of new connections; null if it could not be stored. */
   generation: number | null;
   /** Whether the node has no connection that is not fenced. A new endpoint does not know what its predecessor has left behind. */
@@ -50,14 +49,6 @@ export interface Route {
   heldUpMs: number;
 }
 
-function ageMs(sinceMs: number | null): number {
-  return sinceMs === null ? 0 : performance.now() - sinceMs;
-}
-
-function hasTimedOut(sinceMs: number | null, timeoutMs: number, excuses: Excuses): boolean {
-  return sinceMs !== null && timeouts.leftMs(sinceMs, timeoutMs, excuses) < 0;
-}
-
 /** Several nodes have clients only if one has refused a connection. */
 function longestOccupied(routes: readonly Route[]): Route | undefined {
   return routes
@@ -67,13 +58,15 @@ function longestOccupied(routes: readonly Route[]): Route | undefined {
 
 export class Router {
   private readonly routes = new Map<string, Route>();
-  private readonly news = new EventEmitter().setMaxListeners(0);
+  /** Wakes the new connections that wait for a tick or a successful check. */
+  private readonly choosers: (() => void)[] = [];
   private hasServed = false;
   private isTickPlanned = false;
   /** As of the last tick: nodes are leaving or returning on purpose. */
   private expectsNodes = false;
 
   constructor(
+    private readonly host: ClientHost,
     public cluster: ServedCluster,
     private readonly log: (message: string) => void,
   ) {
@@ -99,7 +92,7 @@ export class Router {
     const routes = [...this.routes.values()];
     if (routes.every(({ clients }) => clients.size === 0)) return;
     // The clients of an only node have nowhere to go, so there is no hurry.
-    if (routes.length === 1 && ageMs(routes[0]?.check.servedMs ?? null) < this.cluster.requestTimeoutMs)
+    if (routes.length === 1 && this.ageMs(routes[0]?.check.servedMs ?? null) < this.cluster.requestTimeoutMs)
       return;
     for (const route of routes) {
       if (route.clients.size > 0 || route.check.doubtedMs !== null || this.cluster.sharding !== undefined)
@@ -107,7 +100,7 @@ export class Router {
     }
   }
 
-  hasAdmitted(client: Socket): boolean {
+  hasAdmitted(client: Link): boolean {
     return [...this.routes.values()].some(({ clients }) => clients.has(client));
   }
 
@@ -122,22 +115,22 @@ export class Router {
   private planTick(delayMs = TICK_MS): void {
     if (this.isTickPlanned) return;
     this.isTickPlanned = true;
-    const fired = timeouts.expectTimer(delayMs);
-    setTimeout(() => {
+    const fired = this.host.timeouts.expectTimer(delayMs);
+    this.host.after(delayMs, () => {
       fired();
       this.tick();
-    }, delayMs);
+    });
   }
 
   private tick(): void {
     this.isTickPlanned = false;
     const routes = [...this.routes.values()];
-    const isChoosing = this.news.listenerCount('news') > 0;
+    const isChoosing = this.choosers.length > 0;
     const isInDoubt = routes.some(({ check, clients }) => clients.size > 0 && check.doubtedMs !== null);
     this.expectsNodes =
       isChoosing && (routes.some(({ check }) => check.isDraining) || this.cluster.isRestarting());
     this.judge();
-    this.news.emit('news');
+    for (const wake of this.choosers.splice(0)) wake();
     for (const route of routes)
       if (route.requests.takeWaiting() || isChoosing || isInDoubt) this.check(route);
   }
@@ -150,7 +143,7 @@ export class Router {
       // Closing makes the outcome of commands unknown, so a node gets more time if no other one does better.
       if (this.hasFailedForLong(route) && route.misses >= MISSES_MAX)
         this.disconnect(route, 'cannot serve, while other nodes can');
-      else if (hasTimedOut(silentMs, this.cluster.requestTimeoutMs, delaysOf(address.id)))
+      else if (this.hasTimedOut(silentMs, this.cluster.requestTimeoutMs, delaysOf(address.id)))
         this.disconnect(route, 'does not answer');
     }
     this.hasServed = false;
@@ -162,37 +155,40 @@ export class Router {
    *
    * While nodes restart on purpose, the client waits for one that serves, because it would pass an error on to its application.
    */
-  async assign(client: Socket, refused: Set<Route>): Promise<Route | null> {
-    const sinceMs = performance.now();
+  async assign(client: Link, refused: Set<Route>): Promise<Route | null> {
+    const sinceMs = this.host.nowMs();
     let waitingSinceMs = sinceMs;
     let preferenceEndMs = Number.POSITIVE_INFINITY;
     for (const route of this.routes.values()) this.check(route);
     for (;;) {
       this.planTick();
-      await once(this.news, 'news');
+      await new Promise<void>((wake) => this.choosers.push(wake));
       if (client.destroyed) return null;
       const routes = this.byPreference().filter((route) => !refused.has(route) && !route.check.isDraining);
       const serving = routes.find(({ check }) => check.servedMs >= sinceMs);
-      if (serving === undefined && ageMs(sinceMs) < RETURN_MS_MAX && this.expectsNodes) {
+      if (serving === undefined && this.ageMs(sinceMs) < RETURN_MS_MAX && this.expectsNodes) {
         // The node that has refused the connection may be the one that returns.
         refused.clear();
-        waitingSinceMs = performance.now();
+        waitingSinceMs = this.host.nowMs();
       }
       const isLate =
-        performance.now() >= preferenceEndMs || hasTimedOut(waitingSinceMs, 2 * this.doubtMs, SLOW_MACHINE);
+        this.host.nowMs() >= preferenceEndMs ||
+        this.hasTimedOut(waitingSinceMs, 2 * this.doubtMs, SLOW_MACHINE);
       const occupied = longestOccupied(routes);
       if (occupied !== undefined) {
         // The wait ends either way: a node that stays silent, or fails while another one serves, loses its clients.
         const isLastResort = serving === undefined && isLate && this.answers(occupied);
-        const isBusy = ageMs(sinceMs) > TICK_MS && this.isWorking(occupied);
+        const isBusy = this.ageMs(sinceMs) > TICK_MS && this.isWorking(occupied);
         if (occupied.check.servedMs >= sinceMs || isLastResort || isBusy) return this.admit(client, occupied);
         continue;
       }
-      if (routes.some(({ check }) => check.isFirst && ageMs(check.doubtedMs) < FIRST_CHECK_MS)) continue;
-      const preferred = routes.find(({ check }) => !check.isUnreachable && ageMs(check.doubtedMs) < TICK_MS);
+      if (routes.some(({ check }) => check.isFirst && this.ageMs(check.doubtedMs) < FIRST_CHECK_MS)) continue;
+      const preferred = routes.find(
+        ({ check }) => !check.isUnreachable && this.ageMs(check.doubtedMs) < TICK_MS,
+      );
       if (serving !== undefined) {
         if (serving === preferred) return this.admit(client, serving);
-        preferenceEndMs = Math.min(preferenceEndMs, performance.now() + PREFERENCE_MS);
+        preferenceEndMs = Math.min(preferenceEndMs, this.host.nowMs() + PREFERENCE_MS);
       }
       if (!isLate) continue;
       const route =
@@ -202,12 +198,12 @@ export class Router {
   }
 
   /** The client counts at once, so that those which wait with it get the same node. */
-  private admit(client: Socket, route: Route): Route {
+  private admit(client: Link, route: Route): Route {
     for (const other of this.routes.values())
       if (other !== route && other.clients.size === 0) this.fence(other);
     route.generation ??= this.cluster.beginGeneration(route.check.address.id);
     route.isFenced = false;
-    if (route.clients.size === 0) route.occupiedMs = performance.now();
+    if (route.clients.size === 0) route.occupiedMs = this.host.nowMs();
     route.clients.add(client);
     return route;
   }
@@ -225,24 +221,32 @@ export class Router {
     if (!this.answers(route)) return true;
     if (route.check.isDraining) return false;
     if (route.misses === 0 && [...this.routes.values()].some((one) => this.isWorking(one)))
-      route.heldUpMs = performance.now();
+      route.heldUpMs = this.host.nowMs();
     const excuses: Excuses = (cause, name) => cause !== 'work' || name === address.id;
-    return hasTimedOut(Math.max(doubtedMs, route.heldUpMs), this.doubtMs, excuses);
+    return this.hasTimedOut(Math.max(doubtedMs, route.heldUpMs), this.doubtMs, excuses);
   }
 
   private answers({ check }: Route): boolean {
-    return !hasTimedOut(check.silentMs, this.doubtMs, delaysOf(check.address.id));
+    return !this.hasTimedOut(check.silentMs, this.doubtMs, delaysOf(check.address.id));
   }
 
   /** Long work keeps a node from passing its checks, but its clients will get their replies. */
   private isWorking({ check }: Route): boolean {
-    return Math.abs(Date.now() - this.cluster.progressedAtMs(check.address.id)) < this.doubtMs;
+    return Math.abs(this.host.wallMs() - this.cluster.progressedAtMs(check.address.id)) < this.doubtMs;
   }
 
   /** The most slots that a node which answers can serve. */
   private mostSlots(): number {
     const answering = [...this.routes.values()].filter((route) => this.answers(route));
     return Math.max(0, ...answering.map(({ check }) => check.slots));
+  }
+
+  private ageMs(sinceMs: number | null): number {
+    return sinceMs === null ? 0 : this.host.nowMs() - sinceMs;
+  }
+
+  private hasTimedOut(sinceMs: number | null, timeoutMs: number, excuses: Excuses): boolean {
+    return sinceMs !== null && this.host.timeouts.leftMs(sinceMs, timeoutMs, excuses) < 0;
   }
 
   private get doubtMs(): number {
@@ -266,10 +270,11 @@ export class Router {
     const served = (): void => {
       route.misses = 0;
       this.hasServed = true;
-      this.news.emit('news');
+      for (const wake of this.choosers.splice(0)) wake();
     };
     const route: Route = {
       check: new NodeCheck(
+        this.host,
         node,
         () => this.cluster,
         served,
@@ -281,7 +286,7 @@ export class Router {
       isFenced: false,
       occupiedMs: 0,
       // Ticks keep a fixed rhythm, so the first request after a rest waits only half a tick for its check, on average.
-      requests: new OpenRequests(() => this.planTick(TICK_MS - (Date.now() % TICK_MS))),
+      requests: new OpenRequests(() => this.planTick(TICK_MS - (this.host.wallMs() % TICK_MS))),
       misses: 0,
       heldUpMs: 0,
     };

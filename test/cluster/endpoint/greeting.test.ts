@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { TOO_MANY_CLIENTS } from '../../../src/base/resp/error-code.js';
+import { isLoopback } from '../../../src/base/system/loopback.js';
 import { GreetingReplies, greetingOf } from '../../../src/cluster/endpoint/greeting.js';
 
 const REFUSAL = `-${TOO_MANY_CLIENTS}\r\n`;
@@ -18,6 +19,6 @@ test.for([
 
 test('a node learns the address that a client has used only if it is beyond loopback', () => {
   const isTold = (host: string) =>
-    greetingOf({ port: 7404, standalone: false }, false, host).join().includes(host);
+    greetingOf({ port: 7404, standalone: false, isLoopback }, false, host).join().includes(host);
   expect(['127.0.0.1', '::1', '192.0.2.1'].filter(isTold)).toEqual(['192.0.2.1']);
 });

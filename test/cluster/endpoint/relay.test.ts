@@ -3,9 +3,10 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Deadline } from '../../../src/base/system/poll.js';
+import { processHost } from '../../../src/base/system/process-host.js';
 import { processScheduler, timeouts } from '../../../src/base/system/process-timeouts.js';
 import { OpenRequests } from '../../../src/cluster/endpoint/open-requests.js';
-import { readerOf, relay } from '../../../src/cluster/endpoint/relay.js';
+import { Relay } from '../../../src/cluster/endpoint/relay.js';
 import type { Router } from '../../../src/cluster/endpoint/router.js';
 import { DRAIN_TIMES } from '../../../src/contracts/draining/draining.js';
 import { awaitReaders } from '../../../src/contracts/draining/unread-replies.js';
@@ -36,13 +37,10 @@ async function relayedClient(allowHalfOpen: boolean) {
     requests: new OpenRequests(() => undefined),
   };
   const relayed = await endpoint.accepted;
-  await relay(
-    relayed,
-    { assign: async () => route } as unknown as Router,
-    [],
-    new IncidentFile('/nowhere', Date.now),
-  );
-  return { client, node, relayed, route };
+  const router = { assign: async () => route } as unknown as Router;
+  const relay = new Relay(processHost, router, new IncidentFile('/nowhere', Date.now));
+  await relay.serve(relayed, []);
+  return { client, node, relay, relayed, route };
 }
 
 test('a client that only writes learns that its node has reset the connection', async () => {
@@ -69,10 +67,10 @@ test('what a client sends after its node has closed is dropped, and does not res
 
 test('an endpoint that stops waits for a client that got a reply just before, until that closes', async () => {
   const NEVER = 3_600_000;
-  const { client, node, relayed } = await relayedClient(true);
+  const { client, node, relay, relayed } = await relayedClient(true);
   (await node.accepted).resume().end(':1\r\n');
   await once(relayed, 'finish');
-  const readers = [readerOf(relayed)!];
+  const readers = [relay.readers.get(relayed)!];
   await awaitReaders(readers, 0, new Deadline(NEVER), processScheduler);
   const done = awaitReaders(readers, NEVER, new Deadline(NEVER), processScheduler);
   expect(await Promise.race([done.then(() => 'done'), nextTurn()])).toBeUndefined();

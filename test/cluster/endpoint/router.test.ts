@@ -1,8 +1,10 @@
 /** The endpoint closes the connections of a node that has failed, and keeps those of one that is slow. */
+
 import { Socket } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { SELF, Timeouts, type Witness } from '../../../src/base/progress/timeouts.js';
 import { ErrorReply } from '../../../src/base/resp/reply.js';
+import { processHost } from '../../../src/base/system/process-host.js';
 import { timeouts } from '../../../src/base/system/process-timeouts.js';
 import { Router } from '../../../src/cluster/endpoint/router.js';
 import { DRAINING } from '../../../src/contracts/draining/draining.js';
@@ -56,7 +58,7 @@ async function connected() {
     isRestarting: () => phase.isRestarting === true,
     progressedAtMs: (id: string) => (phase.evidence?.[id] === 'work' ? Date.now() : 0),
   };
-  const router = new Router(cluster, () => {});
+  const router = new Router(processHost, cluster, () => {});
   onTestFinished(async () => {
     router.update({ ...cluster, nodes: [] });
     spy.mockRestore();

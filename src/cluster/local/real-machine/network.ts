@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { connect, createServer, type Server } from 'node:net';
 import { systemErrorCode, UserError } from '../../../base/errors/user-error.js';
 import { AWAITING_CONDITION, timeouts } from '../../../base/system/process-timeouts.js';
-import { HEALTH_CHECK, healthReply } from '../registry/endpoint-file.js';
+import { HEALTH_CHECK, healthReply } from '../../endpoint/health-check.js';
 import { LOOPBACK } from '../registry/node-ports.js';
 
 export async function isPortFree(port: number): Promise<boolean> {

@@ -20,13 +20,6 @@ export const ENDPOINT = ENDPOINT_FOLDER;
 export const ENDPOINT_FILE = 'endpoint.json';
 /** What its process prints once it accepts connections. */
 export const LISTENING = 'listening';
-/** As the first bytes of a connection, this request is answered by the endpoint itself, whatever state the nodes are in. */
-export const HEALTH_CHECK = 'ENDPOINT PID\r\n';
-
-export function healthReply(pid: number): string {
-  return `:${pid}\r\n`;
-}
-
 export const IN_USE = 'EADDRINUSE';
 /** The system errors for an address, or a family of addresses, that this machine does not have. */
 export const NO_SUCH_ADDRESS: readonly (string | null)[] = ['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EINVAL'];

@@ -1,0 +1,120 @@
+/** One address for a whole cluster: it accepts clients, has each relayed to a node, and stops without losing a reply. */
+
+import type { ClientHost } from '../../base/host/client-host.js';
+import type { Link } from '../../base/host/link.js';
+import { timeLimitOf } from '../../base/host/waiting.js';
+import { DRAIN_TIMES } from '../../contracts/draining/draining.js';
+import { awaitReaders } from '../../contracts/draining/unread-replies.js';
+import { type GreetingSettings, greetingOf } from './greeting.js';
+import { HEALTH_CHECK, healthReply } from './health-check.js';
+import type { ServedCluster } from './node-check.js';
+import { type Incidents, Relay } from './relay.js';
+import { Router } from './router.js';
+
+/** How often an endpoint without waiting requests looks at its files and nodes. */
+const ROUTINE_MS = 1000;
+/** The same under the adaptive heartbeat, which accepts that a node that hangs is noticed a second later. */
+const IDLE_ROUTINE_MS = 2000;
+/** A client that is silent for this long is no health check, and gets its node. */
+const FIRST_BYTES_MS = 50;
+/** How long a stopping endpoint waits for its clients after the nodes' drain has reached its bound. */
+const CLOSE_MS = 500;
+const SCRIPT_KILL = /^(\*2\r\n\$6\r\nSCRIPT\r\n\$4\r\nKILL\r\n|SCRIPT KILL\r?\n)$/i;
+const SCRIPT_KILL_BYTES_MAX = 32;
+
+export interface EndpointOptions extends GreetingSettings {
+  readonly incidents: Incidents;
+  log(message: string): void;
+  /** Calls `update` if the cluster has changed. It runs for each new client, and routinely. */
+  refresh(): void;
+  /** Ends long scripts without a connection. Resolves with whether there were any. */
+  killScripts(): Promise<boolean>;
+}
+
+export class Endpoint {
+  private readonly router: Router;
+  private readonly relay: Relay;
+  private readonly clients = new Set<Link>();
+  private readonly hasShards: boolean;
+
+  constructor(
+    private readonly host: ClientHost,
+    cluster: ServedCluster,
+    private readonly options: EndpointOptions,
+  ) {
+    this.hasShards = cluster.sharding !== undefined;
+    this.router = new Router(host, cluster, (message) => {
+      options.log(message);
+      options.incidents.report('outage', `The endpoint found that ${message}`);
+    });
+    this.relay = new Relay(host, this.router, options.incidents);
+  }
+
+  /** Begins the routine checks, which go on until the process ends. */
+  start(): void {
+    this.host.after(this.router.cluster.adaptiveHeartbeat ? IDLE_ROUTINE_MS : ROUTINE_MS, () => {
+      this.options.refresh();
+      this.router.checkRoutinely();
+      this.start();
+    });
+  }
+
+  update(cluster: ServedCluster): void {
+    this.router.update(cluster);
+  }
+
+  /**
+   * `client` must allow half-open connections: it may end its requests and still wait for the replies. A health check does not count as a
+   * client, so that watching a cluster causes no reads in it.
+   */
+  async accept(client: Link): Promise<void> {
+    const { clients, options } = this;
+    // The socket closes after an error, and that is handled.
+    client.on('error', () => undefined);
+    clients.add(client.once('close', () => clients.delete(client)));
+    const first = await this.readFirst(client);
+    if (client.destroyed) return;
+    if (first?.toString('latin1') === HEALTH_CHECK)
+      return void client.end(healthReply(this.host.pid), () => client.destroy());
+    options.refresh();
+    const isAnswered = await this.hasKilledScripts(first);
+    if (isAnswered) client.write('+OK\r\n');
+    const greeting = greetingOf(options, this.hasShards, client.localAddress);
+    await this.relay.serve(client, greeting, isAnswered ? undefined : first);
+  }
+
+  /**
+   * Stop listening first, and end the process afterwards. The endpoint does not know where a command ends, so the nodes drain its clients.
+   * Those without a node have sent it nothing.
+   */
+  stop(): Promise<void> {
+    const { clients, host, relay, router } = this;
+    for (const client of clients) if (!client.writableEnded && !router.hasAdmitted(client)) client.destroy();
+    router.drain();
+    const readers = [...clients].flatMap((client) => relay.readers.get(client) ?? []);
+    return awaitReaders(readers, DRAIN_TIMES.readMs, timeLimitOf(host, DRAIN_TIMES.totalMs + CLOSE_MS), host);
+  }
+
+  /**
+   * The node of the clients may be the one that is busy, so the endpoint ends its script itself. Only as the first request can SCRIPT KILL
+   * be answered without knowing the state of the connection, and only without a password is the client known to have the right.
+   */
+  private async hasKilledScripts(first: Buffer | undefined): Promise<boolean> {
+    const isKill =
+      first !== undefined && SCRIPT_KILL.test(first.toString('latin1', 0, SCRIPT_KILL_BYTES_MAX));
+    return isKill && this.router.cluster.password === null && this.options.killScripts();
+  }
+
+  /** Resolves with the first bytes, if they come soon. The client is then paused. */
+  private readFirst(client: Link): Promise<Buffer | undefined> {
+    return new Promise((resolve) => {
+      const finish = (bytes?: Buffer): void => {
+        cancel();
+        client.pause().removeAllListeners('data');
+        resolve(bytes);
+      };
+      const cancel = this.host.after(FIRST_BYTES_MS, finish);
+      client.on('data', finish);
+    });
+  }
+}

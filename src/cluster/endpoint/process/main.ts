@@ -1,0 +1,133 @@
+/**
+ * The process of an endpoint, one address for a whole cluster: `main.js HOME/clusters/CLUSTER/.endpoint/endpoint.json`. It
+ * prints `LISTENING`, or the code of the error that prevents that, and logs to standard error.
+ */
+
+import { createServer, type Server } from 'node:net';
+import { basename, dirname, resolve } from 'node:path';
+import { errorMessage, systemErrorCode, UserError } from '../../../base/errors/user-error.js';
+import { closeLeakedDescriptors } from '../../../base/process/inherited-descriptors.js';
+import { takeSocketLock } from '../../../base/process/socket-lock.js';
+import { isExposed } from '../../../base/system/bind-address.js';
+import { FileChanges } from '../../../base/system/file-changes.js';
+import { isLoopback } from '../../../base/system/loopback.js';
+import { processHost } from '../../../base/system/process-host.js';
+import { IncidentFile } from '../../../contracts/journal/incident-file.js';
+import { progressedAtMs, witnessCluster } from '../../../contracts/liveness/cluster-witness.js';
+import { beginGeneration } from '../../../contracts/liveness/generations.js';
+import { killScripts } from '../../../contracts/liveness/script-files.js';
+import {
+  clientPassword,
+  endpointFile,
+  isRestartingNodes,
+  LISTENING,
+  listenAt,
+  nodeLimits,
+  readEndpoint,
+  realHome,
+  requireClusterRecord,
+  settledMembersOf,
+} from '../../local/for-endpoint.js';
+import { Endpoint } from '../endpoint.js';
+import type { ServedCluster } from '../node-check.js';
+
+closeLeakedDescriptors();
+const clusterFolder = resolve(process.argv[2] ?? '', '../..');
+const name = basename(clusterFolder);
+const home = realHome(resolve(clusterFolder, '../..'));
+const settings = readEndpoint(home, name) ?? process.exit(1);
+const { bind, port } = settings;
+const endpoint = new Endpoint(processHost, readCluster(), {
+  ...settings,
+  isLoopback,
+  incidents: new IncidentFile(clusterFolder, Date.now),
+  log,
+  refresh,
+  killScripts: () => killScripts(clusterFolder),
+});
+const files = new FileChanges([endpointFile(home, name), home.recordFile(name)]);
+const listeners: Server[] = [];
+
+witnessCluster(clusterFolder);
+
+// Neither a full disk nor the end of the command that started it may stop the endpoint.
+for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
+
+lockFolder()
+  .then(() => listenAt(settings, newServer))
+  .then(
+    (servers) => {
+      listeners.push(...servers);
+      for (const server of servers) server.on('error', (error) => log(error.message));
+      log(`listening on port ${port} of localhost${bind === undefined ? '' : ` and ${bind}`}`);
+      process.stdout.write(LISTENING);
+      endpoint.start();
+    },
+    (error: Error) => {
+      log(error.message);
+      process.stdout.write(`${systemErrorCode(error)}`);
+    },
+  );
+
+/** The lock shows other containers that the endpoint runs. */
+async function lockFolder(): Promise<void> {
+  const lock = await takeSocketLock(dirname(endpointFile(home, name)));
+  if (lock === null) throw new Error('another process is the endpoint of this cluster');
+  process.on('exit', () => lock.close());
+  process.on('SIGTERM', () => {
+    for (const server of listeners.splice(0)) server.close();
+    void endpoint.stop().then(() => process.exit(0));
+  });
+}
+
+function newServer(): Server {
+  return createServer({ allowHalfOpen: true, noDelay: true }, (client) => void endpoint.accept(client));
+}
+
+/** Follows the files of the cluster, and ends the process once they are deleted. */
+function refresh(): void {
+  if (!files.mayHaveChanged()) return;
+  try {
+    if (readEndpoint(home, name)?.port !== port) process.exit(0);
+    endpoint.update(readCluster());
+  } catch (error) {
+    // The nodes keep serving while a file is damaged or cannot be opened, so the endpoint does too.
+    if (!(error instanceof UserError) && systemErrorCode(error) === null) throw error;
+    files.forget();
+  }
+}
+
+function readCluster(): ServedCluster {
+  const record = requireClusterRecord(home, name);
+  if (isExposed(bind, Boolean(record.password))) {
+    log(`the cluster has no password, so it is not served on ${bind}`);
+    process.exit(1);
+  }
+  const { requestTimeoutMs } = nodeLimits(record.electionTimeoutMs);
+  return {
+    ...record,
+    nodes: settledMembersOf(record),
+    password: clientPassword(record),
+    requestTimeoutMs,
+    isRestarting: () => isRestartingNodes(home, name),
+    progressedAtMs: (id) => progressedAtMs(home.nodeFolder(name, id)),
+    beginGeneration: tryGeneration,
+  };
+}
+
+/** A full disk must not keep clients from a node that serves. */
+function tryGeneration(id: string): number | null {
+  try {
+    return beginGeneration(clusterFolder, id);
+  } catch (error) {
+    if (systemErrorCode(error) === null) throw error;
+    log(
+      `cannot fence the connections to ${id}, so their writes may take effect late: ${errorMessage(error)}`,
+    );
+    return null;
+  }
+}
+
+function log(message: string): void {
+  process.stderr.write(`${new Date().toISOString()} ${message}\n`);
+}
