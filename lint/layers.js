@@ -155,6 +155,11 @@ export const BARRIERS = [
     reason: 'only the context of a command chooses the implementation of cluster/api',
   },
   {
+    from: ['cluster/api'],
+    to: ['cluster/client', 'cluster/endpoint'],
+    reason: 'an interface does not know its implementation',
+  },
+  {
     from: ['cluster/discovery'],
     to: ['cluster/client', 'cluster/local', 'cluster/transfer'],
     reason: 'discovery never connects to a server',
