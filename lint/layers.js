@@ -14,7 +14,7 @@ const LAYERS = {
   base: {
     progress: PURE,
     host: PURE,
-    bytes: PURE,
+    bytes: pureWith('node:crypto'),
     resp: PURE,
     errors: PURE,
     text: pureWith('node:buffer', 'node:module', 'string-width'),
@@ -47,6 +47,8 @@ const LAYERS = {
     replica: PURE,
     past: NODE,
     etcd: nodeWith('@grpc/grpc-js'),
+    redis: pureWith('node:crypto', 'node:net'),
+    peers: NODE,
     node: nodeWith('pino', 'valibot'),
     library: PURE,
   },
@@ -118,15 +120,25 @@ export const BARRIERS = [
     to: ['server/replica/engines/paxos'],
     reason: 'what engines have in common belongs in server/replica/shared',
   },
+  {
+    from: ['server/redis'],
+    to: ['server/replica/engines'],
+    reason: 'the front end knows only the interface Engine',
+  },
+  {
+    from: ['server/peers'],
+    to: ['server/redis', 'server/replica/engines'],
+    reason: 'the transport carries messages, and knows neither clients nor engines',
+  },
   { from: ['verify/check'], to: CONSENSUS, reason: 'the checker must not share a bug with a protocol' },
   {
     from: ['cluster', 'verify'],
-    to: ['server/node', 'server/etcd', 'server/past'],
+    to: ['server/node', 'server/peers', 'server/etcd', 'server/past'],
     reason: 'a node is spawned, never imported',
   },
   {
     from: ['cluster'],
-    to: ['server/replica', 'server/store', 'protocols/raft', 'protocols/paxos'],
+    to: ['server/redis', 'server/replica', 'server/store', 'protocols/raft', 'protocols/paxos'],
     reason: 'this layer sees nodes from outside',
   },
   {
@@ -282,18 +294,19 @@ export const FOUNDATIONS = {
   ],
   'server/node': [
     'process',
+    'files',
     'loop',
-    'feeds',
     'faults',
     'etcd',
-    'peers',
-    'clients',
+    'client-port.ts',
+    'front-end-host.ts',
     'open-replica.ts',
-    'stop-serving.ts',
     'node.ts',
     'main.ts',
   ],
-  'server/node/clients': [
+  'server/redis': [
+    'host.ts',
+    'faults',
     'limits',
     'replies',
     'pubsub',
@@ -311,5 +324,6 @@ export const FOUNDATIONS = {
     'requests',
     'interception',
     'connections',
+    'stop-serving.ts',
   ],
 };

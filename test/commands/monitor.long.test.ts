@@ -8,7 +8,7 @@ import { eventually } from '../eventually.js';
 import { hasProgram } from '../process/cluster.js';
 import { startRedis } from '../process/redis-comparison/comparison.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
-import { TestClient } from '../server/node/clients/harness.js';
+import { TestClient } from '../server/redis/harness.js';
 import { Conclave } from './conclave.js';
 
 const SCRIPT = "redis.call('set', KEYS[1], ARGV[1]) return redis.call('Incr', KEYS[1])";

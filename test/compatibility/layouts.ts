@@ -9,7 +9,7 @@ import { EntryKind, LogEntry } from '../../src/protocols/consensus/types.js';
 import type { PaxosMessage } from '../../src/protocols/paxos/messages.js';
 import type { RaftMessage } from '../../src/protocols/raft/messages.js';
 import { encodeValue } from '../../src/server/etcd/keys/stored-value.js';
-import { encodedFrame } from '../../src/server/node/peers/frames/frame-codec.js';
+import { encodedFrame } from '../../src/server/peers/frames/frame-codec.js';
 import type { ReplicaMessage, SurveyMessage } from '../../src/server/replica/contract/replica-message.js';
 import { encodeRecords } from '../../src/server/replica/engines/paxos/register-codec.js';
 import { BatchWriter } from '../../src/server/replica/engines/raft/writes/write-batch.js';

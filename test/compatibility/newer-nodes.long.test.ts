@@ -10,7 +10,7 @@ import type { NodeReport } from '../../src/contracts/report/node-report.js';
 import { encodeCommand } from '../../src/server/store/codec/command-codec.js';
 import { clusterRecord } from '../cluster/local/cluster-record.js';
 import { Conclave } from '../commands/conclave.js';
-import { members, start, until } from '../server/node/peers/harness.js';
+import { members, start, until } from '../server/peers/harness.js';
 
 it('a node stops at a committed entry that it cannot apply, and no one calls its data damaged', async () => {
   const conclave = new Conclave();

@@ -212,7 +212,7 @@ test.each([
   ['server/node', ['process', 'loop', 'feeds', 'faults', 'etcd', 'peers', 'clients']],
   // The order within `clients` and the one around it both hold.
   ['server/node', ['peers', 'clients/replies', 'clients/requests']],
-  ['server/node/clients', ['replies', 'context', 'node-commands', 'requests', 'connections']],
+  ['server/redis', ['replies', 'context', 'node-commands', 'requests', 'connections']],
 ])('in %s, the folders %j import only downward', (parent, folders) => {
   const importable = (from: string): string[] =>
     folders.filter(
@@ -222,7 +222,7 @@ test.each([
   expect(folders.map(importable)).toEqual(folders.map((_, place) => folders.slice(0, place + 1)));
 });
 
-test.each(['server/node', 'server/node/clients', 'verify/sim', 'cluster/local'])(
+test.each(['server/node', 'server/redis', 'verify/sim', 'cluster/local'])(
   'every entry of %s has a place in its order',
   (parent) => {
     expect(readdirSync(join(project, 'src', parent)).sort()).toEqual(

@@ -8,7 +8,7 @@ import type { Conclave } from '../commands/conclave.js';
 import { IS_CAMPAIGN } from '../seed.js';
 import { attach, Etcd, newHome } from '../server/etcd/attached-etcd.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
-import { TestClient, until } from '../server/node/clients/harness.js';
+import { TestClient, until } from '../server/redis/harness.js';
 
 const SCRIPT = "return redis.call('incr', KEYS[1])";
 const SHA = createHash('sha1').update(SCRIPT).digest('hex');

@@ -1,7 +1,7 @@
 /** The commands of one connection take effect in order on real nodes, while messages overtake each other. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { TestClient } from '../server/node/clients/harness.js';
+import { TestClient } from '../server/redis/harness.js';
 import { Cluster } from './cluster.js';
 
 const NUMBERS = Array.from({ length: 60 }, (_, number) => String(number));

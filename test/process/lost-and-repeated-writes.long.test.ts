@@ -1,11 +1,12 @@
 /** The effects that need an engine, such as `lose-write`, and writes that are applied twice, on real nodes of each engine. */
+
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { sha1Of } from '../../src/base/bytes/sha1.js';
 import { controlOf } from '../../src/cluster/api/backend.js';
 import { beginFault } from '../../src/cluster/api/faults/begin-fault.js';
 import type { Repeats } from '../../src/contracts/faults/repeats.js';
-import { sha1Of } from '../../src/server/scripting/libraries/redis.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
-import { TestClient, until } from '../server/node/clients/harness.js';
+import { TestClient, until } from '../server/redis/harness.js';
 import { Cluster } from './cluster.js';
 
 type Requests = readonly (string | readonly string[])[];

@@ -8,9 +8,9 @@ import { Random } from '../../src/base/random/random.js';
 import { describedCommand } from '../../src/base/resp/catalog/catalog.js';
 import { keysOf } from '../../src/base/resp/catalog/command-keys.js';
 import { MISSING_COMMANDS } from '../../src/base/resp/catalog/missing-commands.js';
-import { commandCatalog } from '../../src/server/node/clients/catalog/command-catalog.js';
+import { commandCatalog } from '../../src/server/redis/catalog/command-catalog.js';
 import { TEST_SEED } from '../seed.js';
-import { startHost, TestClient } from '../server/node/clients/harness.js';
+import { startHost, TestClient } from '../server/redis/harness.js';
 import { comparableCommands } from './redis-comparison/command-info.js';
 import { hasRivals, NEEDS_RIVALS, Rivals } from './redis-comparison/rivals.js';
 

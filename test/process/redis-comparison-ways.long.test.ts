@@ -12,7 +12,7 @@ import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { shardOfKey } from '../../src/contracts/shards/slots.js';
 import { commandTable } from '../../src/server/store/commands/command-table.js';
 import { IS_CAMPAIGN, TEST_SEED } from '../seed.js';
-import { TestClient, until } from '../server/node/clients/harness.js';
+import { TestClient, until } from '../server/redis/harness.js';
 import { Cluster, hasProgram } from './cluster.js';
 import type { ServerAddress } from './redis-comparison/comparison.js';
 import { playAtOnce } from './redis-comparison/conversation.js';

@@ -6,9 +6,9 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { PROCESS_FILE } from '../../src/contracts/configuration/configuration.js';
-import { REFUSALS } from '../../src/server/node/peers/handshake/handshake.js';
+import { REFUSALS } from '../../src/server/peers/handshake/handshake.js';
 import { configurationOf } from '../server/node/node-configuration.js';
-import { listenAs, members, welcome } from '../server/node/peers/harness.js';
+import { listenAs, members, welcome } from '../server/peers/harness.js';
 
 const NODE_ENTRY = fileURLToPath(new URL('../../dist/node/main.js', import.meta.url));
 

@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../eventually.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
-import { TestClient, until } from '../server/node/clients/harness.js';
+import { TestClient, until } from '../server/redis/harness.js';
 import { Cluster } from './cluster.js';
 
 async function connect(cluster: Cluster, id: string, options?: string): Promise<TestClient> {

@@ -1,7 +1,7 @@
 /** Waits on the time of a scheduler. */
 
-import { SLOW_MACHINE } from '../progress/timeouts.js';
-import type { Scheduler } from './scheduler.js';
+import { SLOW_MACHINE, type Timeouts } from '../progress/timeouts.js';
+import type { Cancel, Scheduler } from './scheduler.js';
 
 const INTERVAL_MS_MIN = 2;
 const INTERVAL_MS = 20;
@@ -12,7 +12,10 @@ export interface TimeLimit {
 }
 
 /** It begins now. The delays of a slow machine do not count. */
-export function timeLimitOf({ timeouts }: Scheduler, timeoutMs: number): TimeLimit {
+export function timeLimitOf(
+  { timeouts }: { readonly timeouts: Pick<Timeouts, 'leftMs' | 'nowMs'> },
+  timeoutMs: number,
+): TimeLimit {
   const sinceMs = timeouts.nowMs();
   return {
     get isOver() {
@@ -48,6 +51,16 @@ export function settlesWithin(scheduler: Scheduler, work: Promise<unknown>, ms: 
     const cancel = scheduler.after(Math.max(ms, 0), () => resolve(false));
     work.then(() => resolve(true), reject).finally(cancel);
   });
+}
+
+/** Repeats `action`, which does not keep the process running. */
+export function every(scheduler: Scheduler, intervalMs: number, action: () => void): Cancel {
+  const again = (): void => {
+    cancel = scheduler.after(intervalMs, again, false);
+    action();
+  };
+  let cancel = scheduler.after(intervalMs, again, false);
+  return () => cancel();
 }
 
 /** Checks a condition that nothing announces, until it holds or the time is over. */

@@ -15,7 +15,10 @@ export type Peers =
 export const ALL_PEERS: Peers = { type: 'except', nodes: [] };
 
 /** What the node sends (`out`), what it receives (`in`), or both. */
-export type LinkDirections = 'in' | 'out' | 'both';
+export type LinkDirections = LinkDirection | 'both';
+
+/** What a node sends to a peer (`out`), or receives from it (`in`). */
+export type LinkDirection = 'out' | 'in';
 
 export interface LinkFault {
   readonly of: 'links';

@@ -21,6 +21,12 @@ export interface SavedFault {
   readonly parts: readonly NodeFault[];
 }
 
+/** A fault that a client of a node begins. */
+export type NewFault = Pick<SavedFault, 'parts' | 'slot' | 'text'>;
+
+/** One part of a fault, with the identity of that fault. */
+export type FaultInForce = NodeFault & Pick<SavedFault, 'id' | 'sinceMs'>;
+
 /** Letters, digits, dots, dashes and underscores: also a file name. */
 const ID = /^[a-z0-9][a-z0-9._-]*$/i;
 const SUFFIX = '.json';

@@ -17,7 +17,7 @@ const TEXT_LENGTH_MAX = 300;
 const FAILURES = ['outage', 'limit', 'script'] as const;
 const KINDS = [...FAILURES, 'begin', 'end'] as const;
 
-export type FailureKind = (typeof FAILURES)[number];
+type FailureKind = (typeof FAILURES)[number];
 
 /** What the user has asked for: a process that does not run, the faults of a node, or an operation on the whole cluster. */
 export type Disturbance = `process ${string}` | `faults ${string}` | 'operation';

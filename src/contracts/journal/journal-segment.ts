@@ -3,8 +3,8 @@ import { closeSync, constants, openSync, readdirSync, readSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { tryParseJson } from '../../base/text/json.js';
 import type { JournalRecord } from '../faults/journal.js';
+import { JournalSummary, type StrikeChoice } from '../faults/journal-summary.js';
 import { FORMATS } from '../versions/formats.js';
-import { JournalSummary, type StrikeChoice } from './journal-summary.js';
 
 const LINE_FEED = 10;
 /** More than any record has. */

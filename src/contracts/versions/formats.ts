@@ -67,7 +67,7 @@ export const FORMATS = {
   /** Version 7 adds bursts, and gives each source of chance its own random stream. Version 8 adds read leases, version 9 the adaptive heartbeat, version 10 hash fields that expire, version 11 the workload `failover`, proofs of a leader's death and the turns of Paxos, and version 12 the even placement of shards. */
   plan: { version: 12, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
   run: { version: 1, title: 'torture run', code: 'RUN_TOO_NEW' },
-  // Raise it for every new kind of entry or register state: see `server/node/peers/cluster-version.ts`.
+  // Raise it for every new kind of entry or register state: see `server/peers/cluster-version.ts`.
   clusterVersion: { version: 11, title: 'cluster version', code: 'DATA_TOO_NEW' },
   /** Version 4 carries runs, version 5 the order of forwarded writes, version 6 the adaptive heartbeat, version 7 the identity of the sender's process, and version 8 the generation of a forwarded write. Each connection uses the newest version that both ends know. */
   peerProtocol: { version: 8, title: 'peer protocol', code: 'PEER_TOO_NEW' },

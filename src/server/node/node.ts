@@ -3,9 +3,10 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { EventLoop } from '../../base/host/event-loop.js';
 import { onProgress } from '../../base/progress/work-meter.js';
 import { packageVersion } from '../../base/system/package-version.js';
-import { addWitness } from '../../base/system/process-timeouts.js';
+import { addWitness, processScheduler } from '../../base/system/process-timeouts.js';
 import {
   ETCD_FILE,
   FAULTS_FOLDER,
@@ -13,63 +14,61 @@ import {
   type NodeConfiguration,
   VERSION_HOLD_FILE,
 } from '../../contracts/configuration/configuration.js';
-import { JOURNALS_FOLDER } from '../../contracts/faults/journal.js';
-import { IncidentFile } from '../../contracts/journal/incident-file.js';
+import type { FaultInForce } from '../../contracts/faults/saved-fault.js';
 import { ClusterWitness } from '../../contracts/liveness/cluster-witness.js';
 import { Generations } from '../../contracts/liveness/generations.js';
-import { killScripts, removeScriptFiles } from '../../contracts/liveness/script-files.js';
-import { RECORDING_FOLDER } from '../../contracts/recording/recording.js';
+import { removeScriptFiles } from '../../contracts/liveness/script-files.js';
 import { ENGINES, hasPast } from '../../contracts/report/engines.js';
 import { UNSUPPORTED_FILE } from '../../contracts/report/unsupported.js';
 import { describeEvent } from '../../contracts/trace/describe-event.js';
 import { isSample } from '../../contracts/trace/events.js';
 import { millisecondsOf } from '../../contracts/trace/steps.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
+import { ClusterVersion } from '../peers/cluster-version.js';
+import { OWN_OFFER } from '../peers/handshake/offer.js';
+import { LeaderDeaths } from '../peers/leader-deaths.js';
+import { PeerTransport } from '../peers/peer-transport.js';
+import { DEFAULT_TRANSPORT_LIMITS } from '../peers/transport-options.js';
+import { ClientServer } from '../redis/connections/client-server.js';
+import { reportedVersion } from '../redis/context/reported-version.js';
+import type { UnsupportedCommands } from '../redis/monitoring/unsupported-commands.js';
+import { stopServing } from '../redis/stop-serving.js';
 import type { Host } from '../replica/contract/host.js';
 import type { NodeReplica } from '../replica/contract/node-replica.js';
 import type { ReplicaMessage } from '../replica/contract/replica-message.js';
 import { StepFeed } from '../replica/contract/step-feed.js';
+import { EventFeed } from '../replica/services/feeds/event-feed.js';
+import { MessageFeed } from '../replica/services/feeds/message-feed.js';
 import { createInterpreter } from '../scripting/interpreter.js';
 import type { Interpreter } from '../store/commands/scripts/interpreter.js';
 import { countSyncs } from '../wal/files/counted-syncs.js';
 import type { FileSystem } from '../wal/files/file-system.js';
 import { type FolderLock, lockFolder } from '../wal/files/folder-lock.js';
 import { directFileSystem, nodeFileSystem, unsyncedFileSystem } from '../wal/files/node-file-system.js';
-import { ClientServer } from './clients/connections/client-server.js';
-import { Idleness } from './clients/connections/idleness.js';
-import { reportedVersion } from './clients/context/reported-version.js';
-import { UnsupportedCommands } from './clients/monitoring/unsupported-commands.js';
+import { ClientPort } from './client-port.js';
 import { MemberNames } from './etcd/election-events.js';
 import { EtcdProcess } from './etcd/etcd-process.js';
 import { gatewaySightings, gatewayVersion } from './etcd/gateway-sharing.js';
+import { withGatewaysHeld } from './etcd/hold-gateways.js';
 import { reachedMembers } from './etcd/reached-members.js';
-import { ClientFaults } from './faults/client-faults.js';
 import { ClockFaults } from './faults/clock-faults.js';
 import { ClockNotebook } from './faults/clock-notebook.js';
-import { CommandFaults } from './faults/command-faults.js';
 import { DiskFaults } from './faults/disk-faults.js';
-import { type FaultInForce, NodeFaults } from './faults/node-faults.js';
-import { RedisFaults } from './faults/redis-faults.js';
+import { NodeFaults } from './faults/node-faults.js';
+import { peerWitness } from './faults/peer-witness.js';
 import { replicaTime } from './faults/replica-time.js';
-import { EventFeed } from './feeds/event-feed.js';
-import { MessageFeed } from './feeds/message-feed.js';
+import { frontEndHost, unsupportedIn } from './front-end-host.js';
 import { withDiskInputs } from './loop/disk-inputs.js';
-import { EventLoop } from './loop/event-loop.js';
 import { LifeSigns } from './loop/life-signs.js';
 import { LoopPauses } from './loop/loop-pauses.js';
 import { openReplica } from './open-replica.js';
-import { ClusterVersion } from './peers/cluster-version.js';
-import { OWN_OFFER } from './peers/handshake/offer.js';
-import { LeaderDeaths } from './peers/leader-deaths.js';
-import { PeerTransport } from './peers/peer-transport.js';
-import { peerWitness } from './peers/peer-witness.js';
-import { DEFAULT_TRANSPORT_LIMITS } from './peers/transport-options.js';
 import { FatalError, openPort } from './process/fatal-error.js';
 import { watchFolder } from './process/folder-watch.js';
+import { Idleness } from './process/idleness.js';
 import { LongScripts } from './process/long-scripts.js';
 import type { NodeLog } from './process/node-log.js';
-import { hasFirstJournalWriter, markProgress } from './process/process-file.js';
-import { stopServing } from './stop-serving.js';
+import { markProgress } from './process/process-file.js';
+import { awaitOtherDrains } from './process/stopping-together.js';
 
 const RUN_ID_BYTES = 20;
 
@@ -100,10 +99,8 @@ export class ClusterNode {
   private readonly transport: PeerTransport;
   private readonly clusterVersion: ClusterVersion;
   private readonly faults: NodeFaults;
-  private readonly clientFaults = new ClientFaults();
-  private readonly commandFaults: CommandFaults;
-  private readonly redisFaults: RedisFaults;
-  private readonly loop = new EventLoop();
+  private faultsInForce: readonly FaultInForce[] = [];
+  private readonly loop = new EventLoop(setImmediate, processScheduler.nowMs);
   private readonly clock = new ClockFaults();
   private readonly clockNotebook: ClockNotebook;
   private readonly diskFaults = new DiskFaults();
@@ -138,7 +135,7 @@ export class ClusterNode {
     const self = configuration.members.find((member) => member.id === configuration.nodeId);
     if (self === undefined) throw new FatalError('BAD_CONFIGURATION', 'the node is not listed in "members"');
     this.self = self;
-    this.events = new EventFeed(configuration.nodeId, Date.now);
+    this.events = new EventFeed(configuration.nodeId, processScheduler);
     // All nodes of this machine share this clock, while `performance.now()` starts with its process.
     this.steps = new StepFeed(configuration.nodeId, () => millisecondsOf(process.hrtime.bigint()));
     this.messages = new MessageFeed(configuration.nodeId, Date.now);
@@ -156,7 +153,7 @@ export class ClusterNode {
       afterTurn: configuration.adaptiveHeartbeat ? setImmediate : undefined,
     });
     this.generations = new Generations(join(folder, '..'));
-    this.unsupported = new UnsupportedCommands(join(folder, '..', UNSUPPORTED_FILE));
+    this.unsupported = unsupportedIn(join(folder, '..', UNSUPPORTED_FILE));
     this.interpreter = createInterpreter({
       log: (level, text) => log[level]({ text }, 'a script logs'),
       redisVersion: () => reportedVersion(this.parts?.replica.engine, this.versionInForce),
@@ -165,10 +162,6 @@ export class ClusterNode {
       callFailed: (words, error) => this.unsupported.callFailed(words, error),
       supervisor: new LongScripts(folder, log, () => this.parts?.clients.status() ?? null),
     });
-    const maySeal = (): boolean => !hasFirstJournalWriter(join(folder, '..'));
-    const journals = { journalsFolder: join(folder, '..', JOURNALS_FOLDER), log, maySeal };
-    this.commandFaults = new CommandFaults({ node: configuration.nodeId, ...journals });
-    this.redisFaults = new RedisFaults(journals, (loss) => this.parts?.clients.loseServer(loss));
     this.faults = new NodeFaults({
       node: configuration.nodeId,
       folder: join(folder, FAULTS_FOLDER),
@@ -201,10 +194,15 @@ export class ClusterNode {
     const replica = await openReplica(configuration, this.host());
     const clients = this.createClients(replica);
     this.parts = { replica, clients };
+    clients.setFaults(this.faultsInForce);
     this.updateRecording();
     this.connectMembers();
     if (this.hasPeers) await openPort(self.peerPort, () => transport.listen());
-    await openPort(self.clientPort, () => clients.listen(self.host, self.clientPort));
+    await openPort(self.clientPort, () =>
+      clients.listen(
+        new ClientPort({ host: self.host, port: self.clientPort }, (link) => clients.accept(link), this.log),
+      ),
+    );
     this.stopWatching = await watchFolder(configuration.dataFolder, this.failed);
     replica.checkDisk();
     replica.start();
@@ -222,7 +220,23 @@ export class ClusterNode {
     this.clusterVersion.close();
     if (parts !== null) {
       this.events.record({ type: 'nodeStopping', term: parts.replica.term });
-      await stopServing({ ...parts, transport, etcd, folder, isAnnounced }, configuration);
+      const { electionTimeoutMs, members, nodeId, password } = configuration;
+      await stopServing({
+        ...parts,
+        scheduler: processScheduler,
+        electionTimeoutMs,
+        isConnected: (peer) => transport.connected(peer),
+        awaitOtherDrains: (limit) => awaitOtherDrains(folder, isAnnounced, limit),
+        close: async (stopping) => {
+          parts.replica.stop();
+          await transport.close();
+          await parts.replica.close();
+          // A member of etcd hands over by itself when it stops.
+          const staying = members.filter(({ id }) => id !== nodeId && !stopping.includes(id));
+          if (etcd !== null)
+            await withGatewaysHeld(staying, password, (release) => etcd.stop(electionTimeoutMs, release));
+        },
+      });
     } else await etcd?.stop(configuration.electionTimeoutMs);
     this.faults.close();
     this.generations.close();
@@ -231,7 +245,7 @@ export class ClusterNode {
   }
 
   private updateRecording(): void {
-    this.parts?.clients.updateRecording(join(this.folder, '..', RECORDING_FOLDER));
+    this.parts?.clients.updateRecording();
   }
 
   private get versionInForce(): number {
@@ -289,10 +303,8 @@ export class ClusterNode {
     this.clock.set(faults.flatMap((fault) => (fault.of === 'clock' ? fault.rule : [])));
     this.noteClock();
     this.diskFaults.set(faults.flatMap((fault) => (fault.of === 'disk' ? fault.rule : [])));
-    this.clientFaults.set(faults.filter((fault) => fault.of === 'clients'));
-    this.commandFaults.set(faults.filter((fault) => fault.of === 'commands'));
-    this.redisFaults.set(faults);
-    this.parts?.clients.faultsChanged();
+    this.faultsInForce = faults;
+    this.parts?.clients.setFaults(faults);
     this.parts?.replica.checkDisk();
   }
 
@@ -411,7 +423,7 @@ export class ClusterNode {
   }
 
   private createClients(replica: NodeReplica): ClientServer {
-    const { clientFaults, clock, configuration, disk, events, faults, log, messages } = this;
+    const { clock, configuration, disk, events, faults, log, messages } = this;
     const { pauses, self, startedMs, steps, transport } = this;
     return new ClientServer({
       configuration,
@@ -421,16 +433,11 @@ export class ClusterNode {
       events,
       steps,
       messages,
-      log,
-      killScripts: () => killScripts(join(this.folder, '..')),
+      ...frontEndHost(join(this.folder, '..'), configuration.dataFolder, log),
       isFenced: (generation) => this.generations.isFenced(self.id, generation),
       expectLongWork: () => this.parts?.replica.noteActivity?.(configuration.nodeId),
       faults,
-      clientFaults,
-      commandFaults: this.commandFaults,
-      redisFaults: this.redisFaults,
       unsupported: this.unsupported,
-      incidentFile: new IncidentFile(join(this.folder, '..'), Date.now),
       sightings: gatewaySightings(replica.engine) ?? transport.sightings,
       information: {
         runId: randomBytes(RUN_ID_BYTES).toString('hex'),

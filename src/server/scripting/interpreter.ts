@@ -1,4 +1,5 @@
 /** The Lua interpreter of a node. It keeps recent scripts compiled, and replaces a sandbox that a script has spoiled. */
+import { sha1Of } from '../../base/bytes/sha1.js';
 import { REDIS_VERSION } from '../../base/resp/redis-version.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
 import {
@@ -10,7 +11,6 @@ import {
   type WithSightings,
 } from '../store/commands/scripts/interpreter.js';
 import { type Clocks, Deadline, type ScriptSupervisor, SYSTEM_CLOCKS } from './deadline.js';
-import { sha1Of } from './libraries/redis.js';
 import { CACHED_SCRIPTS_MAX, CACHED_TEXT_BYTES_MAX, interpreterFailed, outOfStack } from './limits.js';
 import { isTrap } from './machine/machine.js';
 import type { Surroundings } from './run-state.js';

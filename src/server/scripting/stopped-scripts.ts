@@ -5,8 +5,8 @@
  * A node cannot see which requests were already waiting in sockets or on other nodes. So the short limits hold until it has had time
  * for other work.
  */
+import { sha1Of } from '../../base/bytes/sha1.js';
 import type { BinaryString } from '../../base/resp/reply.js';
-import { sha1Of } from './libraries/redis.js';
 
 /** A call that repeats a stopped one ends in time only if its keys have changed. */
 const REPEATED_MS = 10;

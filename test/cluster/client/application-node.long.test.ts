@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { ClusterStatus } from '../../../src/cluster/api/status.js';
 import { Conclave } from '../../commands/conclave.js';
 import { eventually } from '../../eventually.js';
-import { TestClient } from '../../server/node/clients/harness.js';
+import { TestClient } from '../../server/redis/harness.js';
 
 const cluster = new Conclave({ timing: 'default' });
 let status: Required<ClusterStatus>;

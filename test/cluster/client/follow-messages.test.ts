@@ -3,7 +3,7 @@ import { processHost } from '../../../src/base/system/process-host.js';
 import { followMessages, type MessageOptions } from '../../../src/cluster/client/follow-messages.js';
 import type { SentMessage } from '../../../src/contracts/trace/peer-message.js';
 import { eventually } from '../../eventually.js';
-import { type Host, startHost } from '../../server/node/clients/harness.js';
+import { type Host, startHost } from '../../server/redis/harness.js';
 import { deadAddress } from './listening-node.js';
 
 const VOTE_REQUEST = {

@@ -5,7 +5,7 @@ import { processHost } from '../../../src/base/system/process-host.js';
 import type { NodeAddress } from '../../../src/cluster/api/backend.js';
 import { type StepOptions, StepStream } from '../../../src/cluster/client/follow-steps.js';
 import { eventually } from '../../eventually.js';
-import { type Host, startHost } from '../../server/node/clients/harness.js';
+import { type Host, startHost } from '../../server/redis/harness.js';
 import { deadAddress } from './listening-node.js';
 
 const addressOf = (host: Host, id = 'n1'): NodeAddress => ({ id, host: '127.0.0.1', clientPort: host.port });

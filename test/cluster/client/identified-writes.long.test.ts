@@ -13,7 +13,7 @@ import { ClusterNode } from '../../../src/server/node/node.js';
 import { RedisLine } from '../../../src/ui/repl/session/redis-line.js';
 import { eventually } from '../../eventually.js';
 import { configurationOf } from '../../server/node/node-configuration.js';
-import { CLUSTER_ID, members as membersOf } from '../../server/node/peers/harness.js';
+import { CLUSTER_ID, members as membersOf } from '../../server/peers/harness.js';
 import { plain } from '../../server/store/machine.js';
 import { freePort } from '../local/free-ports.js';
 

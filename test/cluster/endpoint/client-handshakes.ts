@@ -3,7 +3,7 @@
  * follows `ServerEndPoint.HandshakeAsync`, `AutoConfigureAsync` and `ResultProcessor.AutoConfigureProcessor` of the first, and
  * `_newPipe`, `getClusterSlots` and `NewClient` of the second. Both send their handshake as one pipeline.
  */
-import { TestClient } from '../../server/node/clients/harness.js';
+import { TestClient } from '../../server/redis/harness.js';
 
 type Facts = Readonly<Record<string, unknown>>;
 

@@ -6,7 +6,7 @@ import { eventually } from '../../eventually.js';
 import { hasProgram } from '../../process/cluster.js';
 import { startRedis } from '../../process/redis-comparison/comparison.js';
 import { IS_CAMPAIGN, TEST_SEED } from '../../seed.js';
-import { TestClient } from '../../server/node/clients/harness.js';
+import { TestClient } from '../../server/redis/harness.js';
 import { freePort } from '../local/free-ports.js';
 import { EndpointCluster } from './endpoint-cluster.js';
 

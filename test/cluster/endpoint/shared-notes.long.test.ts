@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { ClusterStatus } from '../../../src/cluster/api/status.js';
 import { eventually } from '../../eventually.js';
 import { hasProgram } from '../../process/cluster.js';
-import { TestClient } from '../../server/node/clients/harness.js';
+import { TestClient } from '../../server/redis/harness.js';
 import { EndpointCluster } from './endpoint-cluster.js';
 
 async function open(port: number): Promise<TestClient> {

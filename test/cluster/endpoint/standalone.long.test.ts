@@ -10,7 +10,7 @@ import { endpointFile } from '../../../src/cluster/local/registry/endpoint-file.
 import { hasProgram } from '../../process/cluster.js';
 import { startRedis } from '../../process/redis-comparison/comparison.js';
 import { play } from '../../process/redis-comparison/conversation.js';
-import { TestClient } from '../../server/node/clients/harness.js';
+import { TestClient } from '../../server/redis/harness.js';
 import { freePort } from '../local/free-ports.js';
 import { rueidisFacts, stackExchangeFacts } from './client-handshakes.js';
 import { EndpointCluster } from './endpoint-cluster.js';

@@ -1,5 +1,5 @@
 /** Removes what is meant to differ from a reply to COMMAND INFO, and keeps every other byte. */
-import { commandCatalog } from '../../../src/server/node/clients/catalog/command-catalog.js';
+import { commandCatalog } from '../../../src/server/redis/catalog/command-catalog.js';
 
 /** The first line of a value, with the text of a bulk string, and the values inside it. */
 type Value = readonly [head: string, ...items: Value[]];

@@ -5,7 +5,7 @@ import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startCluster, type TestCluster } from '../../../src/cluster/library/index.js';
 import { HOST, startServer } from '../../cluster/transfer/redis/redis-servers.js';
-import { until } from '../../server/node/clients/harness.js';
+import { until } from '../../server/redis/harness.js';
 import { hasProgram } from '../cluster.js';
 import { open } from './probe-failover.js';
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { planFault } from '../../../src/contracts/faults/plan-fault.js';
 import { freePort } from '../../cluster/local/free-ports.js';
 import { HOST, startServer } from '../../cluster/transfer/redis/redis-servers.js';
-import { startHost, type TestClient } from '../../server/node/clients/harness.js';
+import { startHost, type TestClient } from '../../server/redis/harness.js';
 import { hasProgram } from '../cluster.js';
 import { open } from './probe-failover.js';
 

@@ -1,7 +1,7 @@
 /** A client that notes what connections in every state get from a failover. It knows nothing of the server. */
 import { createHash } from 'node:crypto';
 import { expect, onTestFinished } from 'vitest';
-import { TestClient, until } from '../../server/node/clients/harness.js';
+import { TestClient, until } from '../../server/redis/harness.js';
 
 /** What not every engine offers. */
 export type Feature = 'transactions' | 'messages' | 'blocking' | 'wait';

@@ -1,13 +1,15 @@
 /** What operators learn from a gateway, and what that costs etcd. */
+
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ErrorReply } from '../../../src/base/resp/reply.js';
+import { processScheduler } from '../../../src/base/system/process-timeouts.js';
 import { REDIS_ERRORS } from '../../../src/contracts/faults/command-rule.js';
 import { FULL } from '../../../src/server/etcd/client/call-failure.js';
 import { noMajority } from '../../../src/server/etcd/error-replies.js';
 import { Outages } from '../../../src/server/etcd/members/outages.js';
 import { KeyspaceFigures } from '../../../src/server/etcd/reads/keyspace-figures.js';
-import { commandCatalog } from '../../../src/server/node/clients/catalog/command-catalog.js';
-import { FailureLog } from '../../../src/server/node/clients/monitoring/failure-log.js';
+import { commandCatalog } from '../../../src/server/redis/catalog/command-catalog.js';
+import { FailureLog } from '../../../src/server/redis/monitoring/failure-log.js';
 import { singleCommand } from '../../../src/server/store/command.js';
 import { KEYSPACE_READ } from '../../../src/server/store/commands/internal-reads.js';
 import type { SimulatedGateway } from './sim/simulated-gateway.js';
@@ -145,7 +147,7 @@ test('failed requests are logged at once and then counted, unless they are injec
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const warn = vi.fn();
-  const log = new FailureLog({ warn });
+  const log = new FailureLog({ warn }, processScheduler);
   const fail = (command: string, error: ErrorReply) =>
     log.requestFailed({ specification: commandCatalog.find(command) ?? null }, error);
   for (const text of [...Object.values(REDIS_ERRORS), 'WRONGTYPE no'])

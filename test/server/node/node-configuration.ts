@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { MemberAddress, NodeConfiguration } from '../../../src/contracts/configuration/configuration.js';
 import { freePort } from '../../cluster/local/free-ports.js';
-import { CLUSTER_ID, SECRET } from './peers/harness.js';
+import { CLUSTER_ID, SECRET } from '../peers/harness.js';
 
 const limits = {
   connectionsMax: 10,

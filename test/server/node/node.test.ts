@@ -6,13 +6,13 @@ import { encodeConfiguration, newConfiguration } from '../../../src/protocols/co
 import { type Configuration, EntryKind, LogEntry } from '../../../src/protocols/consensus/types.js';
 import { ClusterNode } from '../../../src/server/node/node.js';
 import { raftSettings } from '../../../src/server/node/open-replica.js';
-import { takeHandshakeMessage } from '../../../src/server/node/peers/handshake/handshake.js';
-import { decodeHello } from '../../../src/server/node/peers/handshake/hello.js';
+import { takeHandshakeMessage } from '../../../src/server/peers/handshake/handshake.js';
+import { decodeHello } from '../../../src/server/peers/handshake/hello.js';
 import { recoverMachine } from '../../../src/server/replica/engines/raft/recover-machine.js';
 import { freePort } from '../../cluster/local/free-ports.js';
+import { listenAs, members, until } from '../peers/harness.js';
 import { PaxosCluster } from '../replica/paxos-cluster.js';
 import { configurationOf } from './node-configuration.js';
-import { listenAs, members, until } from './peers/harness.js';
 
 /** A folder that does not exist. */
 const NO_FAULTS = '/nowhere/faults';

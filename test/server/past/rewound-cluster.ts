@@ -10,8 +10,8 @@ import {
   type Rewound,
   runRewind,
 } from '../../../src/cluster/transfer/data/run-rewind.js';
-import { stageCommand } from '../../../src/server/node/clients/node-commands/stage.js';
 import { RefusedError } from '../../../src/server/past/timeline.js';
+import { stageCommand } from '../../../src/server/redis/node-commands/stage.js';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
 import { type History, NodeFiles } from './histories.js';
 

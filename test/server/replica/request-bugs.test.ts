@@ -5,14 +5,14 @@ import { newConfiguration } from '../../../src/protocols/consensus/configuration
 import { EtcdEngine } from '../../../src/server/etcd/etcd-engine.js';
 import { ClockGuard } from '../../../src/server/etcd/gateways/clock-guard.js';
 import { RangePages } from '../../../src/server/etcd/reads/range-pages.js';
-import { ReplyQueue } from '../../../src/server/node/clients/replies/reply-queue.js';
+import { ReplyQueue } from '../../../src/server/redis/replies/reply-queue.js';
 import type { RaftNodeEngine } from '../../../src/server/replica/contract/engine.js';
 import type { ReplicaMessage } from '../../../src/server/replica/contract/replica-message.js';
 import { commandTable } from '../../../src/server/store/commands/command-table.js';
 import { startServer } from '../etcd/client/grpc-server.js';
 import { REAL_TIME } from '../etcd/real-time.js';
-import { startHost } from '../node/clients/harness.js';
-import { forward, members, start, until } from '../node/peers/harness.js';
+import { forward, members, start, until } from '../peers/harness.js';
+import { startHost } from '../redis/harness.js';
 import { plain } from '../store/machine.js';
 import { ScriptCluster, words } from './script-cluster.js';
 import { single } from './virtual-cluster.js';

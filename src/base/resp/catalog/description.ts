@@ -1,7 +1,7 @@
 /**
  * Describes each command of the Redis protocol: its name, its arguments and its effect on the cluster. The
  * code that runs it is in `server/store/commands` for commands of the replicated machine, and in
- * `server/node/clients/node-commands` for those that a node answers itself. These descriptions stand alone, so
+ * `server/redis/node-commands` for those that a node answers itself. These descriptions stand alone, so
  * clients know every command without loading that code.
  */
 

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { type FaultIdentity, type FaultReport, journalFileName } from '../../../contracts/faults/journal.js';
+import { JournalSummary } from '../../../contracts/faults/journal-summary.js';
 import { describeNodeFault, isForEveryNode } from '../../../contracts/faults/node-fault.js';
 import {
   decodeFault,
@@ -11,7 +12,6 @@ import {
   type SavedFault,
 } from '../../../contracts/faults/saved-fault.js';
 import { JournalSegment } from '../../../contracts/journal/journal-segment.js';
-import { JournalSummary } from '../../../contracts/journal/journal-summary.js';
 import { withFormatErrors } from '../../../contracts/versions/file-format.js';
 import type { Home } from './home.js';
 import { writeWhole } from './write-whole.js';

@@ -1,32 +1,33 @@
 /** This node's access to the journal of one fault; see `contracts/faults/journal.ts`. */
+
 import { randomBytes } from 'node:crypto';
 import { existsSync, linkSync, mkdirSync, readdirSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { Log } from '../../../base/host/log.js';
 import { encodeRecord, type JournalRecord } from '../../../contracts/faults/journal.js';
+import { JournalSummary, type StrikeChoice } from '../../../contracts/faults/journal-summary.js';
 import {
   JournalSegment,
   newestSegment,
   segmentFile,
   segmentNumberOf,
 } from '../../../contracts/journal/journal-segment.js';
-import { JournalSummary, type StrikeChoice } from '../../../contracts/journal/journal-summary.js';
-import type { NodeLog } from '../process/node-log.js';
+import type { Journal } from '../../redis/host.js';
 
 /** A node that has had no clients reads this much in one turn. */
 const RECORD_BYTES_MAX = 1024 * 1024;
 const APPEND_ATTEMPTS_MAX = 100;
 
-export interface JournalOptions {
+interface JournalOptions {
   /** See `JOURNALS_FOLDER`. */
   readonly journalsFolder: string;
-  readonly log: Pick<NodeLog, 'warn'>;
+  readonly log: Pick<Log, 'warn'>;
   /** False while a node runs that knows only the first segment. */
   readonly maySeal: () => boolean;
 }
 
-/** All methods are synchronous, so that a request is decided in its turn. After an error of the disk they do nothing. */
-export class FaultJournal {
-  /** The records of all nodes, as far as this one has read them. */
+/** After an error of the disk, its methods do nothing. */
+export class FaultJournal implements Journal {
   summary: JournalSummary;
   private readonly file: string;
   private readonly writer = randomBytes(6).toString('hex');
@@ -44,7 +45,6 @@ export class FaultJournal {
     this.catchUp();
   }
 
-  /** When it returns, `summary` has the record and all before it. True for a match that is to be struck. */
   append(record: JournalRecord): boolean {
     return this.access(() => {
       for (let attempt = 0; attempt < APPEND_ATTEMPTS_MAX; attempt += 1) {
@@ -60,7 +60,6 @@ export class FaultJournal {
     });
   }
 
-  /** Reads what the nodes have appended since the last call. */
   catchUp(): void {
     this.access(() => {
       this.segment?.read();

@@ -8,26 +8,22 @@ import { join } from 'node:path';
 import { systemErrorCode } from '../../../base/errors/user-error.js';
 import { replaceFile } from '../../../base/system/replace-file.js';
 import { FAULTS_ACTIVE_FILE } from '../../../contracts/configuration/configuration.js';
-import type { FaultIdentity } from '../../../contracts/faults/journal.js';
-import { describeNodeFault, isEffective, type NodeFault } from '../../../contracts/faults/node-fault.js';
+import { describeNodeFault, isEffective } from '../../../contracts/faults/node-fault.js';
 import {
   decodeFault,
   encodeFault,
+  type FaultInForce,
   faultFileName,
   faultIdOf,
+  type NewFault,
   type SavedFault,
 } from '../../../contracts/faults/saved-fault.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { SavedFaults } from '../../redis/host.js';
 import type { NodeLog } from '../process/node-log.js';
 
 /** The longest wait for the end of a fault: the clock of the machine may be set in the meantime. */
 const CHECK_MS = 1000;
-
-/** A fault that a client of this node begins. */
-export type NewFault = Pick<SavedFault, 'parts' | 'slot' | 'text'>;
-
-/** One part of a fault, with the identity of that fault. */
-export type FaultInForce = NodeFault & FaultIdentity;
 
 export interface NodeFaultsOptions {
   readonly node: NodeId;
@@ -39,11 +35,10 @@ export interface NodeFaultsOptions {
   readonly changed: (names: readonly string[]) => void;
 }
 
-export class NodeFaults {
+export class NodeFaults implements SavedFaults {
   private readonly folder: FaultFolder;
   /** Distinguishes the ids of faults that begin here from those of other nodes and of the tools. */
   private readonly prefix: string;
-  /** In the order in which they began. */
   inForce: readonly SavedFault[] = [];
   private timer: NodeJS.Timeout | null = null;
 
@@ -53,7 +48,6 @@ export class NodeFaults {
     this.prefix = `${options.node}.`;
   }
 
-  /** As shown in the status of the node, each once. */
   get names(): readonly string[] {
     return [...new Set(partsOf(this.inForce).map(describeNodeFault))];
   }
@@ -70,10 +64,6 @@ export class NodeFaults {
     }
   }
 
-  /**
-   * Begins faults, and ends earlier ones with the same slots. `forMs`: null if they do not end by themselves. Throws the
-   * errors of the file system.
-   */
   begin(faults: readonly NewFault[], forMs: number | null): void {
     const sinceMs = Date.now();
     const untilMs = forMs === null ? null : sinceMs + forMs;
@@ -85,7 +75,6 @@ export class NodeFaults {
     this.end(({ slot }) => slots.includes(slot));
   }
 
-  /** Ends the faults in force that are `chosen`. Throws the errors of the file system. */
   end(chosen: (fault: SavedFault) => boolean): void {
     for (const { id } of this.inForce.filter(chosen)) this.folder.remove(id);
     this.update();

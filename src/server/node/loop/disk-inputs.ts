@@ -1,7 +1,8 @@
 /** Makes the end of a durable write an input of the event loop, so that an idle node acknowledges it without a further pass. */
+
+import type { EventLoop } from '../../../base/host/event-loop.js';
 import type { DiskFile, Done, FileSystem } from '../../wal/files/file-system.js';
 import { ForwardingFile, forwardingTo } from '../../wal/files/forwarding.js';
-import type { EventLoop } from './event-loop.js';
 
 type Inputs = Pick<EventLoop, 'beginInput' | 'endInput'>;
 

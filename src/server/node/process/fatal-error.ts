@@ -3,6 +3,7 @@
 import { errorMessage } from '../../../base/errors/user-error.js';
 import { NewerFormatError } from '../../../contracts/versions/newer-format.js';
 import { UnknownEntryError } from '../../../contracts/versions/unknown-entry.js';
+import { NameTooLongError } from '../../peers/peer-transport.js';
 import { WrongEngineError } from '../../replica/shared/data-folder.js';
 import { isAllocationFailure } from '../../store/request-bugs.js';
 import {
@@ -44,6 +45,7 @@ export class FatalError extends Error {
 /** Converts any error to one that ends the node. An unknown error is a bug, and keeps its cause. */
 export function asFatal(error: unknown): FatalError {
   if (error instanceof FatalError) return error;
+  if (error instanceof NameTooLongError) return new FatalError('BAD_CONFIGURATION', error.message);
   if (error instanceof FolderLockedError) return new FatalError('FOLDER_LOCKED', error.message);
   if (error instanceof LostWritesError) return new FatalError('LOST_WRITES', error.message);
   if (error instanceof WrongEngineError) return new FatalError('WRONG_ENGINE', error.message);

@@ -1,7 +1,8 @@
 /** Nodes that stop together still need each other to answer their clients. So each waits until all have drained, as their files show. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Deadline, pollUntil } from '../../../base/system/poll.js';
+import { pollUntil, type TimeLimit } from '../../../base/host/waiting.js';
+import { processScheduler } from '../../../base/system/process-timeouts.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import { markAsDrained, stoppingNodes } from './process-file.js';
 
@@ -15,12 +16,12 @@ const SAME_SIGNAL_MS = 100;
 export async function awaitOtherDrains(
   folder: string,
   isAnnounced: boolean,
-  deadline: Deadline,
+  limit: TimeLimit,
 ): Promise<readonly NodeId[]> {
   markAsDrained(folder, process.pid);
   if (!isAnnounced) await sleep(SAME_SIGNAL_MS);
   const stopping = new Set<NodeId>();
-  await pollUntil({ deadline }, () => {
+  await pollUntil(processScheduler, limit, () => {
     const nodes = stoppingNodes(folder);
     for (const { id } of nodes) stopping.add(id);
     return nodes.every(({ isDrained }) => isDrained);

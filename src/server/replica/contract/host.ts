@@ -3,6 +3,7 @@
  * the simulator runs the same replica as a real node, and the same seed gives the same run.
  */
 
+import type { Log } from '../../../base/host/log.js';
 import type { Timeouts } from '../../../base/progress/timeouts.js';
 import type { ReplicaEvent } from '../../../contracts/trace/events.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
@@ -11,16 +12,9 @@ import type { FileSystem } from '../../wal/files/file-system.js';
 import type { ReplicaMessage } from './replica-message.js';
 import type { StepFeed } from './step-feed.js';
 
-/** Same order as in pino: fields first, then the message. */
-interface ReplicaLog {
-  info(fields: object, message: string): void;
-  warn(fields: object, message: string): void;
-  error(fields: object, message: string): void;
-}
-
 export interface Host {
   readonly fileSystem: FileSystem;
-  readonly log: ReplicaLog;
+  readonly log: Log;
   /** Without one, scripts are refused. */
   readonly interpreter?: Interpreter;
   /** Monotonic milliseconds. A fault may change their speed. */

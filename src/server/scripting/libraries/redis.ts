@@ -1,5 +1,5 @@
 /** The library `redis`. */
-import { createHash } from 'node:crypto';
+import { sha1Of } from '../../../base/bytes/sha1.js';
 import { formatDouble } from '../../../base/resp/double.js';
 import { REQUEST_BYTES_MAX, STRING_TOO_LONG, VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
@@ -17,10 +17,6 @@ const NO_ARGUMENTS = new ErrorReply('ERR Please specify at least one argument fo
 const BAD_ARGUMENT = new ErrorReply('ERR Lua redis lib command arguments must be strings or integers');
 const COMMAND_TOO_LONG = new ErrorReply(`ERR a command may have at most ${REQUEST_BYTES_MAX} bytes`);
 const BAD_REPLY_ARGUMENTS = 'ERR wrong number or type of arguments';
-
-export function sha1Of(text: BinaryString): string {
-  return createHash('sha1').update(text, 'latin1').digest('hex');
-}
 
 function raise(lua: Stack, message: string): never {
   pushWrapped(lua, 'err', `ERR ${message}`);

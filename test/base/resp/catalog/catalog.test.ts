@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { COMMAND_NAMES, describedCommand, redisSyntax } from '../../../../src/base/resp/catalog/catalog.js';
 import { scriptTraits } from '../../../../src/base/resp/catalog/scripts.js';
-import { commandCatalog } from '../../../../src/server/node/clients/catalog/command-catalog.js';
+import { commandCatalog } from '../../../../src/server/redis/catalog/command-catalog.js';
 
 test('the catalog contains exactly the commands that nodes support', () => {
   const offered = commandCatalog.all().map(({ name }) => name);

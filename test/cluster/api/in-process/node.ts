@@ -3,8 +3,8 @@ import type { NodeAddress } from '../../../../src/cluster/api/backend.js';
 import type { NodeStatus } from '../../../../src/cluster/api/status.js';
 import type { ReplicaEvent } from '../../../../src/contracts/trace/events.js';
 import type { Store } from '../../../../src/server/store/store.js';
-import { type Host, startHost } from '../../../server/node/clients/harness.js';
-import { LocalEngine } from '../../../server/node/clients/local-engine.js';
+import { type Host, startHost } from '../../../server/redis/harness.js';
+import { LocalEngine } from '../../../server/redis/local-engine.js';
 
 /** Without a delay, clients that send continuously would keep this process busy. */
 const ANSWER_MS = 2;

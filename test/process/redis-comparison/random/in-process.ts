@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import { ReplyDecoder } from '../../../../src/base/resp/reply-decoder.js';
 import { bytesOf, ReplyWriter } from '../../../../src/base/resp/reply-writer.js';
-import { withSightings } from '../../../../src/server/node/clients/consumers/sighted-replies.js';
+import { withSightings } from '../../../../src/server/redis/consumers/sighted-replies.js';
 import { Sightings } from '../../../../src/server/replica/contract/sightings.js';
 import type { ConsumerCall } from '../../../../src/server/store/commands/scripts/interpreter.js';
 import { digestOf, Machine, replayed, restored, snapshotOf } from '../../../server/store/machine.js';

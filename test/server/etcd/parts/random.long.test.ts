@@ -12,7 +12,7 @@ import { FAMILIES } from '../../../process/redis-comparison/random/families.js';
 import { randomScript } from '../../../process/redis-comparison/random/random-script.js';
 import { hasRivals, NEEDS_RIVALS, Rivals } from '../../../process/redis-comparison/rivals.js';
 import { IS_CAMPAIGN, TEST_SEED } from '../../../seed.js';
-import { startHost } from '../../node/clients/harness.js';
+import { startHost } from '../../redis/harness.js';
 import { Etcd } from '../attached-etcd.js';
 import { hasEtcd } from '../etcd-cluster.js';
 import { RealGateway } from './real-gateway.js';

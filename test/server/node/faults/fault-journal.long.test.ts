@@ -6,7 +6,7 @@ import { Random } from '../../../../src/base/random/random.js';
 import { realHome } from '../../../../src/cluster/local/real-machine/real-machine.js';
 import { readJournal, removeOldJournals } from '../../../../src/cluster/local/registry/fault-files.js';
 import { journalFileName } from '../../../../src/contracts/faults/journal.js';
-import { JournalSummary, type StrikeChoice } from '../../../../src/contracts/journal/journal-summary.js';
+import { JournalSummary, type StrikeChoice } from '../../../../src/contracts/faults/journal-summary.js';
 import { FaultJournal } from '../../../../src/server/node/faults/fault-journal.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 

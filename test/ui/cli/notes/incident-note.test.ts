@@ -14,7 +14,7 @@ import {
 import { outOfTime } from '../../../../src/server/scripting/limits.js';
 import { IncidentNote } from '../../../../src/ui/cli/notes/incident-note.js';
 import { eventually } from '../../../eventually.js';
-import { type HostOptions, startHost, until } from '../../../server/node/clients/harness.js';
+import { type HostOptions, startHost, until } from '../../../server/redis/harness.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 
 const RECOVERY_MS = 600_000;
@@ -122,7 +122,7 @@ test('a node reports its injected faults', async () => {
   const { end, fail, host } = await follow();
   const parts = [{ of: 'clock', rule: { offsetMs: 1, rate: 1 } }];
   Object.assign(host.faults, { inForce: [{ parts }] });
-  host.server.faultsChanged();
+  host.server.setFaults([]);
   await fail();
   expect(end()).toBe('');
 });

@@ -1,14 +1,15 @@
 /** The way of an unsupported command from a node's client port to its note. */
+
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ErrorReply } from '../../../../src/base/resp/reply.js';
 import { followUnsupported } from '../../../../src/cluster/local/backend/observers/follow-unsupported.js';
 import { TOOL_NAME } from '../../../../src/contracts/faults/tool-commands.js';
-import { UnsupportedCommands } from '../../../../src/server/node/clients/monitoring/unsupported-commands.js';
+import { unsupportedIn } from '../../../../src/server/node/front-end-host.js';
 import { UnsupportedNotes } from '../../../../src/ui/cli/notes/unsupported-notes.js';
 import { eventually } from '../../../eventually.js';
-import { startHost } from '../../../server/node/clients/harness.js';
+import { startHost } from '../../../server/redis/harness.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 
 async function startNode() {
@@ -74,7 +75,7 @@ test('a series of runs gets each note once, even if a cluster is deleted right a
   const run = (...names: string[]) => {
     const file = join(temporaryFolder(), 'unsupported');
     const { end } = follow(file, notes);
-    for (const name of names) new UnsupportedCommands(file).callFailed([name], new ErrorReply('ERR unknown'));
+    for (const name of names) unsupportedIn(file).callFailed([name], new ErrorReply('ERR unknown'));
     rmSync(file);
     return end();
   };

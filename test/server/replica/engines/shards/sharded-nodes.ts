@@ -11,7 +11,7 @@ import {
   decodeFrame,
   encodedFrame,
   FRAME_LENGTH_BYTES,
-} from '../../../../../src/server/node/peers/frames/frame-codec.js';
+} from '../../../../../src/server/peers/frames/frame-codec.js';
 import type { Host } from '../../../../../src/server/replica/contract/host.js';
 import type { ReplicaMessage } from '../../../../../src/server/replica/contract/replica-message.js';
 import { StepFeed } from '../../../../../src/server/replica/contract/step-feed.js';

@@ -10,7 +10,7 @@ import {
 import { createInterpreter } from '../../../../../src/server/scripting/interpreter.js';
 import type { SingleCommand } from '../../../../../src/server/store/command.js';
 import { TEST_SEED } from '../../../../seed.js';
-import { LocalEngine } from '../../../node/clients/local-engine.js';
+import { LocalEngine } from '../../../redis/local-engine.js';
 
 const interpreter = createInterpreter();
 

@@ -1,7 +1,7 @@
 /** NOLOOP hides one change for each that a reply proves, so a wrong proof would hide the write of another client. */
 import { expect, it } from 'vitest';
 import { certainlyChanged, keyUseOf } from '../../../../../src/server/replica/services/tracking/key-use.js';
-import { LocalEngine } from '../../../node/clients/local-engine.js';
+import { LocalEngine } from '../../../redis/local-engine.js';
 
 const STATES = ['DEL k', 'SET k 1', 'SET k 1 EX 100', 'HSET k f 1', 'RPUSH k 1', 'SADD k 1', 'ZADD k 1 1'];
 /** Where they can, these write what is there already. */

@@ -1,0 +1,63 @@
+/**
+ * Finds proof that the process which led a term has ended, so that its followers need not wait for its read lease.
+ *
+ * A connection belongs to one process, which names itself first. If that process sends an AppendEntries, it is the leader of that term,
+ * and no other process ever is. So the proof is about a term, and cannot be mistaken for one about a later process of the same node.
+ * That the connection closes is only the reason to look.
+ */
+import type { ProcessIdentity } from '../../base/process/process-identity.js';
+import { type EndProof, watchableIdentity, watchEnd } from '../../base/process/proven-end.js';
+import type { Term } from '../../protocols/consensus/types.js';
+import type { ReplicaMessage } from '../replica/contract/replica-message.js';
+
+/** The first version of the peer protocol in which a process names itself. */
+export const IDENTITY_PROTOCOL = 7;
+
+/** A process closes its sockets a moment before it ends. If it outlives them for this long, the connection closed for another reason. */
+const LOOKING_MS_MAX = 2000;
+
+/** The process at the other end of one connection. */
+export class Sender {
+  hasEnded: EndProof | null = null;
+  /** The last term in which it has acted as the leader; 0 if none. */
+  ledTerm: Term = 0;
+
+  note(frame: ReplicaMessage): void {
+    if (frame.type === 'raft' && frame.message.type === 'appendEntries') this.ledTerm = frame.message.term;
+  }
+}
+
+export class LeaderDeaths {
+  private readonly timers = new Set<NodeJS.Timeout>();
+
+  constructor(
+    /** Called with a term whose leader's process has ended. */
+    private readonly proven: (term: Term) => void,
+    /** With null, this node neither names itself nor finds any proof. */
+    readonly own: ProcessIdentity | null = watchableIdentity(),
+  ) {}
+
+  identify(sender: Sender, identity: ProcessIdentity): void {
+    sender.hasEnded = this.own && watchEnd(identity, this.own);
+  }
+
+  /** Looks often at first, because a failover waits for it. */
+  connectionClosed(sender: Sender, waitedMs = 0): void {
+    const { hasEnded, ledTerm } = sender;
+    if (hasEnded === null || ledTerm === 0 || waitedMs > LOOKING_MS_MAX) return;
+    if (hasEnded()) {
+      this.proven(ledTerm);
+      return;
+    }
+    const delayMs = 1 + Math.floor(waitedMs / 8);
+    const timer = setTimeout(() => {
+      this.timers.delete(timer);
+      this.connectionClosed(sender, waitedMs + delayMs);
+    }, delayMs);
+    this.timers.add(timer);
+  }
+
+  close(): void {
+    for (const timer of this.timers) clearTimeout(timer);
+  }
+}

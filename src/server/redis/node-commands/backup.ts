@@ -1,0 +1,85 @@
+/**
+ * BACKUP BEGIN | NEXT | END: a copy of all keys, sent in pieces that the client requests one by one, so neither side
+ * holds much of it. The copy belongs to the connection and ends with it. With shards, it is a copy of the selected one.
+ */
+
+import { APPLICATIONS_VERSION } from '../../../base/resp/catalog/description.js';
+import { BytesReply, ErrorReply, OK } from '../../../base/resp/reply.js';
+import { upperCase } from '../../../base/resp/upper-case.js';
+import { BACKUP_FIELDS } from '../../../contracts/report/backup-report.js';
+import { writeFields } from '../../../contracts/report/fields.js';
+import type { Answer, Engine } from '../../replica/contract/engine.js';
+import type { NodeBehaviour } from '../context/node-command.js';
+import type { Client } from '../context/server-context.js';
+import { scopedEngine } from '../shards/shard-scope.js';
+
+const NOT_BEGUN = new ErrorReply('ERR BACKUP NEXT without BACKUP BEGIN on this connection');
+
+const NO_SHARD_SELECTED = new ErrorReply(
+  'NOTSUPPORTED each shard is copied by itself. Send SHARD SELECT with its id first',
+);
+
+export const backup: NodeBehaviour = {
+  // A piece is read only after the one before it.
+  run: (client, [, subcommand = ''], answer) => {
+    switch (upperCase(subcommand)) {
+      case 'BEGIN':
+        begin(client, answer);
+        return;
+      case 'NEXT':
+        next(client, answer);
+        return;
+      default:
+        endCopy(client);
+        answer(OK);
+    }
+  },
+};
+
+export function endCopy(client: Client): void {
+  client.heldCopy?.end();
+  client.heldCopy = null;
+}
+
+function begin(client: Client, answer: Answer): void {
+  const engine = scopedEngine(client);
+  if (engine instanceof ErrorReply || engine.copyKeys === null) {
+    answer(engine instanceof ErrorReply ? engine : NO_SHARD_SELECTED);
+    return;
+  }
+  engine.copyKeys((copy) => {
+    if (copy instanceof ErrorReply) {
+      answer(copy);
+      return;
+    }
+    endCopy(client);
+    // The connection may have ended while the copy was being opened.
+    if (client.isClosed) copy.end();
+    else client.heldCopy = copy;
+    readHighestToken(client, engine, (token) => {
+      if (token instanceof ErrorReply) {
+        endCopy(client);
+        answer(token);
+      } else answer(writeFields(BACKUP_FIELDS, { ...copy.report, highestToken: Number(token) || null }));
+    });
+  });
+}
+
+function readHighestToken({ server }: Client, { locks }: Engine, answer: Answer): void {
+  if (server.information.clusterVersion() < APPLICATIONS_VERSION) answer(0);
+  else locks.run({ type: 'floor', token: 0 }, answer);
+}
+
+/** The number of keys and their records; null after the last ones. */
+function next(client: Client, answer: Answer): void {
+  const copy = client.heldCopy;
+  if (copy === null) {
+    answer(NOT_BEGUN);
+    return;
+  }
+  copy.read((piece) => {
+    if (piece === null) endCopy(client);
+    if (piece === null || piece instanceof ErrorReply) answer(piece);
+    else answer([piece.keyCount, new BytesReply(piece.bytes)]);
+  });
+}

@@ -1,0 +1,287 @@
+/**
+ * INFO [section…]: the fields that monitoring tools read, and a section for the engine, `# Raft`, `# Paxos`
+ * or `# Etcd`.
+ */
+
+import { type BinaryString, VerbatimReply } from '../../../base/resp/reply.js';
+import { isLedReport } from '../../../contracts/report/engines.js';
+import { ETCD_FIELDS, isServing } from '../../../contracts/report/etcd-report.js';
+import { infoFields } from '../../../contracts/report/fields.js';
+import { PAXOS_FIELDS, roundsPerOperation } from '../../../contracts/report/paxos-report.js';
+import { RAFT_FIELDS } from '../../../contracts/report/raft-report.js';
+import { clusterHash, connectedMembers } from '../cluster/masters.js';
+import type { NodeBehaviour } from '../context/node-command.js';
+import { reportedVersion } from '../context/reported-version.js';
+import type { Viewer } from '../context/server-context.js';
+import { isMaster, isSoleMaster, isStandalone, modeOf, portOf } from '../endpoint/identity.js';
+import { countWatched } from './client-list.js';
+import { keyspaceFields } from './info-keyspace.js';
+import { memoryFields } from './memory.js';
+import { wallMicroseconds } from './time.js';
+
+const EVERYTHING = ['all', 'everything'];
+/** As in Redis, it is long and shown only on request. */
+const COMMANDS_TITLE = 'Commandstats';
+
+type Field = readonly [name: string, value: string | number];
+
+interface Section {
+  readonly title: string;
+  fields(client: Viewer): readonly Field[];
+}
+
+export const info: NodeBehaviour = {
+  inTransaction: true,
+  run: (client, words, answer) => {
+    const isWanted = sectionFilter(words);
+    const text = renderSections(client, isWanted);
+    if (!isWanted('Keyspace')) answer(new VerbatimReply(text.join('\r\n')));
+    else {
+      keyspaceFields(client, (fields) => {
+        answer(new VerbatimReply([...text, renderFields('Keyspace', fields)].join('\r\n')));
+      });
+    }
+  },
+};
+
+/** A script cannot wait until the keys are counted. Undefined if it asks for that section by name. */
+export function infoWithoutKeys(viewer: Viewer, words: readonly BinaryString[]): VerbatimReply | undefined {
+  if (words.some((word) => word.toLowerCase() === 'keyspace')) return undefined;
+  return new VerbatimReply(renderSections(viewer, sectionFilter(words)).join('\r\n'));
+}
+
+function sectionFilter([, ...names]: readonly BinaryString[]): (title: string) => boolean {
+  const wanted = new Set(names.map((name) => name.toLowerCase()));
+  return (title) =>
+    wanted.has(title.toLowerCase()) ||
+    EVERYTHING.some((name) => wanted.has(name)) ||
+    (title !== COMMANDS_TITLE && (wanted.size === 0 || wanted.has('default')));
+}
+
+function renderSections(viewer: Viewer, isWanted: (title: string) => boolean): readonly string[] {
+  return [...SECTIONS, engineSection(viewer)]
+    .filter(({ title }) => isWanted(title))
+    .map(({ fields, title }) => renderFields(title, fields(viewer)));
+}
+
+const SECTIONS: readonly Section[] = [
+  { title: 'Server', fields: serverFields },
+  { title: 'Clients', fields: clientFields },
+  { title: 'Memory', fields: memoryFields },
+  {
+    title: 'Persistence',
+    fields: (client) => [
+      ...loadingFields(client),
+      ['aof_enabled', 1],
+      ['async_loading', 0],
+      ['aof_rewrite_in_progress', 0],
+      ['aof_rewrite_scheduled', 0],
+      ['rdb_bgsave_in_progress', 0],
+      ['fsyncs', client.server.information.disk.syncs],
+    ],
+  },
+  { title: 'Stats', fields: statisticsFields },
+  { title: 'Replication', fields: replicationFields },
+  { title: 'Peers', fields: peerFields },
+  { title: 'CPU', fields: processorFields },
+  { title: COMMANDS_TITLE, fields: ({ server }) => server.commandStatistics.commandFields() },
+  { title: 'Errorstats', fields: ({ server }) => server.commandStatistics.errorFields() },
+  { title: 'Cluster', fields: (client) => [['cluster_enabled', isStandalone(client) ? 0 : 1]] },
+];
+
+function engineSection({ server }: Viewer): Section {
+  const status = server.engine.status();
+  switch (status.engine) {
+    case 'raft':
+      return { title: 'Raft', fields: () => infoFields(RAFT_FIELDS, status) };
+    case 'etcd':
+      return { title: 'Etcd', fields: () => infoFields(ETCD_FIELDS, status) };
+    case 'paxos':
+      return {
+        title: 'Paxos',
+        fields: () => [
+          ...infoFields(PAXOS_FIELDS, status),
+          ['paxos_rounds_per_operation', roundsPerOperation(status) ?? 0],
+        ],
+      };
+  }
+}
+
+function renderFields(title: string, fields: readonly Field[]): string {
+  return `# ${title}\r\n${fields.map(([name, value]) => `${name}:${value}\r\n`).join('')}`;
+}
+
+function serverFields(client: Viewer): readonly Field[] {
+  const { server } = client;
+  const { information } = server;
+  const uptimeSeconds = Math.floor((server.scheduler.nowMs() - information.startedMs) / 1000);
+  return [
+    ['redis_version', reportedVersion(server.engine, information.clusterVersion())],
+    ['redis_mode', modeOf(client)],
+    ['conclave_version', information.version],
+    ['conclave_id', clusterHash(client)],
+    ['os', server.system.os],
+    ['arch_bits', 64],
+    ['process_id', server.system.pid],
+    ['run_id', information.runId],
+    ['process_supervised', 'no'],
+    ['tcp_port', portOf(client)],
+    ['server_time_usec', wallMicroseconds(server)],
+    ['uptime_in_seconds', uptimeSeconds],
+    ['uptime_in_days', Math.floor(uptimeSeconds / 86_400)],
+    ['executable', server.system.executable],
+    ['config_file', ''],
+    ['injected_faults', server.faults.names.join('; ')],
+  ];
+}
+
+function clientFields(asking: Viewer): readonly Field[] {
+  const { server } = asking;
+  const peers = isStandalone(asking) ? [] : server.information.peers();
+  const clients = [...server.clients()];
+  const blocking = clients.flatMap(
+    ({ awaited, database }) => awaited?.keys.map((key) => `${database} ${key}`) ?? [],
+  );
+  return [
+    ['connected_clients', clients.length],
+    ['conclave_connections', server.connectionCount() - clients.length],
+    ['cluster_connections', peers.filter((peer) => peer.connected).length],
+    ['maxclients', server.configuration.limits.connectionsMax],
+    ['client_recent_max_input_buffer', Math.max(0, ...clients.map((client) => client.inputBytes))],
+    ['client_recent_max_output_buffer', Math.max(0, ...clients.map((client) => client.outputBytes))],
+    ['blocked_clients', clients.filter((client) => client.blocked !== null).length],
+    ['tracking_clients', server.tracking.clientCount],
+    ['pubsub_clients', clients.filter((client) => server.subscriptions.has(client)).length],
+    ['watching_clients', clients.filter((client) => client.watchedKeys.length > 0).length],
+    ['total_watched_keys', countWatched(clients)],
+    ['total_blocking_keys', new Set(blocking).size],
+  ];
+}
+
+/** ioredis waits for `loading_eta_seconds` before it asks again. */
+function loadingFields(client: Viewer): readonly Field[] {
+  const loading = client.interceptor?.failures.loading ?? null;
+  if (loading === null) return [['loading', 0]];
+  const { sinceMs, untilMs } = loading;
+  const leftMs = Math.max(0, untilMs - client.server.scheduler.wallMs());
+  return [
+    ['loading', 1],
+    ['loading_start_time', Math.floor(sinceMs / 1000)],
+    ['loading_loaded_perc', (100 - (100 * leftMs) / (untilMs - sinceMs)).toFixed(2)],
+    ['loading_eta_seconds', Math.ceil(leftMs / 1000)],
+  ];
+}
+
+function statisticsFields({ server }: Viewer): readonly Field[] {
+  const { statistics, subscriptions } = server;
+  return [
+    ['total_connections_received', statistics.connectionsReceived],
+    ['rejected_connections', statistics.connectionsRejected],
+    ['total_commands_processed', statistics.commandsProcessed],
+    ['total_net_input_bytes', statistics.bytesReceived],
+    ['total_net_output_bytes', statistics.bytesSent],
+    ['total_writes_processed', statistics.writes],
+    ['total_error_replies', server.commandStatistics.errorReplies],
+    ['instantaneous_ops_per_sec', statistics.commandsPerSecond],
+    // A shard that moves away takes its count along.
+    ['expired_keys', Math.max(0, server.engine.expiredKeys - statistics.expiredKeysBefore)],
+    ['evicted_keys', statistics.evictedKeys],
+    ['keyspace_hits', server.lookups.hits],
+    ['keyspace_misses', server.lookups.misses],
+    ['pubsub_channels', subscriptions.byName('channel').size],
+    ['pubsub_patterns', subscriptions.byName('pattern').size],
+    ['pubsubshard_channels', subscriptions.byName('sharded').size],
+    ['tracking_total_keys', server.tracking.table.keyCount],
+    ['tracking_total_items', server.tracking.table.itemCount],
+    ['tracking_total_prefixes', server.tracking.prefixCount],
+    ['evicted_clients', server.memory.evictions],
+    ['eventloop_longest_pause_ms', server.information.longestPauseMs()],
+  ];
+}
+
+const SOLE_MASTER: readonly Field[] = [
+  ['role', 'master'],
+  ['connected_slaves', 0],
+];
+
+/** Those of a Redis that has never had a replica. The ID stays the same for the life of the cluster, whichever node answers. */
+function standaloneReplicationFields(client: Viewer): readonly Field[] {
+  return [
+    ...SOLE_MASTER,
+    ['master_failover_state', 'no-failover'],
+    ['master_replid', clusterHash(client)],
+    ['master_replid2', '0'.repeat(40)],
+    ['master_repl_offset', 0],
+    ['second_repl_offset', -1],
+    ['repl_backlog_active', 0],
+    ['repl_backlog_size', 1024 * 1024],
+    ['repl_backlog_first_byte_offset', 0],
+    ['repl_backlog_histlen', 0],
+  ];
+}
+
+/** After an injected failover. The new master has the same address. */
+function formerMasterFields(client: Viewer): readonly Field[] {
+  return [
+    ['role', 'slave'],
+    ['master_host', client.server.information.address.host],
+    ['master_port', portOf(client)],
+    ['master_link_status', 'up'],
+    ['master_last_io_seconds_ago', 0],
+    ['master_sync_in_progress', 0],
+    ['slave_repl_offset', 0],
+    ['slave_read_only', 1],
+    ['connected_slaves', 0],
+    ['master_failover_state', 'no-failover'],
+  ];
+}
+
+function replicationFields(client: Viewer): readonly Field[] {
+  if (client.interceptor?.failures.isOnReplica) return formerMasterFields(client);
+  if (isStandalone(client)) return standaloneReplicationFields(client);
+  const { engine, information } = client.server;
+  const status = engine.status();
+  if (!isLedReport(status) || isSoleMaster(client)) return SOLE_MASTER;
+  if (isMaster(client)) {
+    return [
+      ['role', 'master'],
+      ['connected_slaves', connectedMembers(information).length],
+      ['master_repl_offset', status.commitIndex],
+    ];
+  }
+  const leader = information.members().find((member) => member.id === status.leader);
+  // A member of etcd may serve before the gateway has learned who leads.
+  const isLinked = leader !== undefined || (status.engine === 'etcd' && isServing(status));
+  return [
+    ['role', 'slave'],
+    ['master_host', leader?.host ?? ''],
+    ['master_port', leader?.clientPort ?? 0],
+    ['master_link_status', isLinked ? 'up' : 'down'],
+    ['slave_repl_offset', status.lastApplied],
+    ['connected_slaves', 0],
+  ];
+}
+
+/**
+ * Counted since the node started, like `fsyncs`: subtract two readings to get the cost of replication between
+ * them.
+ */
+function peerFields({ server }: Viewer): readonly Field[] {
+  const { peers, traffic } = server.information;
+  return [
+    ['peers_connected', peers().filter((peer) => peer.connected).length],
+    ['peer_messages_sent', traffic.messagesSent],
+    ['peer_messages_received', traffic.messagesReceived],
+    ['peer_bytes_sent', traffic.bytesSent],
+    ['peer_writes', traffic.writes],
+    ['peer_bytes_received', traffic.bytesReceived],
+  ];
+}
+
+function processorFields({ server }: Viewer): readonly Field[] {
+  const { user, system } = server.system.processorMicroseconds();
+  return [
+    ['used_cpu_sys', (system / 1_000_000).toFixed(6)],
+    ['used_cpu_user', (user / 1_000_000).toFixed(6)],
+  ];
+}

@@ -1,0 +1,50 @@
+/** The parts of a node's status that need no question to anyone else. */
+
+import type { Reply } from '../../../base/resp/reply.js';
+import { ETCD_FIELDS } from '../../../contracts/report/etcd-report.js';
+import { writeFields } from '../../../contracts/report/fields.js';
+import { PAXOS_FIELDS } from '../../../contracts/report/paxos-report.js';
+import type { ProcessReport } from '../../../contracts/report/process-report.js';
+import { RAFT_FIELDS } from '../../../contracts/report/raft-report.js';
+import { NUMBERS_PER_MILLISECOND } from '../../../contracts/versions/write-ids.js';
+import type { Client } from '../context/server-context.js';
+
+/** The reply to STATUS, without a digest, and with what a gateway has last heard of etcd. */
+export function presentStatus(client: Pick<Client, 'server'>): Reply {
+  const { engine } = client.server;
+  const own = processReport(client);
+  if (engine.kind === 'raft') return writeFields(RAFT_FIELDS, { ...engine.status(), ...own, digest: null });
+  if (engine.kind === 'paxos') return writeFields(PAXOS_FIELDS, { ...engine.status(), ...own });
+  return writeFields(ETCD_FIELDS, { ...engine.status(), ...own });
+}
+
+/** It is the same for every engine. */
+export function processReport({ server }: Pick<Client, 'server'>): ProcessReport {
+  const { configuration, information, faults } = server;
+  const { address } = information;
+  const { receipts } = server.engine;
+  return {
+    cluster: configuration.clusterName,
+    clusterId: configuration.clusterId,
+    pid: server.system.pid,
+    uptimeMs: Math.floor(server.scheduler.nowMs() - information.startedMs),
+    rssBytes: server.system.residentBytes(),
+    dataBytes: server.engine.memory?.dataBytes ?? null,
+    dataBytesMax: server.engine.memory?.dataBytesMax ?? null,
+    longestPauseMs: information.longestPauseMs(),
+    host: address.host,
+    port: address.clientPort,
+    peerPort: address.peerPort,
+    peers: information.peers(),
+    members: information
+      .members()
+      .map(({ id, host, clientPort, peerPort }) => ({ id, host, port: clientPort, peerPort })),
+    faults: faults.names,
+    conclaveVersion: information.version,
+    clusterVersion: information.clusterVersion(),
+    // The horizon is ahead of the clock if that was set back, or if a client of 0.11.0 had a wrong one.
+    writeNumberMin: receipts
+      ? Math.max(server.scheduler.wallMs() * NUMBERS_PER_MILLISECOND, receipts.clientHorizon + 1)
+      : null,
+  };
+}

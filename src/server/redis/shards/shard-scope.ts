@@ -1,0 +1,35 @@
+/** Which shards the commands of a connection cover if they name no key. */
+
+import { ErrorReply } from '../../../base/resp/reply.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
+import type { Engine, Shard } from '../../replica/contract/engine.js';
+import type { Client } from '../context/server-context.js';
+import { Topology } from './topology.js';
+
+/** Null unless the cluster has shards and the connection has selected one. */
+export function selectedShard({ server, shardScope }: Client): ShardId | null {
+  return server.engine.shards !== null && typeof shardScope === 'number' ? shardScope : null;
+}
+
+/** Sorted by id. Empty in a cluster without shards, and on a node that leads none unless the connection has selected some. */
+export function coveredShards({ server, shardScope }: Client): readonly Shard[] {
+  const { shards } = server.engine;
+  if (shards === null) return [];
+  if (shardScope === 'LED') return new Topology(server, shards).led();
+  return shardScope === 'ALL' ? shards.all : shards.all.slice(shardScope, shardScope + 1);
+}
+
+/**
+ * This node's replica of the selected shard, in any state, or else the engine of the node. Do not keep it: replicas move.
+ * `TRYAGAIN` if the node has no such replica.
+ */
+export function scopedEngine({ server, shardScope }: Client): Engine | ErrorReply {
+  const { shards } = server.engine;
+  if (shards === null || typeof shardScope !== 'number') return server.engine;
+  const replica = shards.replicaOf(shardScope);
+  if (replica !== null) return replica;
+  const nodes = [...(shards.all[shardScope]?.replicas ?? [])].sort().join(', ');
+  return new ErrorReply(
+    `TRYAGAIN ${server.configuration.nodeId} has no replica of shard ${shardScope}; ask one of ${nodes}`,
+  );
+}

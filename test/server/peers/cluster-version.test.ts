@@ -1,0 +1,169 @@
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import type { MemberAddress } from '../../../src/protocols/consensus/types.js';
+import { ClusterVersion } from '../../../src/server/peers/cluster-version.js';
+import { REFUSALS } from '../../../src/server/peers/handshake/handshake.js';
+import { NO_OFFER, type Offer, OWN_OFFER } from '../../../src/server/peers/handshake/offer.js';
+import { temporaryFolder } from '../../temporary-folder.js';
+import {
+  forward,
+  knockAs,
+  listenAs,
+  members,
+  start,
+  type TestTransport,
+  transportOf,
+  until,
+  welcome,
+} from './harness.js';
+
+const NEWEST = OWN_OFFER.clusterVersion;
+
+interface VersionedNode extends TestTransport {
+  readonly version: ClusterVersion;
+}
+
+function versionIn(folder: string): ClusterVersion {
+  const version = new ClusterVersion(folder, { warn: () => undefined });
+  version.load();
+  return version;
+}
+
+async function node(
+  id: string,
+  all: readonly MemberAddress[],
+  offer: Offer = OWN_OFFER,
+  version: ClusterVersion = versionIn(temporaryFolder()),
+): Promise<VersionedNode> {
+  return { ...(await start(id, all, { offer, clusterVersion: version })), version };
+}
+
+function raised(): ClusterVersion {
+  const version = versionIn(temporaryFolder());
+  version.raise(NEWEST);
+  return version;
+}
+
+/** Afterwards, each has read all that the other announced before. */
+async function exchange(one: TestTransport, other: TestTransport): Promise<void> {
+  for (const [from, to] of [
+    [one, other],
+    [other, one],
+  ] as const) {
+    const count = to.frames.length;
+    await until('a link', () => from.transport.isLinked(to.address.id));
+    from.transport.send(to.address.id, forward(1));
+    from.transport.flush();
+    await until('a frame', () => to.frames.length > count);
+  }
+}
+
+it('rises on no member while one holds it, unless that has no data', async () => {
+  const file = join(temporaryFolder(), 'hold');
+  writeFileSync(file, '');
+  const all = await members('n1', 'n2');
+  const [held, empty] = [versionIn(temporaryFolder()), versionIn(temporaryFolder())];
+  held.raise(NEWEST - 1);
+  held.holdWhile(file, () => a.transport.setMembers(all, []));
+  empty.holdWhile(file, () => undefined);
+  expect(empty.isHeld).toBe(false);
+  const [a, b] = [await node('n1', all, OWN_OFFER, held), await node('n2', all, OWN_OFFER, empty)];
+  await exchange(a, b);
+  await exchange(a, b);
+  expect([held.inForce, empty.inForce]).toEqual([NEWEST - 1, NEWEST - 1]);
+  rmSync(file);
+  await until('the new version', () => held.inForce === NEWEST && empty.inForce === NEWEST);
+});
+
+it('rises only once the last member runs the new version', async () => {
+  const all = await members('n1', 'n2', 'n3');
+  const [a, b] = [await node('n1', all), await node('n2', all)];
+  await exchange(a, b);
+  const old = await node('n3', all, NO_OFFER);
+  await exchange(a, old);
+  await exchange(b, old);
+  await exchange(a, b);
+  expect([a.version.inForce, b.version.inForce]).toEqual([1, 1]);
+  await old.transport.close();
+  const c = await node('n3', all);
+  await until('the new version', () => [a, b, c].every(({ version }) => version.inForce === NEWEST));
+});
+
+it('is not raised by a node that has missed an old member, until that one is removed', async () => {
+  const all = await members('n1', 'n2', 'n3');
+  const [a, b] = [await node('n1', all.slice(0, 2)), await node('n2', all)];
+  await exchange(a, b);
+  expect(a.version.inForce).toBe(1);
+  b.transport.setMembers(all.slice(0, 2), ['n3']);
+  await until('the new version', () => a.version.inForce === NEWEST);
+});
+
+it('is not raised by a node that lost its data and takes itself for the only member', async () => {
+  const all = await members('n1', 'n2');
+  const clusterVersion = versionIn(temporaryFolder());
+  const { transport } = transportOf('n1', all, { clusterVersion });
+  transport.setMembers(all.slice(0, 1), [], true);
+  expect(clusterVersion.inForce).toBe(1);
+  transport.setMembers(all.slice(0, 1), [], false);
+  expect(clusterVersion.inForce).toBe(NEWEST);
+});
+
+it('stays at what both support if a peer is newer', async () => {
+  const all = await members('n1', 'n2');
+  const [a, b] = [await node('n1', all), await node('n2', all, { protocol: 200, clusterVersion: 200 })];
+  await exchange(a, b);
+  expect([a.version.inForce, b.version.inForce]).toEqual([NEWEST, NEWEST]);
+});
+
+it('is on disk, and old peers are gone, before a frame of a node that uses it is delivered', async () => {
+  const all = await members('n1', 'n2', 'n3');
+  const folder = temporaryFolder();
+  const saved: number[] = [];
+  const old = await node('n3', all, NO_OFFER);
+  const b = await start('n2', all, {
+    clusterVersion: versionIn(folder),
+    frame: (_from, frame) => {
+      saved.push(versionIn(folder).inForce);
+      b.transport.send('n3', frame);
+      b.transport.flush();
+    },
+  });
+  await until('a link', () => b.transport.isLinked('n3'));
+  const a = await node('n1', all, OWN_OFFER, raised());
+  await until('a link', () => a.transport.send('n2', forward(1)));
+  a.transport.flush();
+  await until('the frame', () => saved.length > 0);
+  await until('both links to end', () => b.changes.includes('down n3') && old.changes.includes('down n2'));
+  expect([saved, old.frames]).toEqual([[NEWEST], []]);
+});
+
+it('takes no frame from a peer whose version it cannot save', async () => {
+  const all = await members('n1', 'n2');
+  const folder = temporaryFolder();
+  const b = await node('n2', all, OWN_OFFER, versionIn(folder));
+  rmSync(folder, { recursive: true });
+  const a = await node('n1', all, OWN_OFFER, raised());
+  await until('the refusal', () => {
+    a.transport.send('n2', forward(1));
+    a.transport.flush();
+    return b.hasLogged(/could not adopt/) && a.changes.includes('down n2');
+  });
+  expect([b.frames, b.version.inForce]).toEqual([[], 1]);
+});
+
+it('refuses an old node in both directions once it has risen', async () => {
+  const all = await members('n1', 'n2');
+  await listenAs(all[1], (socket) => welcome(socket, () => undefined));
+  const a = await node('n1', all, OWN_OFFER, raised());
+  await until('the refusal', () => a.hasLogged(/supports only cluster version 1.*conclave upgrade/));
+  expect(a.changes).toEqual([]);
+  expect((await knockAs('n2', all[0])).verdict).toBe(REFUSALS.wrongVersion);
+});
+
+it('refuses the data of a cluster with a newer version, and leaves it unchanged', () => {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, 'cluster-version-200'), '');
+  expect(() => versionIn(folder)).toThrow('written by a newer version of conclave');
+  expect(readdirSync(folder)).toEqual(['cluster-version-200']);
+});
