@@ -19,7 +19,7 @@ function ofEach(members: readonly MemberAddress[], values: readonly number[]): s
 }
 
 async function residentMegabytes(members: readonly MemberAddress[]): Promise<number[]> {
-  const counters = await ClusterCounters.open(processHost, members, null);
+  const counters = await ClusterCounters.open({ host: processHost, members, password: null });
   const nodes = await counters.readEach();
   counters.close();
   return nodes.map(({ rssBytes }) => rssBytes / 1e6);

@@ -18,7 +18,11 @@ function latencyText(latencies: readonly number[]): string {
 }
 
 async function memoryText(cluster: BenchmarkCluster): Promise<string> {
-  const counters = await ClusterCounters.open(processHost, cluster.members, null);
+  const counters = await ClusterCounters.open({
+    host: processHost,
+    members: cluster.members,
+    password: null,
+  });
   const nodes = await counters.readEach();
   counters.close();
   return cluster.members

@@ -1,11 +1,9 @@
 /** The counters of the nodes of a cluster, read from their `INFO`. */
 
-import type { ClientHost } from '../../base/host/client-host.js';
 import { VerbatimReply } from '../../base/resp/reply.js';
-import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import type { Counters, CountersReader, NodeCounters } from '../api/observer.js';
-import { connectToNode } from './connect-to-node.js';
+import { type ClusterAccess, connectToNode } from './connect-to-node.js';
 import { describeAddress } from './node-address.js';
 import type { NodeConnection } from './node-connection.js';
 import { clusterError } from './translate-errors.js';
@@ -16,11 +14,7 @@ const COUNTERS_TIMEOUT_MS = 5000;
 export class ClusterCounters implements CountersReader {
   private constructor(private readonly connections: readonly NodeConnection[]) {}
 
-  static async open(
-    host: ClientHost,
-    members: readonly NodeAddress[],
-    password: string | null,
-  ): Promise<ClusterCounters> {
+  static async open({ host, members, password }: ClusterAccess): Promise<ClusterCounters> {
     const options = { host, password, timeoutMs: COUNTERS_TIMEOUT_MS };
     const attempts = members.map((member) => connectToNode(member, options));
     try {

@@ -3,6 +3,7 @@
  * right node, under one deadline.
  */
 
+import type { ClientHost } from '../../base/host/client-host.js';
 import { awaitingNode, remainingMsOf } from '../../base/host/client-host.js';
 import { type BinaryString, ErrorReply } from '../../base/resp/reply.js';
 import { toReadable } from '../../base/text/printable.js';
@@ -22,6 +23,16 @@ import { clusterError } from './translate-errors.js';
 export interface ClusterIdentity {
   readonly clusterId: string;
   readonly engine: EngineName;
+}
+
+/** What it takes to ask each node of a cluster. */
+export interface ClusterAccess {
+  readonly host: ClientHost;
+  readonly members: readonly NodeAddress[];
+  /** One char per byte; null: no password. */
+  readonly password: string | null;
+  /** See `ConnectOptions`. */
+  readonly cluster?: ClusterIdentity;
 }
 
 const NOT_A_STATUS: readonly ClientErrorCode[] = ['PROTOCOL', 'NOT_SUPPORTED'];

@@ -1,26 +1,17 @@
 /** The commands that applications send to any node of a cluster, in the order in which their reports arrive. */
 
-import type { ClientHost } from '../../base/host/client-host.js';
 import { pause } from '../../base/host/waiting.js';
 import type { ErrorReply, Reply } from '../../base/resp/reply.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import type { EventStream, FollowedCommands } from '../api/observer.js';
-import type { ClusterIdentity } from './connect-to-node.js';
+import type { ClusterAccess } from './connect-to-node.js';
 import { followFeed } from './follow-feed.js';
 import { parseSeenCommand } from './parse-event.js';
 
 const ANSWER_TIMEOUT_MS = 1000;
 /** A node that has restarted is followed again before it serves, which needs a leader. */
 const RECONNECT_PAUSE_MS = 100;
-
-interface Access {
-  readonly host: ClientHost;
-  readonly members: readonly NodeAddress[];
-  /** One char per byte; null: no password. */
-  readonly password: string | null;
-  readonly cluster: ClusterIdentity;
-}
 
 /** Nodes that are down join when they are back. Ends only with `close`, or if a password is wrong. */
 export class ClusterCommands implements EventStream {
@@ -40,7 +31,7 @@ export class ClusterCommands implements EventStream {
   }
 
   /** Follows these members from now on. Resolves once each new one has answered or failed to. */
-  async change(access: Access): Promise<void> {
+  async change(access: ClusterAccess): Promise<void> {
     const members = new Map(access.members.map((one) => [`${one.id} ${one.clientPort}`, one]));
     for (const [key, node] of this.nodes) {
       if (members.has(key)) continue;
@@ -65,7 +56,7 @@ export class ClusterCommands implements EventStream {
 
   private async follow(
     member: NodeAddress,
-    access: Access,
+    access: ClusterAccess,
     signal: AbortSignal,
     tried: () => void,
   ): Promise<void> {
@@ -98,7 +89,7 @@ export class ClusterCommands implements EventStream {
   /** One connection, from its opening to its end. Returns the error of a node that refuses. */
   private followOnce(
     member: NodeAddress,
-    { cluster, host, password }: Access,
+    { cluster, host, password }: ClusterAccess,
     signal: AbortSignal,
     began: () => void,
   ): Promise<ErrorReply | null> {

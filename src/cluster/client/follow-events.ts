@@ -1,22 +1,14 @@
 /** The events of a whole cluster, reported by all its nodes, as one stream ordered by time. */
 
-import type { ClientHost } from '../../base/host/client-host.js';
-import type { ShardId } from '../../contracts/shards/slots.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { NodeAddress } from '../api/backend.js';
 import type { ClientError } from '../api/client-error.js';
-import type { EventStream, FollowedEvents } from '../api/observer.js';
-import type { ClusterIdentity } from './connect-to-node.js';
+import type { EventStream, FollowedEvents, RecentEvents } from '../api/observer.js';
+import type { ClusterAccess } from './connect-to-node.js';
 import { EventMerge, mergeRecent } from './event-merge.js';
 import { NodeEvents, rememberedEvents } from './node-events.js';
 
-export interface FollowOptions extends Omit<FollowedEvents, 'nodes'> {
-  readonly host: ClientHost;
-  readonly members: readonly NodeAddress[];
-  /** One char per byte; null: no password. */
-  readonly password: string | null;
-  readonly cluster?: ClusterIdentity;
-}
+export type FollowOptions = ClusterAccess & Omit<FollowedEvents, 'nodes'>;
 
 /** Follows every node. Nodes that are down join when they are back. Ends only with `close`. */
 export class ClusterEvents implements EventStream {
@@ -101,17 +93,9 @@ export class ClusterEvents implements EventStream {
  * receives all events that the nodes still have, ordered by time. Rejects with ClientError only if no node
  * answers.
  */
-export async function recentEvents(options: {
-  readonly host: ClientHost;
-  readonly members: readonly NodeAddress[];
-  readonly password: string | null;
-  readonly cluster?: ClusterIdentity;
-  readonly shard?: ShardId | undefined;
-  readonly count: number;
-  readonly timeoutMs: number;
-  readonly onMissing?: (node: string) => void;
-  readonly choose?: (events: readonly ClusterEvent[]) => readonly ClusterEvent[];
-}): Promise<readonly ClusterEvent[]> {
+export async function recentEvents(
+  options: ClusterAccess & Omit<RecentEvents, 'nodes'>,
+): Promise<readonly ClusterEvent[]> {
   const { count, choose = (events) => events } = options;
   const results = await Promise.allSettled(
     options.members.map((member) => rememberedEvents(member, options)),

@@ -1,13 +1,12 @@
 /** The messages that the nodes of a cluster send each other, for as long as they are watched, through restarts of nodes. */
 
-import type { ClientHost } from '../../base/host/client-host.js';
 import { pause } from '../../base/host/waiting.js';
 import type { Reply } from '../../base/resp/reply.js';
-import type { EngineName } from '../../contracts/report/engines.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { SentMessage } from '../../contracts/trace/peer-message.js';
 import type { NodeAddress } from '../api/backend.js';
 import { unanswered } from '../api/client-error.js';
+import type { ClusterAccess, ClusterIdentity } from './connect-to-node.js';
 import { followFeed } from './follow-feed.js';
 import { parseMessage } from './parse-event.js';
 
@@ -15,13 +14,7 @@ import { parseMessage } from './parse-event.js';
 const SUBSCRIBE_TIMEOUT_MS = 1000;
 const RECONNECT_PAUSE_MS = 250;
 
-export interface MessageOptions {
-  readonly host: ClientHost;
-  readonly members: readonly NodeAddress[];
-  /** One char per byte; null: none. */
-  readonly password: string | null;
-  readonly clusterId: string;
-  readonly engine: EngineName;
+export interface MessageOptions extends ClusterAccess, ClusterIdentity {
   /** By default, the messages are those of the metadata group. */
   readonly shard?: ShardId | undefined;
 }

@@ -1,31 +1,22 @@
 /** The individual steps of commands, reported for a short while by all reachable nodes of a cluster. */
 
-import type { ClientHost } from '../../base/host/client-host.js';
 import { ErrorReply, type Reply } from '../../base/resp/reply.js';
-import type { EngineName } from '../../contracts/report/engines.js';
 import type { NodeReport } from '../../contracts/report/node-report.js';
 import type { NodePresence } from '../../contracts/trace/command/command-trace.js';
 import type { PlacedStep } from '../../contracts/trace/steps.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
-import { connectToNode } from './connect-to-node.js';
+import { type ClusterAccess, type ClusterIdentity, connectToNode } from './connect-to-node.js';
 import type { NodeConnection } from './node-connection.js';
 import { memberReport } from './node-report.js';
 import { parseStep } from './parse-event.js';
 
-export interface StepOptions {
-  readonly host: ClientHost;
-  /** The first nodes to contact; they report the others. */
-  readonly members: readonly NodeAddress[];
-  /** One char per byte; null: no password. */
-  readonly password: string | null;
+/** The members are the first nodes to contact; they report the others. A program with another cluster id at the same address is ignored. */
+export interface StepOptions extends ClusterAccess, ClusterIdentity {
   /** For each node. Nodes that have not answered by then are not followed. */
   readonly timeoutMs: number;
   /** A paused node accepts connections but never answers, so it is not asked. */
   readonly isPaused?: (node: string) => boolean;
-  /** A program with another cluster id at the same address is ignored. */
-  readonly clusterId: string;
-  readonly engine: EngineName;
   /** Once this many steps are kept, any node that reports another one is disconnected. */
   readonly stepsMax?: number;
 }

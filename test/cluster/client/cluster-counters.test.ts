@@ -6,7 +6,7 @@ import { ClusterInProcess } from '../api/in-process/cluster.js';
 
 test('every node is counted by itself, and their sum is that of the cluster', async () => {
   const { nodes } = await ClusterInProcess.start();
-  const counters = await ClusterCounters.open(processHost, nodes, null);
+  const counters = await ClusterCounters.open({ host: processHost, members: nodes, password: null });
   const each = await counters.readEach();
   expect(each.map(({ id }) => id)).toEqual(['n1', 'n2', 'n3']);
   for (const { cpuMs, rssBytes } of each) {
@@ -21,7 +21,9 @@ test('every node is counted by itself, and their sum is that of the cluster', as
 test('if a node does not answer, the connections to the others are closed', async () => {
   const cluster = await ClusterInProcess.start();
   await cluster.node('n3').stop();
-  await expect(ClusterCounters.open(processHost, cluster.nodes, null)).rejects.toMatchObject({
+  await expect(
+    ClusterCounters.open({ host: processHost, members: cluster.nodes, password: null }),
+  ).rejects.toMatchObject({
     code: 'UNREACHABLE',
   });
   const keys = await cluster.keys({ nodes: ['n1'], consistency: 'linearizable', timeoutMs: 5000 });

@@ -145,7 +145,7 @@ export class ClusterInProcess implements Backend {
     followIncidents: async () => () => undefined,
     followUnsupported: () => () => undefined,
     longScripts: () => [],
-    counters: () => ClusterCounters.open(processHost, this.nodes, null),
+    counters: () => ClusterCounters.open({ host: processHost, members: this.nodes, password: null }),
     recentEvents: (options: RecentEvents) =>
       recentEvents({ ...options, host: processHost, ...this.membersOf(options.nodes) }),
     followEvents: async (options: FollowedEvents) =>

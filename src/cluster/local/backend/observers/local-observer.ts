@@ -1,14 +1,12 @@
 /** Observes the nodes of a cluster on this machine, through their client ports and their log files. */
 
 import { join } from 'node:path';
-import type { ClientHost } from '../../../../base/host/client-host.js';
 import { processHost } from '../../../../base/system/process-host.js';
 import { longScriptsIn } from '../../../../contracts/liveness/script-files.js';
 import type { LongScript } from '../../../../contracts/report/long-script.js';
 import { UNSUPPORTED_FILE, type Unsupported } from '../../../../contracts/report/unsupported.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
 import type { ClusterEvent } from '../../../../contracts/trace/events.js';
-import type { NodeAddress } from '../../../api/backend.js';
 import type {
   EntryPosition,
   Inspection,
@@ -30,6 +28,7 @@ import type {
   RecentEvents,
   Steps,
 } from '../../../api/observer.js';
+import type { ClusterAccess } from '../../../client/connect-to-node.js';
 import { readIfAllowed } from '../../processes/node-files.js';
 import { type ClusterRecord, idsOf, requireClusterRecord } from '../../registry/cluster-record.js';
 import type { Home } from '../../registry/home.js';
@@ -137,8 +136,7 @@ export class LocalObserver implements Observer {
 
   async counters(): Promise<CountersReader> {
     const { ClusterCounters } = await import('../../../client/cluster-counters.js');
-    const { host, members, password } = this.access(null);
-    return ClusterCounters.open(host, members, password);
+    return ClusterCounters.open(this.access(null));
   }
 
   async steps(timeoutMs: number): Promise<Steps> {
@@ -165,12 +163,7 @@ export class LocalObserver implements Observer {
   }
 
   /** `nodes`: null for all. */
-  private access(nodes: readonly string[] | null): {
-    readonly host: ClientHost;
-    readonly members: readonly NodeAddress[];
-    readonly password: string | null;
-    readonly cluster: ClusterRecord;
-  } {
+  private access(nodes: readonly string[] | null): ClusterAccess {
     const { record } = this;
     const members = record.members.filter(({ id }) => nodes?.includes(id) ?? true);
     return { host: processHost, members, password: clientPassword(record), cluster: record };
