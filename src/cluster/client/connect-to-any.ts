@@ -18,74 +18,51 @@ const STAGGER_MS = 100;
  * ClientError once every node has failed: with the error of the only node, with the first error other than
  * UNREACHABLE, or with UNREACHABLE for all of them.
  */
-export async function connectToAny(
+export function connectToAny(
   addresses: readonly NodeAddress[],
   options: ConnectOptions,
 ): Promise<NodeConnection> {
-  const { signal } = options;
-  let cancel = (): void => undefined;
-  try {
-    return await new Promise((resolve, reject) => {
-      const race = new ConnectionRace(addresses, options, resolve, reject);
-      cancel = () => race.cancel();
-      signal?.addEventListener('abort', cancel);
-      race.startNext();
-    });
-  } finally {
-    signal?.removeEventListener('abort', cancel);
-  }
-}
-
-class ConnectionRace {
-  private started = 0;
-  private readonly won = new AbortController();
-  private readonly errors: unknown[] = [];
-  private cancelNext: Cancel | undefined;
-  private readonly sinceMs: number;
-
-  constructor(
-    private readonly addresses: readonly NodeAddress[],
-    private readonly options: ConnectOptions,
-    private readonly resolve: (connection: NodeConnection) => void,
-    private readonly reject: (error: unknown) => void,
-  ) {
-    this.sinceMs = options.host.nowMs();
-  }
-
-  startNext(): void {
-    this.cancelNext?.();
-    const address = this.addresses[this.started];
-    if (address === undefined) {
-      if (this.errors.length === this.addresses.length) this.reject(summary(this.errors));
-      return;
-    }
-    this.started += 1;
-    this.cancelNext = this.options.host.after(STAGGER_MS, () => this.startNext());
-    const timeoutMs = remainingMsOf(this.options.host, this.sinceMs, this.options.timeoutMs);
-    connectToNode(address, { ...this.options, timeoutMs, signal: this.won.signal }).then(
-      (connection) => this.finish(connection),
-      (error: unknown) => this.fail(error),
-    );
-  }
-
-  cancel(): void {
-    this.cancelNext?.();
-    this.won.abort();
-    this.reject(new ClientError('UNREACHABLE', 'the attempt to connect was cancelled', 'try again'));
-  }
-
-  private finish(connection: NodeConnection): void {
-    this.cancelNext?.();
-    // Two handshakes may complete in the same turn.
-    if (this.won.signal.aborted) connection.close();
-    this.won.abort();
-    this.resolve(connection);
-  }
-
-  private fail(error: unknown): void {
-    this.errors.push(error);
-    if (!this.won.signal.aborted) this.startNext();
-  }
+  const { host, signal } = options;
+  const sinceMs = host.nowMs();
+  const waiting = [...addresses];
+  const errors: unknown[] = [];
+  const over = new AbortController();
+  let cancelNext: Cancel | undefined;
+  return new Promise((resolve, reject) => {
+    const end = (): void => {
+      cancelNext?.();
+      signal?.removeEventListener('abort', giveUp);
+      over.abort();
+    };
+    const lose = (error: unknown): void => {
+      end();
+      reject(error);
+    };
+    const giveUp = (): void =>
+      lose(new ClientError('UNREACHABLE', 'the attempt to connect was cancelled', 'try again'));
+    const win = (connection: NodeConnection): void => {
+      // Two handshakes may complete in the same turn.
+      if (over.signal.aborted) connection.close();
+      end();
+      resolve(connection);
+    };
+    const startNext = (): void => {
+      cancelNext?.();
+      const address = waiting.shift();
+      if (address === undefined) {
+        if (errors.length === addresses.length) lose(summary(errors));
+        return;
+      }
+      cancelNext = host.after(STAGGER_MS, startNext);
+      const timeoutMs = remainingMsOf(host, sinceMs, options.timeoutMs);
+      connectToNode(address, { ...options, timeoutMs, signal: over.signal }).then(win, (error: unknown) => {
+        errors.push(error);
+        if (!over.signal.aborted) startNext();
+      });
+    };
+    signal?.addEventListener('abort', giveUp);
+    startNext();
+  });
 }
 
 function summary(errors: readonly unknown[]): unknown {

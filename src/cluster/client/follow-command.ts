@@ -30,25 +30,22 @@ export function followCommand(
         'see `conclave status`',
       );
     const timer = replyTimeout(connection.host, timeoutMs, () => fail(unanswered()));
-    const ended = new Promise<void>((end) => {
-      const closed = (): void => {
-        timer.cancel();
-        reject(unanswered());
-        end();
-      };
-      const received = (reply: Reply): void => {
-        timer.cancel();
-        if (reply instanceof ErrorReply) {
-          fail(
-            clusterError(reply, address) ??
-              new UserError('REFUSED', `The cluster rejected the command: ${toReadable(reply.detail)}`),
-          );
-          return;
-        }
-        resolve({ node: address.id, ended, close: () => connection.close() });
-        onReply(reply);
-      };
-      connection.follow(command, received, closed);
-    });
+    const closed = (): void => {
+      timer.cancel();
+      reject(unanswered());
+    };
+    const received = (reply: Reply): void => {
+      timer.cancel();
+      if (reply instanceof ErrorReply) {
+        fail(
+          clusterError(reply, address) ??
+            new UserError('REFUSED', `The cluster rejected the command: ${toReadable(reply.detail)}`),
+        );
+        return;
+      }
+      resolve({ node: address.id, ended: connection.closed, close: () => connection.close() });
+      onReply(reply);
+    };
+    connection.follow(command, received, closed);
   });
 }
