@@ -128,7 +128,7 @@ export class RaftEngine implements RaftNodeEngine {
     this.clockEntries = new ClockEntries(parts);
     this.pending = new PendingWrites(settings.requestMs);
     this.router = parts.router ?? this.ownRouter();
-    this.proposer = new WriteProposer(parts, this.pending, settings, this.router, (origin, answer) => {
+    this.proposer = new WriteProposer(parts, this.pending, settings, (origin, answer) => {
       if (this.readAtOnce(CATCH_UP_READ, answer, origin)) return;
       this.reads.add(CATCH_UP_READ, answer, origin);
       turns.wake();

@@ -26,6 +26,8 @@ export interface Waiters {
   answer(number: number, reply: Reply): void;
   /** The only term in which the writes may be proposed, and only here; null if they may go to any leader. */
   readonly onlyInTerm: Term | null;
+  /** Takes back writes that this node cannot propose, if they may go to any leader. The others are answered with `NOT_DONE`. */
+  readonly giveBack?: (batch: WriteBatch) => void;
   /** Monotonic milliseconds. */
   readonly startedMs: number;
   /** The name of a single write in the trace; null if there were no subscribers when it arrived. */

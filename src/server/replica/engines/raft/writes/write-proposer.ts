@@ -44,12 +44,6 @@ import { BatchWriter, BUFFER_BYTES_MAX, NOT_DONE, type Waiters, type WriteBatch 
  */
 type Admission = 'proposed' | 'answered' | 'waiting' | 'refused';
 
-/** The router of this node's own writes. */
-interface Routing {
-  /** Takes back a batch that may go to any leader. */
-  forward(batch: WriteBatch): void;
-}
-
 export class WriteProposer {
   private readonly core: RaftCore;
   private readonly group: BatchingGroup;
@@ -81,7 +75,6 @@ export class WriteProposer {
     /** Takes over the proposed writes. */
     private readonly pending: PendingWrites,
     private readonly times: { readonly requestMs: number },
-    private readonly router: Routing,
     /** Answers once this replica has applied every write that was acknowledged before the call. */
     confirm: (origin: string | null, answer: Answer) => void,
   ) {
@@ -278,14 +271,14 @@ export class WriteProposer {
 
   /** Tries to admit a batch. Gives it back if it is refused, and rejects it if it has waited too long. */
   private pass(batch: WriteBatch, timeMs: number): Admission {
-    const { onlyInTerm, startedMs } = batch.waiters;
+    const { giveBack, startedMs } = batch.waiters;
     const admission = this.admit(batch, timeMs);
     if (admission === 'waiting' && hasTimedOut(this.parts.host, startedMs, this.times.requestMs))
       return reject(batch, tooManyWaiting());
     if (admission !== 'refused') return admission;
     this.bytesToCopy = BUFFER_BYTES_MAX;
-    if (onlyInTerm === null) this.router.forward(batch);
-    else batch.answerAll(NOT_DONE);
+    if (giveBack === undefined) batch.answerAll(NOT_DONE);
+    else giveBack(batch);
     return admission;
   }
 

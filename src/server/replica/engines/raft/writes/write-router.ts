@@ -16,7 +16,6 @@
 import { SLOW_MACHINE } from '../../../../../base/progress/timeouts.js';
 import { isError, type Reply } from '../../../../../base/resp/reply.js';
 import { WRITE_IDS_VERSION } from '../../../../../contracts/versions/write-ids.js';
-import { invariant } from '../../../../../protocols/consensus/invariant.js';
 import type { LogIndex, NodeId, Term } from '../../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../../protocols/raft/core.js';
 import { commandBytesMax } from '../../../../store/codec/command-codec.js';
@@ -136,8 +135,7 @@ export class WriteRouter {
   }
 
   /** Keeps the batch instead if there is no other node to send it to, or if earlier writes must be sent first. */
-  forward(batch: WriteBatch): void {
-    invariant(batch.waiters.onlyInTerm === null, 'a write that is bound to this leader is forwarded');
+  private readonly forward = (batch: WriteBatch): void => {
     const { forwarded, group } = this;
     const { commitIndex, leader, term } = this.view;
     if (leader === null || leader === group.self || this.mustWait || group.replica()?.proposer.hasWrites) {
@@ -152,7 +150,7 @@ export class WriteRouter {
     if (group.send(leader, message)) return;
     forwarded.removeNewest();
     this.waiting.add(batch);
-  }
+  };
 
   /** Repeats the messages that the leader lacks. It ignores those that were only slow. */
   resend(leader: NodeId, gap: ForwardGap): void {
@@ -283,6 +281,7 @@ export class WriteRouter {
     const batch = this.writer.take(first, {
       answer,
       onlyInTerm: null,
+      giveBack: this.forward,
       startedMs: this.group.host.nowMs(),
       origin,
       isWanted,

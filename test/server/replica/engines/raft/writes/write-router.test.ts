@@ -101,7 +101,7 @@ it('nothing is forwarded until a leaving replica has given its writes back', () 
   route.write(2);
   route.router.update();
   expect(route.sent).toEqual(['1 to the replica']);
-  route.router.forward(route.held.pop() as WriteBatch);
+  for (const batch of route.held.splice(0)) batch.waiters.giveBack?.(batch);
   route.router.update();
   expect(route.sent).toEqual(['1 to the replica', '1 to n2', '2 to n2']);
 });
