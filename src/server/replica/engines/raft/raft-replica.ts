@@ -14,7 +14,7 @@ import type { GroupStorage } from '../../../wal/group-log.js';
 import { forgetLoss, type Loss } from '../../../wal/loss.js';
 import type { Host } from '../../contract/host.js';
 import type { GroupRole, NodeReplica } from '../../contract/node-replica.js';
-import { APPLIED_QUESTION, outcomesIn, type ReplicaMessage } from '../../contract/replica-message.js';
+import { APPLIED_QUESTION, type ReplicaMessage } from '../../contract/replica-message.js';
 import { Turns } from '../../shared/batcher.js';
 import { runOffline } from '../../shared/data-folder.js';
 import { Barriers } from './background-sync.js';
@@ -185,10 +185,8 @@ export class RaftReplica implements NodeReplica {
         proposer.remind(from, message);
         return;
       case 'forwardGap':
-        router.resend(from, message);
-        return;
       case 'forwardReply':
-        router.forwardAnswered(from, message.requestId, outcomesIn(message));
+        router.receive(from, message);
         return;
       case 'progressQuestion':
         if (message.requestId === APPLIED_QUESTION) this.leaving.asked(from);

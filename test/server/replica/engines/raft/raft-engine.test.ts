@@ -147,6 +147,11 @@ class Rig {
     return true;
   }
 
+  /** `leader` answers the forwarded writes from the one with this number on. */
+  answer(leader: string, requestId: number, reply: ForwardOutcome, ...following: ForwardOutcome[]): void {
+    this.engine.router.receive(leader, { type: 'forwardReply', requestId, reply, following });
+  }
+
   /** Runs all pending timers. */
   elapse(): void {
     for (const action of [...this.timers]) {
@@ -507,7 +512,7 @@ describe('on a leader', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2');
     rig.engine.write(command('SET', 'k', '1'), take);
-    rig.engine.router.forwardAnswered('n2', 1, [null]);
+    rig.answer('n2', 1, null);
     rig.win(['n3']);
     expect(rig.engine.orderedTerm).toBeNull();
     rig.engine.tick();
@@ -574,9 +579,9 @@ describe('on a follower', () => {
     rig.follow('n2');
     rig.engine.write(command('SET', 'k', 'v'), take);
     expect(rig.forwarded).toEqual([{ leader: 'n2', request: 1 }]);
-    rig.engine.router.forwardAnswered('n3', 1, [{ value: 'from another node' }]);
-    rig.engine.router.forwardAnswered('n2', 1, [{ value: OK }]);
-    rig.engine.router.forwardAnswered('n2', 1, [{ value: OK }]);
+    rig.answer('n3', 1, { value: 'from another node' });
+    rig.answer('n2', 1, { value: OK });
+    rig.answer('n2', 1, { value: OK });
     expect(replies).toEqual([OK]);
   });
 
@@ -584,7 +589,7 @@ describe('on a follower', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2');
     rig.engine.write(command('SET', 'k', 'v'), take);
-    rig.engine.router.forwardAnswered('n2', 1, [null]);
+    rig.answer('n2', 1, null);
     expect(rig.forwarded).toHaveLength(1);
     rig.engine.tick();
     expect(rig.forwarded).toEqual([
@@ -616,7 +621,7 @@ describe('on a follower', () => {
     rig.follow('n2');
     const [first, second] = ['1', '2'].map((value) => command('SET', 'k', value));
     rig.engine.write(first!, take);
-    rig.engine.router.forwardAnswered('n2', 1, [null]);
+    rig.answer('n2', 1, null);
     rig.engine.write(second!, take);
     rig.engine.tick();
     expect(rig.sent.map((each) => each.command)).toEqual([first, first, second]);
@@ -648,7 +653,7 @@ describe('on a follower', () => {
     rig.engine.tick();
     expect(rig.forwarded).toHaveLength(2);
     // The answer may already have been in transit.
-    rig.engine.router.forwardAnswered('n2', 1, [{ value: OK }]);
+    rig.answer('n2', 1, { value: OK });
     expect(replies).toEqual([OK]);
     rig.engine.router.peerBack('n2');
     rig.engine.tick();
@@ -737,8 +742,8 @@ describe('after the leader that a follower forwarded writes to is lost', () => {
     expect(rig.sent).toHaveLength(1);
     rig.follow('n3', 2, { prevLogIndex: 1, prevLogTerm: 1, entries: [noop(2, 2)] });
     expect(rig.sent[1]).toEqual({ term: 2, command: write });
-    rig.engine.router.forwardAnswered('n2', 1, [null]);
-    rig.engine.router.forwardAnswered('n3', 2, [{ value: OK }]);
+    rig.answer('n2', 1, null);
+    rig.answer('n3', 2, { value: OK });
     expect(replies).toEqual([OK]);
     expect(rig.sent).toHaveLength(2);
   });
@@ -947,8 +952,7 @@ describe('the writes of one turn', () => {
     for (const [at, each] of increments.entries()) rig.engine.write(each, (reply) => (answers[at] = reply));
     rig.turn();
     expect([rig.sizes, rig.sent.map((each) => each.command)]).toEqual([[3], increments]);
-    for (const number of [2, 2, 3, 1])
-      rig.engine.router.forwardAnswered('n2', number, [{ value: 10 * number }]);
+    for (const number of [2, 2, 3, 1]) rig.answer('n2', number, { value: 10 * number });
     expect(answers).toEqual([10, 20, 30]);
     expect(rig.engine.router.isIdle).toBe(true);
   });
@@ -959,7 +963,7 @@ describe('the writes of one turn', () => {
     const later = command('INCR', 'd');
     for (const each of increments) rig.engine.write(each, () => rig.engine.write(later, take, () => true));
     rig.turn();
-    rig.engine.router.forwardAnswered('n2', 1, [{ value: 1 }, null, null]);
+    rig.answer('n2', 1, { value: 1 }, null, null);
     rig.engine.tick();
     expect(rig.sent.slice(3).map((each) => each.command)).toEqual([...increments.slice(1), later]);
   });

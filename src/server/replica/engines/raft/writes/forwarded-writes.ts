@@ -4,8 +4,13 @@
  */
 
 import type { Excuses } from '../../../../../base/progress/timeouts.js';
+import type { Reply } from '../../../../../base/resp/reply.js';
 import { invariant } from '../../../../../protocols/consensus/invariant.js';
 import type { LogIndex, NodeId, Term } from '../../../../../protocols/consensus/types.js';
+import type { RaftCore } from '../../../../../protocols/raft/core.js';
+import type { ReadCommand } from '../../../../store/command.js';
+import type { SenderRecord } from '../../../../store/receipts/receipt-table.js';
+import type { Answer } from '../../../contract/engine.js';
 import { notCommittedInTime } from '../../../contract/error-replies.js';
 import type { Host } from '../../../contract/host.js';
 import type {
@@ -14,57 +19,83 @@ import type {
   ForwardOrder,
   ForwardReminder,
 } from '../../../contract/replica-message.js';
-import { hasTimedOut, type TimeoutHost } from '../../../contract/timeouts.js';
+import { hasTimedOut } from '../../../contract/timeouts.js';
 import type { WriteBatch } from './write-batch.js';
 
 /** Leaves room to count up within the range of exact integers in a double. */
 const FIRST_REQUEST_MAX = 2 ** 52;
 
-const REMINDER_BACKOFF_MAX = 4;
-
-/** A batch, the leader that it is sent to, and where in the log its entries can be. */
-export interface ForwardedBatch {
-  readonly batch: WriteBatch;
-  readonly leader: NodeId;
-  /** The only term in which the leader may propose the batch. */
+/** What this node knows of a group, from its replica or from a routing update. */
+export interface GroupView {
+  readonly leader: NodeId | null;
   readonly term: Term;
-  /** The entries can only come after this index: everything committed before sending is in that leader's log. */
-  readonly afterIndex: LogIndex;
-  /** Whether its entries get ids, which needs cluster version 10. */
-  readonly hasIds: boolean;
+  readonly commitIndex: LogIndex;
 }
 
-export interface OpenBatch extends ForwardedBatch {
+export interface ForwardDependencies {
+  readonly host: Pick<Host, 'clusterVersion' | 'nowMs' | 'random' | 'steps'>;
+  readonly requestMs: number;
+  readonly electionMs: number;
+  /** See `Host.send`. */
+  send(to: NodeId, message: Forward | ForwardReminder): boolean;
+  /** A linearizable read from a replica on any node. Left out for a group that is always on this node. */
+  read?(command: ReadCommand, answer: Answer): void;
+}
+
+export type CommittedLog = Pick<RaftCore, 'committedEntries' | 'firstLogIndex'>;
+
+/** The reply to `write`, which has the place `at` in its batch; undefined if it was not done and never will be. */
+export type Outcomes = (open: OpenBatch, write: WriteBatch, at: number) => Reply | undefined;
+
+/** How a node learns the outcome of writes that their leader does not answer. */
+export interface WriteProtocol {
+  /** Whether the leader gives each entry an id. */
+  readonly wantsIds: boolean;
+  /** Whether a deposed leader sends its overwritten writes to the next one. Its later writes then wait for their outcome. */
+  readonly resendsOwnWrites: boolean;
+  /** What to send in place of a batch that the leader lacks, if not the batch itself. */
+  repetitionOf?(batch: WriteBatch): WriteBatch;
+  /** Called at every tick while the leader of the open writes still leads. */
+  remindLeader?(oldest: OpenBatch): void;
+  /** The connection to that leader broke. */
+  connectionLost(oldest: OpenBatch): void;
+  /** `record` and `log` must include an entry of a later term than that of the open writes. */
+  outcomesFrom(record: SenderRecord, log: CommittedLog): Outcomes;
+  /** Called at every tick once a later term has committed an entry, if this node has no log that says which writes came before it. */
+  settleWithoutLog(): void;
+}
+
+export interface OpenBatch {
+  readonly batch: WriteBatch;
   /** The number of its first write. */
   readonly request: number;
+  /** The entries can only come after this index: everything committed before sending is in that leader's log. */
+  readonly afterIndex: LogIndex;
+  /** A batch keeps the protocol under which it was sent, also if the cluster version rises. */
+  readonly protocol: WriteProtocol;
   /** Whether it was sent to its leader more than once. */
   isRepeated: boolean;
 }
 
 export class ForwardedWrites {
-  /** The term of the newest write. */
+  /** The leader of the newest write, and the only term in which that may propose it. */
+  leader: NodeId = '';
   term: Term = 0;
-  /** The connection has broken since the newest write: the open ones may or may not have arrived. */
+  /** The connection has broken since the newest write, and the leader cannot be asked which of the open ones have arrived. */
   isLost = false;
-  private leader: NodeId | null = null;
   /** In the order of the request numbers, of which each write has one. */
-  private batches: OpenBatch[] = [];
-  private lastRequest: number;
+  batches: OpenBatch[] = [];
+  nextRequest: number;
   /** The sender in the ids of this process's writes to one group. */
   readonly incarnation: number;
-  /** The oldest open write as of the last tick, and when the leader is reminded of it next. */
-  private stalled = { request: 0, remindAtMs: 0, delayMs: 0 };
 
   /**
    * Numbers start at a random value: the leader may answer a write from before this node restarted, and that
    * answer must not be mistaken for a current one.
    */
-  constructor(
-    private readonly timeoutMs: number,
-    host: Pick<Host, 'random'>,
-  ) {
-    this.lastRequest = Math.floor(host.random() * FIRST_REQUEST_MAX);
-    this.incarnation = this.lastRequest;
+  constructor(readonly group: ForwardDependencies) {
+    this.incarnation = Math.floor(group.host.random() * FIRST_REQUEST_MAX);
+    this.nextRequest = this.incarnation + 1;
   }
 
   get isEmpty(): boolean {
@@ -76,117 +107,75 @@ export class ForwardedWrites {
     return !this.isEmpty && (this.isLost || this.term !== term);
   }
 
-  /** Returns the message to send. No write may be doubtful in its term. */
-  add(forwarded: ForwardedBatch): Forward {
-    invariant(!this.hasDoubtful(forwarded.term), 'a write overtakes one whose outcome is open');
-    this.term = forwarded.term;
-    this.leader = forwarded.leader;
+  /** Returns false if the batch was not sent. It then uses up no numbers, because the leader would wait for them. */
+  send(batch: WriteBatch, protocol: WriteProtocol, view: GroupView): boolean {
+    const { commitIndex: afterIndex, leader, term } = view;
+    invariant(leader !== null && !this.hasDoubtful(term), 'a write has no leader, or overtakes an open one');
+    this.term = term;
+    this.leader = leader;
     this.isLost = false;
-    const open = { request: this.lastRequest + 1, isRepeated: false, ...forwarded };
-    this.lastRequest += forwarded.batch.count;
+    const open: OpenBatch = { batch, request: this.nextRequest, afterIndex, protocol, isRepeated: false };
+    this.group.host.steps.forwarded(batch.waiters.origin, open.request);
+    if (!this.group.send(leader, this.messageOf(open, batch))) return false;
+    this.nextRequest += batch.count;
     this.batches.push(open);
-    return this.messageOf(open);
+    return true;
   }
 
-  /** Undoes `add` for a message that could not be sent. The leader would otherwise wait for its numbers. */
-  removeNewest(): void {
-    this.lastRequest -= this.batches.pop()?.batch.count ?? 0;
-  }
-
-  /** The messages that close a gap. If its writes were given up, the batch behind it tells the leader so. */
-  repeat(
-    leader: NodeId,
-    { count, requestId }: ForwardGap,
-    copyOf = (batch: WriteBatch): WriteBatch => batch,
-  ): readonly Forward[] {
-    if (leader !== this.leader) return [];
+  /** Sends the batches that close a gap. If its writes were given up, the batch behind it tells the leader so. */
+  repeat(leader: NodeId, { count, requestId }: ForwardGap, protocol: WriteProtocol): void {
+    if (leader !== this.leader) return;
     const end = requestId + count;
     const missing = this.batches.filter(
       ({ request }, at) => request >= requestId && (request < end || (at === 0 && request === end)),
     );
-    for (const open of missing) open.isRepeated = true;
-    return missing.map((open) => this.messageOf({ ...open, batch: copyOf(open.batch) }));
-  }
-
-  isRepeated(request: number): boolean {
-    return this.batches.find((each) => request < each.request + each.batch.count)?.isRepeated === true;
+    for (const open of missing) {
+      open.isRepeated = true;
+      this.group.send(leader, this.messageOf(open, protocol.repetitionOf?.(open.batch) ?? open.batch));
+    }
   }
 
   /** The writes that `leader` answers, which may be any part of a batch; null if they were already answered or sent to another node. */
-  take(leader: NodeId, request: number, count: number): WriteBatch | null {
+  take(leader: NodeId, request: number, count: number, isRefused: boolean): WriteBatch | null {
     const place = this.batches.findIndex((each) => request < each.request + each.batch.count);
-    const forwarded = this.batches[place];
-    if (forwarded?.leader !== leader) return null;
-    const { batch } = forwarded;
-    const from = request - forwarded.request;
+    const open = this.batches[place];
+    if (open === undefined || leader !== this.leader) return null;
+    // The node may have proposed the other copy while it still led, so only the log can decide.
+    if (isRefused && open.isRepeated) return null;
+    const { batch } = open;
+    const from = request - open.request;
     const to = from + count;
     if (from < 0 || to > batch.count) return null;
-    const before = from > 0 ? [{ ...forwarded, batch: batch.slice(0, from) }] : [];
+    const before = from > 0 ? [{ ...open, batch: batch.slice(0, from) }] : [];
     const after =
-      to < batch.count
-        ? [{ ...forwarded, request: request + count, batch: batch.slice(to, batch.count) }]
-        : [];
+      to < batch.count ? [{ ...open, request: request + count, batch: batch.slice(to, batch.count) }] : [];
     this.batches.splice(place, 1, ...before, ...after);
     return batch.slice(from, to);
   }
 
   takeAll(): readonly OpenBatch[] {
-    const taken = this.batches;
-    this.batches = [];
-    return taken;
+    return this.batches.splice(0);
   }
 
-  /** Whether the fate of all open writes can be learned. The cluster version never falls, so the oldest decides. */
-  get haveIds(): boolean {
-    return this.batches[0]?.hasIds === true;
-  }
-
-  peerLost(peer: NodeId): void {
-    if (peer !== this.leader) return;
-    if (this.haveIds) this.stalled = { request: this.batches[0]?.request ?? 0, remindAtMs: 0, delayMs: 0 };
-    else this.isLost = true;
-  }
-
-  /**
-   * A reminder, if the oldest write has been open for `delayMs`; later ones follow at growing intervals. Without it, a message that was lost
-   * with no other behind it would be missed by nobody.
-   */
-  reminderDue(nowMs: number, delayMs: number): ForwardReminder | null {
-    const [oldest] = this.batches;
-    if (oldest?.hasIds !== true) return null;
-    const { stalled } = this;
-    if (stalled.request !== oldest.request) {
-      this.stalled = { request: oldest.request, remindAtMs: nowMs + delayMs, delayMs };
-      return null;
-    }
-    if (nowMs < stalled.remindAtMs) return null;
-    stalled.delayMs = Math.min(Math.max(2 * stalled.delayMs, delayMs), REMINDER_BACKOFF_MAX * delayMs);
-    stalled.remindAtMs = nowMs + stalled.delayMs;
-    return {
-      type: 'forwardReminder',
-      requestId: this.lastRequest + 1,
-      term: this.term,
-      order: this.orderOf(oldest),
-    };
-  }
-
-  expire(host: TimeoutHost, excuses: Excuses): void {
+  expire(excuses: Excuses): void {
+    const { host, requestMs } = this.group;
     const expired = new Set(
-      this.batches.filter(({ batch }) => hasTimedOut(host, batch.waiters.startedMs, this.timeoutMs, excuses)),
+      this.batches.filter(({ batch }) => hasTimedOut(host, batch.waiters.startedMs, requestMs, excuses)),
     );
     if (expired.size > 0) this.batches = this.batches.filter((each) => !expired.has(each));
     for (const { batch } of expired)
       batch.answerAll(notCommittedInTime(host.nowMs() - batch.waiters.startedMs));
   }
 
-  private orderOf({ hasIds, request }: OpenBatch): ForwardOrder {
+  orderOf({ protocol, request }: OpenBatch): ForwardOrder {
     const { incarnation } = this;
     const firstOpen = this.batches[0]?.request ?? request;
-    return hasIds ? { incarnation, firstOpen, wantsIds: true } : { incarnation, firstOpen };
+    return protocol.wantsIds ? { incarnation, firstOpen, wantsIds: true } : { incarnation, firstOpen };
   }
 
-  private messageOf(open: OpenBatch): Forward {
-    const { batch, request: requestId, term } = open;
+  private messageOf(open: OpenBatch, batch: WriteBatch): Forward {
+    const { term } = this;
+    const requestId = open.request;
     const { bytes, count, end, start } = batch;
     const order = this.orderOf(open);
     const { generation } = batch.waiters;

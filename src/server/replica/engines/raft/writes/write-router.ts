@@ -4,8 +4,7 @@
  * known.
  *
  * A write is never executed twice: it gets another attempt only if the previous one certainly did nothing and never will. Either the
- * node that received it reports this, or the log of a later term shows it (`committed-writes.ts`). If it was done, its receipt has the reply. A
- * node without a replica reads the receipts from one that has it.
+ * node that received it reports this, or the receipts of a later term show it (`receipt-protocol.ts`).
  *
  * Writes take effect in the order of their arrival here. Within a term, the leader restores that order (`reorder-buffer.ts`). Later
  * writes wait while those of an earlier term are open, and a write gets no other attempt once a later one may have taken effect (`done-writes.ts`).
@@ -13,59 +12,48 @@
  * A lost write is sent again only while its client waits for it. Otherwise it could land on what that client has written since.
  */
 
-import { SLOW_MACHINE } from '../../../../../base/progress/timeouts.js';
 import { isError, type Reply } from '../../../../../base/resp/reply.js';
 import { WRITE_IDS_VERSION } from '../../../../../contracts/versions/write-ids.js';
-import type { LogIndex, NodeId, Term } from '../../../../../protocols/consensus/types.js';
+import type { NodeId, Term } from '../../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../../protocols/raft/core.js';
 import { commandBytesMax } from '../../../../store/codec/command-codec.js';
-import {
-  type ReadCommand,
-  type Requester,
-  singleCommand,
-  type WriteCommand,
-} from '../../../../store/command.js';
-import {
-  type ReceiptTable,
-  replyOnRecord,
-  type SenderRecord,
-} from '../../../../store/receipts/receipt-table.js';
-import { RECEIPTS_READ, recordIn } from '../../../../store/receipts/receipts.js';
+import type { Requester, WriteCommand } from '../../../../store/command.js';
+import type { ReceiptTable } from '../../../../store/receipts/receipt-table.js';
 import type { Answer } from '../../../contract/engine.js';
-import {
-  leaderLost,
-  leftUnanswered,
-  overwritten,
-  stopping,
-  WITHDRAWN,
-} from '../../../contract/error-replies.js';
-import type { Host } from '../../../contract/host.js';
-import type { ForwardGap, ForwardOutcome, GroupMessage } from '../../../contract/replica-message.js';
-import { excusesUnder, hasTimedOut } from '../../../contract/timeouts.js';
-import { type CommittedLog, CommittedWrites } from './committed-writes.js';
+import { leftUnanswered, overwritten, stopping, WITHDRAWN } from '../../../contract/error-replies.js';
+import { type ForwardGap, type ForwardReply, outcomesIn } from '../../../contract/replica-message.js';
+import { excusesUnder } from '../../../contract/timeouts.js';
 import { DoneWrites } from './done-writes.js';
-import { ForwardedWrites } from './forwarded-writes.js';
+import {
+  type CommittedLog,
+  type ForwardDependencies,
+  ForwardedWrites,
+  type GroupView,
+  type Outcomes,
+  type WriteProtocol,
+} from './forwarded-writes.js';
+import { LegacyProtocol } from './legacy-protocol.js';
+import { ReceiptProtocol } from './receipt-protocol.js';
 import { WaitingWrites } from './waiting-writes.js';
 import { BatchWriter, NOT_DONE, type Waiters, type WriteBatch } from './write-batch.js';
 import type { WriteProposer } from './write-proposer.js';
 
-/** What this node knows of a group, from its replica or from a routing update. */
-export interface GroupView {
-  readonly leader: NodeId | null;
-  readonly term: Term;
-  readonly commitIndex: LogIndex;
-}
+/**
+ * What happens to a batch.
+ * - `direct`: this node leads, and its proposer takes it.
+ * - `forwarding`: it is sent to the leader of the present term.
+ * - `settling`: it waits, because an earlier write is open that the present leader may never answer.
+ * - `leaderless`: it waits for a leader.
+ */
+export type RouterState = 'direct' | 'forwarding' | 'settling' | 'leaderless';
 
 export interface LocalReplica {
   readonly core: GroupView & Pick<RaftCore, 'role'>;
   readonly proposer: Pick<WriteProposer, 'add' | 'flush' | 'hasUndecidedWrites' | 'hasWrites' | 'stop'>;
 }
 
-export interface RouterDependencies {
+export interface RouterDependencies extends ForwardDependencies {
   readonly self: NodeId;
-  readonly host: Pick<Host, 'clusterVersion' | 'nowMs' | 'random' | 'steps'>;
-  readonly requestMs: number;
-  readonly electionMs: number;
   /** This node's replica in any state. */
   replica(): LocalReplica | null;
   /** The same, unless it may be far behind its group. */
@@ -74,10 +62,6 @@ export interface RouterDependencies {
   known(): GroupView | null;
   /** Has `flush` called at the beginning of the next turn. */
   flushSoon(): void;
-  /** See `Host.send`. */
-  send(to: NodeId, message: Extract<GroupMessage, { type: 'forward' | 'forwardReminder' }>): boolean;
-  /** A linearizable read from a replica on any node. Left out for a group that is always on this node. */
-  read?(command: ReadCommand, answer: Answer): void;
 }
 
 const NO_VIEW: GroupView = { leader: null, term: 0, commitIndex: 0 };
@@ -85,23 +69,31 @@ const NO_VIEW: GroupView = { leader: null, term: 0, commitIndex: 0 };
 export class WriteRouter {
   private readonly forwarded: ForwardedWrites;
   private readonly waiting: WaitingWrites;
+  private readonly receipts: ReceiptProtocol;
+  private readonly legacy: LegacyProtocol;
   private readonly writer = new BatchWriter();
   /** Of the writes in `writer`. */
   private answers: Answer[] = [];
   private requesters: (Requester | undefined)[] = [];
-  /** The numbers of the unanswered writes that were repeated as empty entries. */
-  private readonly voided = new Set<number>();
   private arrivals = 0;
   private readonly done = new DoneWrites();
-  /** Since when a later term than that of the forwarded writes is known. */
-  private supersededMs: number | null = null;
-  /** Whether another node is being asked for the receipts. */
-  private isAsking = false;
   private isStopped = false;
 
   constructor(private readonly group: RouterDependencies) {
-    this.forwarded = new ForwardedWrites(group.requestMs, group.host);
+    this.forwarded = new ForwardedWrites(group);
     this.waiting = new WaitingWrites(group.requestMs);
+    this.receipts = new ReceiptProtocol(this.forwarded, (outcomes) => this.settle(outcomes));
+    this.legacy = new LegacyProtocol(this.forwarded);
+  }
+
+  /** The state is derived and not stored, because the core changes its role and term before it reports that. */
+  get state(): RouterState {
+    const serving = this.group.serving();
+    const { leader, term } = this.view;
+    if (this.forwarded.hasDoubtful(term)) return 'settling';
+    if (serving?.proposer.hasUndecidedWrites && this.protocol.resendsOwnWrites) return 'settling';
+    if (serving?.core.role === 'leader') return 'direct';
+    return leader === null || leader === this.group.self ? 'leaderless' : 'forwarding';
   }
 
   /** Whether no other node has yet to answer a write. */
@@ -111,7 +103,7 @@ export class WriteRouter {
 
   /** Whether earlier writes are still waiting to be sent, perhaps again. */
   get mustWait(): boolean {
-    return !this.waiting.isEmpty || this.isInDoubt;
+    return !this.waiting.isEmpty || this.state === 'settling';
   }
 
   /** Adds a write from a client of this node to the batch of this turn. */
@@ -134,52 +126,15 @@ export class WriteRouter {
     while (this.answers.length > 0) this.send(this.takeBatch(null, undefined));
   }
 
-  /** Keeps the batch instead if there is no other node to send it to, or if earlier writes must be sent first. */
-  private readonly forward = (batch: WriteBatch): void => {
-    const { forwarded, group } = this;
-    const { commitIndex, leader, term } = this.view;
-    if (leader === null || leader === group.self || this.mustWait || group.replica()?.proposer.hasWrites) {
-      this.waiting.add(batch);
-      return;
-    }
-    const message = forwarded.add({ leader, term, afterIndex: commitIndex, batch, hasIds: this.hasReceipts });
-    this.supersededMs = null;
-    group.host.steps.forwarded(batch.waiters.origin, message.requestId);
-    // If this batch does not wait for the replica's own writes, as when that has left the group, they must not be sent again behind it.
-    if (group.replica()?.proposer.hasUndecidedWrites) this.done.noteAny(batch.first);
-    if (group.send(leader, message)) return;
-    forwarded.removeNewest();
-    this.waiting.add(batch);
-  };
-
-  /** Repeats the messages that the leader lacks. It ignores those that were only slow. */
-  resend(leader: NodeId, gap: ForwardGap): void {
-    for (const message of this.forwarded.repeat(leader, gap, (batch) => this.withoutLeft(batch)))
-      this.group.send(leader, message);
-  }
-
-  /** The leader's answers to forwarded writes, from the one with the number `request` on. */
-  forwardAnswered(leader: NodeId, request: number, outcomes: readonly ForwardOutcome[]): void {
-    const isRefused = outcomes.includes(null);
-    // The node may have proposed the other copy while it still led, so only the log can decide.
-    if (isRefused && this.forwarded.isRepeated(request)) return;
-    const batch = this.forwarded.take(leader, request, outcomes.length);
-    if (batch === null) return;
-    // An answer may lead to another write, which must not overtake those that were refused.
-    if (isRefused)
-      for (const [at, write] of batch.split().entries()) if (outcomes[at] === null) this.waiting.add(write);
-    outcomes.forEach((outcome, at) => {
-      if (outcome === null) return;
-      if (!isError(outcome.value, 'TRYAGAIN')) this.done.note(batch, at);
-      batch.waiters.answer(batch.first + at, outcome.value);
-    });
-    // The node that has just refused is asked again only at the next tick.
-    if (this.forwarded.isEmpty && this.isSuperseded) this.retryWaiting();
+  /** Takes a leader's answers, or repeats the messages that it lacks. It ignores those that were only slow. */
+  receive(leader: NodeId, message: ForwardGap | ForwardReply): void {
+    if (message.type === 'forwardGap') this.forwarded.repeat(leader, message, this.protocol);
+    else this.answered(leader, message);
   }
 
   /** Called when a new leader may be known. */
   retryWaiting(): void {
-    if (this.waiting.isEmpty || this.isInDoubt) return;
+    if (this.waiting.isEmpty || this.state === 'settling') return;
     for (const batch of this.waiting.takeAll()) {
       if (batch.waiters.isWanted?.() === false) batch.answerAll(WITHDRAWN);
       else if (this.done.hasOvertaken(batch)) batch.answerAll(overwritten());
@@ -189,32 +144,33 @@ export class WriteRouter {
 
   /** The connection to `peer` broke. */
   peerLost(peer: NodeId): void {
-    this.forwarded.peerLost(peer);
+    const [oldest] = this.forwarded.batches;
+    if (peer === this.forwarded.leader) oldest?.protocol.connectionLost(oldest);
   }
 
-  /** The connection to `peer` is up again. If it still leads, only the next term would show what it received, and that may be far off. */
+  /** The connection to `peer` is up again. */
   peerBack(peer: NodeId): void {
-    const { leader, term } = this.view;
-    if (peer === leader && term === this.forwarded.term && this.forwarded.isLost) this.giveUp();
+    if (peer === this.forwarded.leader && this.leaderStillLeads) this.legacy.connectionBack();
   }
 
   /** An entry of `term` is committed in `log`: writes forwarded in earlier terms are in the log before it, or never will be. */
   termBegan(term: Term, log: CommittedLog, receipts: Pick<ReceiptTable, 'recordOf'>): void {
-    const { forwarded } = this;
-    if (!forwarded.isEmpty && forwarded.term < term)
-      this.settle(receipts.recordOf(forwarded.incarnation), log);
-    this.retryWaiting();
+    const { batches, incarnation } = this.forwarded;
+    const [oldest] = batches;
+    if (oldest === undefined || this.forwarded.term >= term) this.retryWaiting();
+    else this.settle(oldest.protocol.outcomesFrom(receipts.recordOf(incarnation), log));
   }
 
   /** Call this at every tick, and whenever the way to the group may have changed. */
   update(): void {
-    if (this.forwarded.isEmpty && this.waiting.isEmpty) return;
-    const { host } = this.group;
-    if (this.group.serving() === null) this.settleSuperseded();
-    this.remindLeader();
+    const { forwarded, group, waiting } = this;
+    if (forwarded.isEmpty && waiting.isEmpty) return;
+    if (group.serving() === null && this.isSuperseded) forwarded.batches[0]?.protocol.settleWithoutLog();
+    const [oldest] = forwarded.batches;
+    if (this.leaderStillLeads) oldest?.protocol.remindLeader?.(oldest);
     const excuses = excusesUnder(this.view.leader);
-    this.forwarded.expire(host, excuses);
-    this.waiting.expire(host, excuses);
+    forwarded.expire(excuses);
+    waiting.expire(group.host, excuses);
     this.retryWaiting();
   }
 
@@ -235,15 +191,14 @@ export class WriteRouter {
     return known.term < (group.replica()?.core.term ?? 0) ? NO_VIEW : known;
   }
 
-  /** Whether there is a write that the present leader may never answer. */
-  private get isInDoubt(): boolean {
-    if (this.group.serving()?.proposer.hasUndecidedWrites && this.hasReceipts) return true;
-    return !this.forwarded.isEmpty && this.forwarded.hasDoubtful(this.view.term);
+  /** The protocol of new writes. The oldest open write decides how the open ones are settled, because it may be from before an upgrade. */
+  private get protocol(): WriteProtocol {
+    return this.group.host.clusterVersion() >= WRITE_IDS_VERSION ? this.receipts : this.legacy;
   }
 
-  /** In earlier cluster versions, writes fail when their leader is lost. Scenarios and saved simulation plans rely on that. */
-  private get hasReceipts(): boolean {
-    return this.group.host.clusterVersion() >= WRITE_IDS_VERSION;
+  private get leaderStillLeads(): boolean {
+    const { leader, term } = this.view;
+    return leader !== null && term === this.forwarded.term;
   }
 
   private get isSuperseded(): boolean {
@@ -261,18 +216,18 @@ export class WriteRouter {
   }
 
   private takeBatch(origin: string | null, isWanted: Waiters['isWanted']): WriteBatch {
-    const { answers, arrivals: first, requesters, voided } = this;
+    const { answers, arrivals: first, requesters } = this;
     this.answers = [];
     this.requesters = [];
     this.arrivals += answers.length;
     let singles: readonly WriteBatch[] | undefined;
     const answer: Waiters['answer'] = (number, reply) => {
       // The reply of an empty entry is nil too.
-      if (voided.size > 0 && voided.delete(number) && reply === null)
+      if (this.receipts.voided.size > 0 && this.receipts.voided.delete(number) && reply === null)
         return answers[number - first]?.(leftUnanswered());
       if (reply !== NOT_DONE) return answers[number - first]?.(reply);
       // This node has proposed the write as leader, and another leader's entry took its place.
-      if (!this.hasReceipts) return answers[number - first]?.(overwritten());
+      if (!this.protocol.resendsOwnWrites) return answers[number - first]?.(overwritten());
       singles ??= batch.split();
       const { payload, waiters } = singles[number - first] as WriteBatch;
       // The lost entry shares these bytes and may still be on its way to a peer, so it must not get a new time.
@@ -291,14 +246,21 @@ export class WriteRouter {
     return batch;
   }
 
-  /** The leader needs every number to close its gap. A younger batch may only have been overtaken, so its clients have not given up yet. */
-  private withoutLeft(batch: WriteBatch): WriteBatch {
-    const { electionMs, host } = this.group;
-    if (!this.hasReceipts || host.nowMs() - batch.waiters.startedMs < electionMs) return batch;
-    return batch.voiding(({ first, requester }) => {
-      if (requester?.hasLeft) this.voided.add(first);
-      return this.voided.has(first);
+  private answered(leader: NodeId, message: ForwardReply): void {
+    const outcomes = outcomesIn(message);
+    const isRefused = outcomes.includes(null);
+    const batch = this.forwarded.take(leader, message.requestId, outcomes.length, isRefused);
+    if (batch === null) return;
+    // An answer may lead to another write, which must not overtake those that were refused.
+    if (isRefused)
+      for (const [at, write] of batch.split().entries()) if (outcomes[at] === null) this.waiting.add(write);
+    outcomes.forEach((outcome, at) => {
+      if (outcome === null) return;
+      if (!isError(outcome.value, 'TRYAGAIN')) this.done.note(batch, at);
+      batch.waiters.answer(batch.first + at, outcome.value);
     });
+    // The node that has just refused is asked again only at the next tick.
+    if (this.forwarded.isEmpty && this.isSuperseded) this.retryWaiting();
   }
 
   private sendAgain(write: WriteBatch, formerLeader: NodeId): void {
@@ -307,18 +269,13 @@ export class WriteRouter {
     else this.waiting.add(write);
   }
 
-  /** Decides all forwarded writes. `record`, and `log` if there is one, must include an entry of a later term than theirs. */
-  private settle(record: SenderRecord, log: CommittedLog | null): void {
-    const { haveIds } = this.forwarded;
-    const batches = this.forwarded.takeAll();
-    const committed = haveIds || log === null ? null : new CommittedWrites(log, batches);
+  /** Decides all forwarded writes, and sends those again that were not done. */
+  private settle(outcomeOf: Outcomes): void {
+    const { leader } = this.forwarded;
     const answered: (readonly [WriteBatch, Reply])[] = [];
-    for (const open of batches) {
-      const { afterIndex, batch, hasIds, leader, request } = open;
-      for (const [at, write] of batch.split().entries()) {
-        let reply: Reply | undefined;
-        if (hasIds) reply = replyOnRecord(record, request + at, afterIndex + 1);
-        else if (committed?.mayHold(open, write.payload) !== false) reply = leaderLost(leader);
+    for (const open of this.forwarded.takeAll()) {
+      for (const [at, write] of open.batch.split().entries()) {
+        const reply = outcomeOf(open, write, at);
         if (reply === undefined) this.sendAgain(write, leader);
         else {
           if (!isError(reply, 'UNKNOWNOUTCOME'))
@@ -330,58 +287,27 @@ export class WriteRouter {
     }
     // An answer may lead to another write, which must not overtake those that are sent again.
     for (const [write, reply] of answered) write.answerAll(reply);
-  }
-
-  private remindLeader(): void {
-    const { forwarded, group } = this;
-    const { leader, term } = this.view;
-    if (leader === null || term !== forwarded.term) return;
-    const reminder = forwarded.reminderDue(group.host.nowMs(), group.electionMs);
-    if (reminder !== null) group.send(leader, reminder);
+    this.retryWaiting();
   }
 
   private send(batch: WriteBatch): void {
-    const serving = this.group.serving();
-    if (serving?.core.role !== 'leader') {
-      // Writes that the replica has batched while it led arrived earlier.
-      this.group.replica()?.proposer.flush();
-      this.forward(batch);
-    } else if (this.mustWait) this.waiting.add(batch);
-    else {
-      if (serving.proposer.hasUndecidedWrites) this.done.noteAny(batch.first);
-      serving.proposer.add(batch);
+    const proposer = this.group.replica()?.proposer;
+    // Writes that the replica has batched while it led arrived earlier.
+    if (this.group.serving()?.core.role !== 'leader') proposer?.flush();
+    if (this.state === 'direct' && this.waiting.isEmpty) {
+      if (proposer?.hasUndecidedWrites) this.done.noteAny(batch.first);
+      proposer?.add(batch);
+    } else this.forward(batch);
+  }
+
+  /** Keeps the batch instead if there is no other node to send it to, or if earlier writes must be sent first. */
+  private readonly forward = (batch: WriteBatch): void => {
+    const proposer = this.group.replica()?.proposer;
+    if (this.state === 'forwarding' && this.waiting.isEmpty && !proposer?.hasWrites) {
+      // If this batch does not wait for the replica's own writes, as when that has left the group, they must not be sent again behind it.
+      if (proposer?.hasUndecidedWrites) this.done.noteAny(batch.first);
+      if (this.forwarded.send(batch, this.protocol, this.view)) return;
     }
-  }
-
-  /** A later term has committed an entry, so the writes of earlier ones have happened or never will. This node has no log that says which. */
-  private settleSuperseded(): void {
-    if (this.forwarded.isEmpty || !this.isSuperseded) return;
-    if (this.forwarded.haveIds) this.askForReceipts();
-    else this.giveUpSoon();
-  }
-
-  private askForReceipts(): void {
-    if (this.isAsking) return;
-    const { incarnation, term } = this.forwarded;
-    this.isAsking = true;
-    this.group.read?.(singleCommand([RECEIPTS_READ, String(incarnation)]), (reply) => {
-      this.isAsking = false;
-      // After an error, the next tick asks again.
-      if (typeof reply !== 'string' || this.forwarded.term !== term) return;
-      this.settle(recordIn(reply), null);
-      this.retryWaiting();
-    });
-  }
-
-  /** Only their leader can answer writes without ids. One that has handed over does so in a moment. */
-  private giveUpSoon(): void {
-    const { electionMs, host } = this.group;
-    this.supersededMs ??= host.nowMs();
-    if (this.forwarded.isLost || hasTimedOut(host, this.supersededMs, electionMs, SLOW_MACHINE))
-      this.giveUp();
-  }
-
-  private giveUp(): void {
-    for (const { batch, leader } of this.forwarded.takeAll()) batch.answerAll(leaderLost(leader));
-  }
+    this.waiting.add(batch);
+  };
 }

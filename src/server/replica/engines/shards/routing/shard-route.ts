@@ -15,12 +15,7 @@ import { REPLY_TOO_LONG } from '../../../../store/errors.js';
 import { type Answer, CATCH_UP_READ, type Shard } from '../../../contract/engine.js';
 import { inShard, NOT_SERVING } from '../../../contract/error-replies.js';
 import type { Host } from '../../../contract/host.js';
-import {
-  APPLIED_QUESTION,
-  type GroupMessage,
-  outcomesIn,
-  type RelayedRead,
-} from '../../../contract/replica-message.js';
+import { APPLIED_QUESTION, type GroupMessage, type RelayedRead } from '../../../contract/replica-message.js';
 import { CONFIRM_MS, type Stream, type StreamReader } from '../../../contract/stream.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
@@ -127,9 +122,8 @@ export class ShardRoute implements Shard {
     if (message.type === 'read') this.answerRead(from, message);
     else if (message.type === 'stream') this.streams.receive(from, message);
     else if (message.type === 'readReply') this.reads.answered(from, message.requestId, message.reply);
-    else if (message.type === 'forwardGap') this.writes.resend(from, message);
-    else if (message.type === 'forwardReply')
-      this.writes.forwardAnswered(from, message.requestId, outcomesIn(message));
+    else if (message.type === 'forwardGap' || message.type === 'forwardReply')
+      this.writes.receive(from, message);
     else if (message.type === 'progressAnswer' && message.requestId !== APPLIED_QUESTION)
       this.replicaCounts.answered(message.term, message.requestId, message);
     else if (message.type === 'forward' && replica() === null) {

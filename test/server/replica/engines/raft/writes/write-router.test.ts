@@ -1,181 +1,211 @@
 /** No write overtakes an earlier one, or is done twice, while the way to its group changes. Real moves rarely hit these moments. */
-import { expect, it } from 'vitest';
-import { ErrorReply, OK } from '../../../../../../src/base/resp/reply.js';
-import { EntryKind, LogEntry } from '../../../../../../src/protocols/consensus/types.js';
-import { StepFeed } from '../../../../../../src/server/replica/contract/step-feed.js';
-import type { WriteBatch } from '../../../../../../src/server/replica/engines/raft/writes/write-batch.js';
-import {
-  type GroupView,
-  type LocalReplica,
-  WriteRouter,
-} from '../../../../../../src/server/replica/engines/raft/writes/write-router.js';
-import { encodeCommand } from '../../../../../../src/server/store/codec/command-codec.js';
-import { ReceiptTable } from '../../../../../../src/server/store/receipts/receipt-table.js';
+import { describe, expect, it } from 'vitest';
+import { WRITE_IDS_VERSION } from '../../../../../../src/contracts/versions/write-ids.js';
+import type { RouterState } from '../../../../../../src/server/replica/engines/raft/writes/write-router.js';
+import { entryOf, REQUEST_MS, Route } from './route.js';
 
-function commandOf(number: number) {
-  return { kind: 'single', database: 0, arguments: ['INCR', String(number)] } as const;
-}
+describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i', (version) => {
+  /** Write 1 is in the committed log, in the way that this version can see. */
+  function commitFirstWrite(route: Route): void {
+    route.keepReceipt(1, 'one');
+    route.beginTerm(2, [entryOf(5, 1)]);
+  }
 
-function numberIn(payload: Uint8Array): string {
-  return String.fromCharCode(payload.at(-1) ?? 0);
-}
+  const views = {
+    leaderless: (route: Route, term: number) => route.follow(null, term),
+    forwarding: (route: Route, term: number) => route.follow('n3', term),
+    direct: (route: Route, term: number) => route.lead(term),
+  };
+  const ends: readonly [keyof typeof views, readonly string[]][] = [
+    ['leaderless', []],
+    ['forwarding', ['1 to n3', '2 to n3']],
+    ['direct', ['1 to the replica', '2 to the replica']],
+  ];
 
-class Route {
-  nowMs = 0;
-  /** Writes have no ids in this version. */
-  version = 9;
-  known: GroupView = { leader: 'n2', term: 1, commitIndex: 4 };
-  core: LocalReplica['core'] | null = null;
-  isServing = true;
-  /** Where each write went, in order. */
-  readonly sent: string[] = [];
-  readonly requests: number[] = [];
-  readonly errors: string[] = [];
-  /** The writes that the replica has not proposed. It keeps them, as the memory gate may. */
-  readonly held: WriteBatch[] = [];
-  readonly router: WriteRouter = new WriteRouter({
-    self: 'n1',
-    host: {
-      clusterVersion: () => this.version,
-      nowMs: () => this.nowMs,
-      random: () => 0,
-      steps: new StepFeed('n1', () => 0),
-    },
-    requestMs: 3000,
-    electionMs: 300,
-    replica: () => this.replica,
-    serving: () => (this.isServing ? this.replica : null),
-    known: () => this.known,
-    flushSoon: () => this.router.flush(),
-    send: (to, message) => {
-      if (message.type !== 'forward') return false;
-      this.sent.push(`${numberIn(message.payload)} to ${to}`);
-      this.requests.push(message.requestId);
-      return true;
-    },
+  describe.each(ends)('a router becomes %s', (state, sent) => {
+    it.each(['leaderless', 'forwarding', 'direct'] as const)(
+      'at once from %s if no write is open',
+      (from) => {
+        const route = new Route(version);
+        views[from](route, 1);
+        expect(route.router.state).toBe(from);
+        views[state](route, 2);
+        route.write(1);
+        route.write(2);
+        expect([route.router.state, route.sent]).toEqual([state, sent]);
+      },
+    );
+
+    it('after settling, and sends what was not done ahead of what has waited', () => {
+      const route = new Route(version);
+      const states: RouterState[] = [];
+      route.write(1);
+      states.push(route.router.state);
+      views[state](route, 2);
+      route.write(2);
+      route.router.update();
+      states.push(route.router.state);
+      expect([route.sent, route.router.mustWait]).toEqual([['1 to n2'], true]);
+      route.beginTerm(2);
+      expect([...states, route.router.state]).toEqual(['forwarding', 'settling', state]);
+      expect([route.sent.slice(1), route.errors]).toEqual([sent, []]);
+    });
+
+    it('with writes that have waited for a leader', () => {
+      const route = new Route(version);
+      route.follow(null, 1);
+      route.write(1);
+      views[state](route, 2);
+      route.write(2);
+      expect(route.sent).toEqual([]);
+      route.router.retryWaiting();
+      expect(route.sent).toEqual(sent);
+    });
   });
 
-  write(number: number): void {
-    this.router.write(commandOf(number), (reply) => {
-      if (reply instanceof ErrorReply) this.errors.push(`${number}: ${reply.code}`);
-    });
-  }
+  it('a routing update that names this node does not make a router without a replica direct', () => {
+    const route = new Route(version);
+    route.known = { leader: 'n1', term: 1, commitIndex: 4 };
+    route.write(1);
+    expect([route.router.state, route.sent]).toEqual(['leaderless', []]);
+    route.tickAt(REQUEST_MS);
+    expect(route.errors).toEqual(['1: CLUSTERDOWN']);
+  });
 
-  lead(term: number): void {
-    this.known = { leader: 'n1', term, commitIndex: 9 };
-    this.core = { ...this.known, role: 'leader' };
-  }
+  it('settling ends when the open writes time out, and they are never sent again', () => {
+    const route = new Route(version);
+    route.write(1);
+    route.follow('n3', 2);
+    route.tickAt(REQUEST_MS - 1);
+    route.write(2);
+    route.tickAt(REQUEST_MS);
+    route.beginTerm(2);
+    expect([route.sent, route.errors]).toEqual([['1 to n2', '2 to n3'], ['1: UNKNOWNOUTCOME']]);
+  });
 
-  private get replica(): LocalReplica | null {
-    const add = (write: WriteBatch): void => {
-      this.sent.push(`${numberIn(write.payload)} to the replica`);
-      this.held.push(write);
-    };
-    const proposer = {
-      add,
-      flush: () => {},
-      stop: () => {},
-      hasWrites: this.held.length > 0,
-      hasUndecidedWrites: false,
-    };
-    return this.core && { core: this.core, proposer };
-  }
-}
+  it('the first entry of their own term does not settle writes', () => {
+    const route = new Route(version);
+    route.write(1);
+    route.beginTerm(1);
+    expect([route.sent, route.router.isIdle]).toEqual([['1 to n2'], false]);
+  });
 
-it('a new replica gets no write until the forwarded ones are answered', () => {
-  const route = new Route();
-  route.write(1);
-  route.lead(2);
-  route.write(2);
-  expect(route.sent).toEqual(['1 to n2']);
-  route.router.forwardAnswered('n2', route.requests[0] as number, [{ value: OK }]);
-  expect(route.sent).toEqual(['1 to n2', '2 to the replica']);
-});
+  it('a new replica gets no write until the forwarded ones are answered', () => {
+    const route = new Route(version);
+    route.write(1);
+    route.lead(2);
+    route.write(2);
+    expect(route.sent).toEqual(['1 to n2']);
+    route.answer(1, { value: 'one' });
+    expect(route.sent).toEqual(['1 to n2', '2 to the replica']);
+  });
 
-it('nothing is forwarded until a leaving replica has given its writes back', () => {
-  const route = new Route();
-  route.lead(1);
-  route.write(1);
-  route.isServing = false;
-  route.known = { leader: 'n2', term: 2, commitIndex: 12 };
-  route.write(2);
-  route.router.update();
-  expect(route.sent).toEqual(['1 to the replica']);
-  for (const batch of route.held.splice(0)) batch.waiters.giveBack?.(batch);
-  route.router.update();
-  expect(route.sent).toEqual(['1 to the replica', '1 to n2', '2 to n2']);
-});
+  it('nothing is forwarded until a leaving replica has given its writes back', () => {
+    const route = new Route(version);
+    route.lead(1);
+    route.write(1);
+    route.isServing = false;
+    route.known = { leader: 'n2', term: 2, commitIndex: 12 };
+    route.write(2);
+    route.router.update();
+    expect(route.sent).toEqual(['1 to the replica']);
+    for (const batch of route.held.splice(0)) batch.waiters.giveBack?.(batch);
+    route.router.update();
+    expect(route.sent).toEqual(['1 to the replica', '1 to n2', '2 to n2']);
+  });
 
-it('a refused write is sent again before any later one', () => {
-  const route = new Route();
-  route.write(1);
-  route.router.forwardAnswered('n2', route.requests[0] as number, [null]);
-  route.write(2);
-  route.router.update();
-  expect(route.sent).toEqual(['1 to n2', '1 to n2', '2 to n2']);
-});
+  it('a write that a leader gives back is not handed to it again at once', () => {
+    const route = new Route(version);
+    route.lead(1);
+    route.write(1);
+    for (const batch of route.held.splice(0)) batch.waiters.giveBack?.(batch);
+    expect([route.sent, route.router.mustWait]).toEqual([['1 to the replica'], true]);
+  });
 
-it('without a log, a write that its former leader does not answer is never sent again', () => {
-  const route = new Route();
-  route.write(1);
-  route.known = { leader: 'n3', term: 2, commitIndex: 6 };
-  route.write(2);
-  route.router.update();
-  expect([route.sent, route.errors]).toEqual([['1 to n2'], []]);
-  route.nowMs = 300;
-  route.router.update();
-  expect([route.sent, route.errors]).toEqual([['1 to n2', '2 to n3'], ['1: UNKNOWNOUTCOME']]);
-});
+  it('a refused write is sent again before any later one', () => {
+    const route = new Route(version);
+    route.write(1);
+    route.answer(1, null);
+    route.write(2);
+    route.router.update();
+    expect(route.sent).toEqual(['1 to n2', '1 to n2', '2 to n2']);
+  });
 
-it('the log of a new replica decides the writes that were forwarded before it came', () => {
-  const route = new Route();
-  route.write(1);
-  route.write(2);
-  route.lead(2);
-  const entries = [new LogEntry(5, 1, EntryKind.Command, encodeCommand(commandOf(1), 0))];
-  route.router.termBegan(
-    2,
-    {
-      firstLogIndex: 1,
-      committedEntries: (from) => entries.filter(({ index }) => index >= from),
+  it('a write that the link rejects leaves no gap in the numbers', () => {
+    const route = new Route(version);
+    route.isLinked = false;
+    route.write(1);
+    route.isLinked = true;
+    route.write(2);
+    route.router.update();
+    expect(route.sent).toEqual(['1 to n2', '2 to n2']);
+    expect(route.forwards.map(({ requestId }) => requestId)).toEqual([1, 2]);
+  });
+
+  it('no write goes to the leader of a term that a new replica has already left behind', () => {
+    const route = new Route(version);
+    route.core = { leader: 'n3', term: 2, commitIndex: 6, role: 'learner' };
+    route.isServing = false;
+    route.write(1);
+    route.known = route.core;
+    route.router.update();
+    expect(route.sent).toEqual(['1 to n3']);
+  });
+
+  it.each(['answered', 'in the log'])(
+    'a write is not sent to the next leader if a later one is %s',
+    (fate) => {
+      const route = new Route(version);
+      route.write(1);
+      route.write(2);
+      if (fate === 'answered') route.answer(2, { value: 'two' });
+      route.lead(2);
+      route.keepReceipt(2, 'two');
+      route.beginTerm(2, [entryOf(5, 2)]);
+      expect(route.errors).toContain('1: TRYAGAIN');
+      expect(route.sent).toEqual(['1 to n2', '2 to n2']);
     },
-    new ReceiptTable(),
   );
-  expect(route.errors).toEqual(['1: UNKNOWNOUTCOME']);
-  expect(route.sent).toEqual(['1 to n2', '2 to n2', '2 to the replica']);
-});
 
-it('no write goes to the leader of a term that a new replica has already left behind', () => {
-  const route = new Route();
-  route.core = { leader: 'n3', term: 2, commitIndex: 6, role: 'learner' };
-  route.isServing = false;
-  route.write(1);
-  route.known = route.core;
-  route.router.update();
-  expect(route.sent).toEqual(['1 to n3']);
-});
+  it('the refusal of a write that was sent twice decides nothing, since the other copy may be in the log', () => {
+    const route = new Route(version);
+    route.write(1);
+    route.miss(1);
+    route.answer(1, null);
+    route.lead(2);
+    commitFirstWrite(route);
+    route.router.update();
+    expect(route.sent).toEqual(['1 to n2', '1 to n2']);
+    expect([...route.replies, ...route.errors]).toEqual([
+      version < WRITE_IDS_VERSION ? '1: UNKNOWNOUTCOME' : '1: one',
+    ]);
+  });
 
-it.each(['answered', 'in the log'])('a write is not sent to the next leader if a later one is %s', (fate) => {
-  const route = new Route();
-  route.write(1);
-  route.write(2);
-  if (fate === 'answered') route.router.forwardAnswered('n2', route.requests[1] as number, [{ value: OK }]);
-  route.lead(2);
-  const entries = [new LogEntry(5, 1, EntryKind.Command, encodeCommand(commandOf(2), 0))];
-  route.router.termBegan(2, { firstLogIndex: 1, committedEntries: () => entries }, new ReceiptTable());
-  expect(route.errors).toContain('1: TRYAGAIN');
-  expect(route.sent).toEqual(['1 to n2', '2 to n2']);
-});
+  it('a write that an answer causes stays behind those that are sent again', () => {
+    const route = new Route(version);
+    route.write(1, undefined, () => route.write(3));
+    route.write(2);
+    route.follow('n3', 2);
+    commitFirstWrite(route);
+    expect(route.sent.slice(2)).toEqual(['2 to n3', '3 to n3']);
+  });
 
-it('the refusal of a write that was sent twice decides nothing, since the other copy may be in the log', () => {
-  const route = new Route();
-  route.write(1);
-  const requestId = route.requests[0] as number;
-  route.router.resend('n2', { type: 'forwardGap', requestId, count: 1 });
-  route.router.forwardAnswered('n2', requestId, [null]);
-  route.lead(2);
-  const entries = [new LogEntry(5, 1, EntryKind.Command, encodeCommand(commandOf(1), 0))];
-  route.router.termBegan(2, { firstLogIndex: 1, committedEntries: () => entries }, new ReceiptTable());
-  route.router.update();
-  expect([route.sent, route.errors]).toEqual([['1 to n2', '1 to n2'], ['1: UNKNOWNOUTCOME']]);
+  it('a write whose client has left is not sent to the next leader', () => {
+    const route = new Route(version);
+    route.write(1, { generation: undefined, hasLeft: true });
+    route.follow('n3', 2);
+    route.beginTerm(2);
+    expect([route.sent, route.errors]).toEqual([['1 to n2'], ['1: TRYAGAIN']]);
+  });
+
+  it('a router that stops rejects waiting and later writes, and still answers the forwarded ones', () => {
+    const route = new Route(version);
+    route.write(1);
+    route.follow('n3', 2);
+    route.write(2);
+    route.router.stop();
+    route.write(3);
+    route.answer(1, { value: 'one' });
+    expect([route.replies, route.errors]).toEqual([['1: one'], ['2: TRYAGAIN', '3: TRYAGAIN']]);
+  });
 });
