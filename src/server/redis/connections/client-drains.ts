@@ -4,18 +4,15 @@ import type { Scheduler } from '../../../base/host/scheduler.js';
 import { pollUntil, timeLimitOf } from '../../../base/host/waiting.js';
 import type { DrainTimes } from '../../../contracts/draining/draining.js';
 import type { Client } from '../context/server-context.js';
-import { ConnectionDrain, type DrainClock, type DrainedClient } from './connection-drain.js';
-
-interface Connection extends DrainedClient {
-  drain: ConnectionDrain | null;
-}
+import { ConnectionDrain, type DrainClock } from './connection-drain.js';
+import type { Session } from './session.js';
 
 export class ClientDrains {
   /** For whom new connections are turned away: a tool, or null for the node itself. */
   private readonly holders = new Set<Client | null>();
 
   constructor(
-    private readonly connections: ReadonlySet<Connection>,
+    private readonly connections: ReadonlySet<Session>,
     private readonly times: DrainTimes,
     private readonly scheduler: Scheduler,
     private readonly clock: DrainClock,
@@ -32,7 +29,7 @@ export class ClientDrains {
     return this.drain([...this.connections].filter(({ endpoint }) => endpoint !== null));
   }
 
-  opened(connection: Connection): void {
+  opened(connection: Session): void {
     if (this.holders.size > 0)
       connection.drain = new ConnectionDrain(connection, this.times, this.clock, true);
   }
@@ -47,7 +44,7 @@ export class ClientDrains {
     }
   }
 
-  private async drain(connections: readonly Connection[]): Promise<void> {
+  private async drain(connections: readonly Session[]): Promise<void> {
     for (const each of connections) each.drain ??= new ConnectionDrain(each, this.times, this.clock, false);
     await pollUntil(this.scheduler, timeLimitOf({ timeouts: this.clock }, this.times.totalMs), async () => {
       // After a stall, timers run first, and a client would seem silent although its bytes have arrived.

@@ -5,7 +5,6 @@
 
 import type { Timeouts } from '../../../base/progress/timeouts.js';
 import { SLOW_MACHINE } from '../../../base/progress/timeouts.js';
-import type { BinaryString } from '../../../base/resp/reply.js';
 import { RequestDecoder } from '../../../base/resp/request-decoder.js';
 
 /** The minimum memory for the input of a connection, and how long the runtime may take to free it. */
@@ -23,11 +22,10 @@ export class ClientInput extends RequestDecoder {
   totalBytes = 0;
   /** No complete request is left. */
   needsMore = true;
-  /** A request that was returned once and taken back, to be returned again. */
-  private postponed: BinaryString[] | null = null;
 
-  get isPostponed(): boolean {
-    return this.postponed !== null;
+  /** Whether a complete request may be left. */
+  get hasMore(): boolean {
+    return !this.needsMore && this.pendingBytes > 0;
   }
 
   get hasLongRequest(): boolean {
@@ -48,18 +46,6 @@ export class ClientInput extends RequestDecoder {
     this.needsMore = false;
   }
 
-  override next(): BinaryString[] | null {
-    const given = this.postponed ?? super.next();
-    this.postponed = null;
-    this.needsMore = given === null;
-    return given;
-  }
-
-  /** Takes back the request that `next` returned last. */
-  postpone(given: BinaryString[]): void {
-    this.postponed = given;
-  }
-
   /** Whether an incomplete request has waited for `timeoutMs` or longer. */
   hasHalfRequestFor(timeoutMs: number, timeouts: Timeouts): boolean {
     return (
@@ -67,10 +53,5 @@ export class ClientInput extends RequestDecoder {
       this.isHalfRequestPending &&
       timeouts.leftMs(this.receivedMs, timeoutMs, SLOW_MACHINE) < 0
     );
-  }
-
-  override close(): void {
-    super.close();
-    this.postponed = null;
   }
 }

@@ -312,7 +312,7 @@ export class ClientServer {
     const isIdle = statistics.commandsPerSecond < IDLE_COMMANDS_PER_SECOND && memory.outputBytes === 0;
     this.sweepAfter(isIdle && idleTimeout.seconds === 0 ? IDLE_SWEEP_MS : SWEEP_MS);
     for (const session of this.sessions) {
-      if (!session.hasHalfRequestFor(halfRequestMs)) continue;
+      if (session.isClosing || !session.input.hasHalfRequestFor(halfRequestMs, scheduler.timeouts)) continue;
       session.reportClosing(`did not finish a request within ${halfRequestMs} ms`);
       session.endWith(
         new ErrorReply(`ERR the rest of the request did not arrive within ${halfRequestMs} ms`),

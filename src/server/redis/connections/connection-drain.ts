@@ -7,9 +7,10 @@
  */
 
 import { SLOW_MACHINE, type Timeouts } from '../../../base/progress/timeouts.js';
-import type { BinaryString, ErrorReply } from '../../../base/resp/reply.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
 import { DRAINED, DRAINING, type DrainTimes } from '../../../contracts/draining/draining.js';
 import { isForApplications, isToolCommand } from '../../../contracts/faults/tool-commands.js';
+import type { Verdict } from '../context/connection-state.js';
 import type { Client } from '../context/server-context.js';
 import type { Interceptor } from '../interception/interceptor.js';
 import type { RequestInterpreter } from '../requests/request-interpreter.js';
@@ -25,8 +26,10 @@ export interface DrainedClient extends Client {
   readonly input: ClientInput;
   readonly interpreter: RequestInterpreter;
   readonly interceptor: Interceptor | null;
-  /** Whether a request was taken but not started. */
-  readonly isHolding: boolean;
+  /** See `Gates`. */
+  readonly gates: { readonly isHolding: boolean; readonly postponed: object | null };
+  /** Whether it gets messages, monitors commands or follows a feed. */
+  readonly isFollowing: boolean;
   /** False while the node leaves further input in the socket. */
   readonly isReading: boolean;
 }
@@ -60,35 +63,27 @@ export class ConnectionDrain {
 
   /** Whether nothing of an application runs any more, and all its replies have left. Those that a fault withholds never will. */
   get isDone(): boolean {
-    const { interceptor, isClosed, isHolding, isTool, lastCommand, output } = this.client;
-    const isControlling = isTool && !isHolding && isToolCommand(nameIn(lastCommand));
+    const { gates, interceptor, isClosed, isTool, lastCommand, output } = this.client;
+    const isControlling = isTool && !gates.isHolding && isToolCommand(nameIn(lastCommand));
     const isAnswered = output.isDone || interceptor?.withholds === true || this.readsNothing;
     return isClosed || (this.isBarred && (isAnswered || isControlling));
   }
 
   /** What follows the last reply. conclave's own client would otherwise report the outcome of its next write as unknown. */
   get lastWords(): string {
-    const { client } = this;
-    const { monitors, subscriptions } = client.server;
-    const isFollowing = client.feeds.isFollowing || subscriptions.has(client) || monitors.clients.has(client);
-    return client.isTool && client.protocol === 3 && !isFollowing ? DRAINED_PUSH : '';
+    const { isFollowing, isTool, protocol } = this.client;
+    return isTool && protocol === 3 && !isFollowing ? DRAINED_PUSH : '';
   }
 
   get lingerMs(): number {
     return this.times.readMs;
   }
 
-  /** Returns whether a request must not start. It then ends the connection. */
-  stops(name: BinaryString): boolean {
+  /** The gate of the drain. On a connection that stays open, the error makes the client ask another node. */
+  check(name: BinaryString): Verdict {
     if (this.isBeyondLastByte) this.isBarred = true;
-    if (this.staysOpen || !this.bars(name)) return false;
-    this.client.closeWhenAnswered();
-    return true;
-  }
-
-  /** The error for a request on a connection that stays open. Its client then asks another node. */
-  refusalOf(name: BinaryString): ErrorReply | null {
-    return this.bars(name) ? DRAINING : null;
+    if (!this.isBarred || !isForApplications(name)) return 'pass';
+    return this.staysOpen ? DRAINING : 'close';
   }
 
   /** Call this regularly, when the node has read what has arrived. */
@@ -117,10 +112,6 @@ export class ConnectionDrain {
     client.output.flushSoon();
   }
 
-  private bars(name: BinaryString): boolean {
-    return this.isBarred && isForApplications(name);
-  }
-
   private get mayEnd(): boolean {
     const { client, times } = this;
     const { blocking } = client.interpreter;
@@ -128,7 +119,7 @@ export class ConnectionDrain {
     if (client.isProbe || client.isClosing || this.readsNothing || this.hasTimedOut(times.inputMs))
       return true;
     // What follows would wait for a fault or a pause to end, or for an element.
-    if (input.isPostponed || blocking.isWaiting) return true;
+    if (client.gates.postponed !== null || blocking.isWaiting) return true;
     if (client.blocked !== null) return this.hasWaitedInVain;
     if (this.hasUnstarted || blocking.isRunning) return false;
     if (this.isInTransaction || input.isHalfRequestPending)
@@ -158,12 +149,12 @@ export class ConnectionDrain {
   }
 
   private get hasUnstarted(): boolean {
-    const { input, isHolding } = this.client;
-    return isHolding || (!input.needsMore && input.pendingBytes > 0);
+    return this.client.gates.isHolding || this.client.input.hasMore;
   }
 
   private get isInTransaction(): boolean {
-    return this.client.queuedCommands >= 0 || this.client.watchedKeys.length > 0;
+    const { transaction, watched } = this.client.interpreter;
+    return transaction !== null || watched.length > 0;
   }
 
   private get isPatient(): boolean {

@@ -17,7 +17,7 @@ export interface CachingClient extends Receiver {
   readonly server: { readonly tracking: Tracking; readonly subscriptions: Subscriptions };
   readonly protocol: ProtocolVersion;
   readonly lastCommand: BinaryString;
-  readonly queuedCommands: number;
+  readonly interpreter: { readonly queuedCommands: number };
   readonly isExecuting: boolean;
   /** No more requests are taken. */
   readonly isClosing: boolean;
@@ -94,8 +94,8 @@ export class ClientCache {
   /** As in Redis, CLIENT CACHING outlasts other subcommands of CLIENT, and the commands that MULTI queues. */
   passRequest(): void {
     if (!this.isExcepted) return;
-    const { lastCommand, queuedCommands } = this.client;
-    if (queuedCommands < 0 && !/^client\|/i.test(lastCommand)) this.isExcepted = false;
+    const { interpreter, lastCommand } = this.client;
+    if (interpreter.queuedCommands < 0 && !/^client\|/i.test(lastCommand)) this.isExcepted = false;
   }
 
   private followUntracked(command: ClientCommand, answer: Answer): Answer {

@@ -3,14 +3,12 @@
 import type { EventLoop } from '../../../base/host/event-loop.js';
 import type { CommandSpecification } from '../../../base/resp/catalog/specification.js';
 import type { BinaryString, ErrorReply, Reply } from '../../../base/resp/reply.js';
-import type { ProtocolVersion } from '../../../base/resp/reply-writer.js';
 import type { NodeConfiguration } from '../../../contracts/configuration/configuration.js';
 import type { Limit } from '../../../contracts/recording/recording.js';
 import type { PeerLink, PeerTraffic } from '../../../contracts/report/peer-traffic.js';
 import type { ProcessReport } from '../../../contracts/report/process-report.js';
-import type { ShardScope } from '../../../contracts/shards/slots.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
-import type { Engine, KeyCopy, Shard } from '../../replica/contract/engine.js';
+import type { Engine } from '../../replica/contract/engine.js';
 import type { Sightings } from '../../replica/contract/sightings.js';
 import type { StepFeed } from '../../replica/contract/step-feed.js';
 import type { SubscriberCounts } from '../../replica/contract/subscriber-counts.js';
@@ -41,10 +39,11 @@ import type { SentinelClients } from '../pubsub/sentinel-clients.js';
 import type { SharedNotes } from '../pubsub/shared-notes.js';
 import type { Subscriptions } from '../pubsub/subscriptions.js';
 import type { ClientOutput, PushOrder } from '../replies/client-output.js';
-import type { ReplyMode } from '../replies/reply-mode.js';
 import type { ReplySlot } from '../replies/reply-queue.js';
-import type { CachingClient, ClientCache } from './client-cache.js';
+import type { ClientCache } from './client-cache.js';
+import type { ClientData } from './client-data.js';
 import type { CommandStatistics } from './command-statistics.js';
+import type { ConnectionState } from './connection-state.js';
 import type { FollowedFeeds } from './followed-feeds.js';
 import type { IdleTimeout } from './idle-timeout.js';
 import type { KeyLookups } from './key-lookups.js';
@@ -175,7 +174,8 @@ export interface ClientInterceptor {
 export type Viewer = Pick<Client, 'endpoint' | 'interceptor' | 'isTool' | 'server'>;
 
 /** One connected client, as commands see it. */
-export interface Client extends CachingClient, Requester {
+export interface Client extends ClientData, Pick<Requester, 'hasLeft'> {
+  readonly id: number;
   readonly server: ServerContext;
   /** `host:port` of the client, and of this node's end. */
   readonly address: string;
@@ -183,45 +183,38 @@ export interface Client extends CachingClient, Requester {
   readonly connectedMs: number;
   /** This is the same moment in milliseconds since the epoch. */
   readonly openedAtMs: number;
-  readonly lastRequestMs: number;
-  /** Name of the last command that was taken, and of its subcommand, as CLIENT LIST shows it. */
-  lastCommand: BinaryString;
   /** Bytes of requests that are not finished, including the running one, as Redis counts them. */
   readonly inputBytes: number;
-  /** Memory that recent input has taken, in bytes; 0 if the connection is idle. */
-  readonly inputRoomBytes: number;
-  /** Bytes of replies that are not sent yet. */
-  readonly outputBytes: number;
   readonly input: {
     readonly pendingBytes: number;
     readonly hasInlineRequests: boolean;
+    readonly receivedMs: number;
+    roomBytesAt(nowMs: number): number;
     upcoming(): Iterable<readonly BinaryString[]>;
   };
   readonly output: ClientOutput;
-  /** Bytes of the commands that MULTI has queued. */
-  readonly queuedBytes: number;
-  /** How many commands MULTI has queued; -1 outside MULTI. */
-  readonly queuedCommands: number;
-  readonly watchedKeys: readonly WatchedKey[];
+  readonly interpreter: {
+    /** The approximate size of the commands that MULTI has queued, in bytes. */
+    readonly queuedBytes: number;
+    /** How many commands MULTI has queued; -1 outside MULTI. */
+    readonly queuedCommands: number;
+    readonly watched: readonly WatchedKey[];
+    /** Leaves MULTI and forgets the watched keys. */
+    discardTransaction(): void;
+  };
   /** What it has sent and been sent since it connected. */
   readonly totals: { readonly bytesIn: number; readonly bytesOut: number; readonly commands: number };
-  /** The flags of CLIENT NO-EVICT and NO-TOUCH, which only CLIENT LIST reads. */
-  isNoEvict: boolean;
-  isNoTouch: boolean;
   /** The feeds that the client follows. */
   readonly feeds: FollowedFeeds;
-  /** The copy of all keys that it is reading; see `BACKUP`. */
-  heldCopy: KeyCopy | null;
-  readonly replyMode: ReplyMode;
   readonly cache: ClientCache;
   /** It is null unless a fault or a recording concerns the connection. */
   readonly interceptor: ClientInterceptor | null;
+  readonly state: ConnectionState;
+  /** No more requests are taken: it is closing or closed. */
   readonly isClosing: boolean;
   readonly isClosed: boolean;
   /** The client has closed its side and may be gone, so nothing may wait for it without a time limit. */
   inputEnded: boolean;
-  /** EXEC is running its commands: none of them may wait for others. */
-  isExecuting: boolean;
   /**
    * Ends the command that is blocking; null if nothing is blocking. After `LEFT`, which is only for a connection that is closing, the
    * command gets no reply unless it has what it waited for.
@@ -229,45 +222,16 @@ export interface Client extends CachingClient, Requester {
   blocked: ((reason: 'TIMEOUT' | 'ERROR' | 'LEFT') => void) | null;
   /** When a command last began to block, on the monotonic clock. */
   readonly blockedAtMs: number;
-  /** The keys or the lock that it is blocked on; null if there are none. */
-  awaited: {
-    readonly command: BinaryString;
-    readonly keys: readonly BinaryString[];
-  } | null;
-  name: BinaryString;
-  /** From CLIENT SETINFO; empty until the client sends them. As in Redis, they outlast RESET. */
-  libraryName: BinaryString;
-  libraryVersion: BinaryString;
-  /** The connection is conclave's own, not that of an application: see `TOOL_NAME`. */
-  isTool: boolean;
   /** See `PROBE_NAME`. */
   readonly isProbe: boolean;
   markAsProbe(): void;
-  protocol: ProtocolVersion;
-  /** 0 to 15. */
-  database: number;
   authenticated: boolean;
-  /** This node answers reads from its own state (READONLY). */
-  stale: boolean;
-  /** Null unless the connection has come through the endpoint. `host` is where a client from beyond loopback has reached it. */
-  endpoint: {
-    readonly isStandalone: boolean;
-    readonly port: number;
-    readonly host: string | undefined;
-  } | null;
-  generation: Requester['generation'];
-  /** What commands without a key cover (SHARD SELECT). */
-  shardScope: ShardScope;
-  /** What RESET returns to. */
-  defaultShardScope: ShardScope;
-  /** For WAIT. */
-  readonly writtenShards: Set<Shard>;
-  /** Whether it has sent writes that this node may not have applied: see `catch-up.ts`. */
-  hasNewWrites: boolean;
+  /** Sends out-of-band data, after all that was pushed before. */
+  push(reply: Reply): void;
+  /** Like `push`, but after every reply about keys that is known by now. */
+  pushBehindReplies(reply: Reply): void;
   /** Continues with its requests and its input, as far as it may. */
   resume(): void;
-  /** Leaves MULTI and forgets the watched keys. */
-  discardTransaction(): void;
   /** Ends the connection once everything received so far is answered. */
   closeWhenAnswered(): void;
   /** Ends the connection, and also drops the replies that are already on their way. */

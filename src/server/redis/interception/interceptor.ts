@@ -11,6 +11,7 @@ import { checkArity } from '../../store/commands/arity.js';
 import { READ_ONLY_REPLICA } from '../../store/errors.js';
 import { knownCommand } from '../catalog/command-catalog.js';
 import { CONTROL_COMMANDS } from '../catalog/transaction-commands.js';
+import type { Verdict } from '../context/connection-state.js';
 import { type AnsweredRequest, isBlocking, type Request } from '../context/request.js';
 import type { Client, ClientInterceptor } from '../context/server-context.js';
 import { isStandalone } from '../endpoint/identity.js';
@@ -89,13 +90,12 @@ export class Interceptor implements ClientInterceptor {
     for (const slot of this.withheld.splice(0)) this.withhold(slot);
   }
 
-  /** Returns whether a request must not reach the server now. It may reset the connection. */
-  stops(name: BinaryString): boolean {
-    if (this.recorder.follows(this.client) && this.recorder.batcher.holds(this.client, name)) return true;
+  /** The gate of the faults and the recorder, which a request meets before it reaches the server. */
+  check(name: BinaryString): Verdict {
+    if (this.recorder.follows(this.client) && this.recorder.batcher.holds(this.client, name)) return 'hold';
     const { resets } = this.client.server.clientFaults;
-    if (!(resets || this.isCut) || !isForApplications(name)) return false;
-    if (resets) this.client.reset();
-    return true;
+    if (!(resets || this.isCut) || !isForApplications(name)) return 'pass';
+    return resets ? 'reset' : 'hold';
   }
 
   /** Takes the same steps as `RequestInterpreter.interpret`, and lets the faults and the recorder act between them. */

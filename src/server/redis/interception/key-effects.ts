@@ -42,7 +42,7 @@ export class KeyEffect {
     command: SentCommand,
     queued: readonly SentCommand[],
   ) {
-    this.isWatched = client.watchedKeys.length > 0;
+    this.isWatched = client.interpreter.watched.length > 0;
     this.isTransaction = command.specification.name === 'EXEC';
     const isAllStruck = this.isTransaction && fault.strikes([command]);
     let { database } = client;

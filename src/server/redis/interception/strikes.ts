@@ -196,7 +196,7 @@ function struck(fault: CommandFault, target: Target): Request {
 function cutOff({ client, command, proceed, refuse, transaction }: Target): Request {
   const { name } = command.specification;
   if (name === 'QUIT') return proceed();
-  if (transaction === null || name === 'RESET') client.discardTransaction();
+  if (transaction === null || name === 'RESET') client.interpreter.discardTransaction();
   return { ...refuse(CUT_OFF), reply: CUT_OFF };
 }
 
@@ -204,7 +204,7 @@ function withError({ client, command, refuse }: Target, error: ErrorReply): Requ
   const isOfCluster = error.code === 'TRYAGAIN' || error.code === 'CLUSTERDOWN';
   if (!isOfCluster || command.specification.name !== 'EXEC') return refuse(error);
   // Redis Cluster discards the transaction as well, but does not say so.
-  client.discardTransaction();
+  client.interpreter.discardTransaction();
   return answered(error);
 }
 

@@ -110,7 +110,8 @@ export class TrafficRecorder {
     const commands = notedCommands(all.filter(isWrite ? writes : reads));
     if (commands.length === 0) return null;
     if (command.keys.some(({ length }) => length > KEY_BYTES_MAX)) this.noteLimit('key');
-    const { database, id, lastRequestMs: batch } = connection;
+    const { database, id } = connection;
+    const batch = connection.input.receivedMs;
     if (this.scriptChecks.get(connection) === null) this.scriptChecks.set(connection, batch);
     const request = {
       connection: `${this.host.system.pid}:${id}`,
@@ -119,7 +120,7 @@ export class TrafficRecorder {
       commands,
       isTransaction,
       isWrite,
-      isWatched: connection.watchedKeys.length > 0,
+      isWatched: connection.interpreter.watched.length > 0,
       ...(this.scriptChecks.get(connection) === batch && { followsScriptCheck: true }),
       client: connection.libraryName,
     };

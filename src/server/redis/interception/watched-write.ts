@@ -83,7 +83,7 @@ export class WatchedWrite {
 
   private get isFollowUp(): boolean {
     const last = delayed.get(this.client);
-    const receivedMs = this.client.lastRequestMs;
+    const receivedMs = this.client.input.receivedMs;
     return last?.request === this.digest && (receivedMs <= last.struckMs || receivedMs >= last.dueMs);
   }
 

@@ -40,9 +40,8 @@ export function typeOf(client: Client): string {
 
 /** A key counts once, however often it is watched. */
 export function countWatched(clients: readonly Client[]): number {
-  return new Set(
-    clients.flatMap(({ watchedKeys }) => watchedKeys.map(({ database, key }) => `${database} ${key}`)),
-  ).size;
+  const watched = clients.flatMap(({ interpreter }) => interpreter.watched);
+  return new Set(watched.map(({ database, key }) => `${database} ${key}`)).size;
 }
 
 function listed(clients: readonly Client[]): Reply {
@@ -51,13 +50,15 @@ function listed(clients: readonly Client[]): Reply {
 
 /** One line of CLIENT LIST, without its break, with the fields that Redis and Valkey share. `fd` is -1, since the runtime does not expose the descriptors of sockets. */
 function describeClient(client: Client): string {
-  const { inputBytes, outputBytes, queuedBytes } = client;
-  const { subscriptions } = client.server;
-  const freeBytes = Math.max(0, client.inputRoomBytes - inputBytes);
+  const { inputBytes } = client;
+  const { queuedBytes, queuedCommands } = client.interpreter;
+  const { scheduler, subscriptions } = client.server;
+  const nowMs = scheduler.nowMs();
+  const outputBytes = client.output.totalBytes;
+  const freeBytes = Math.max(0, client.input.roomBytesAt(nowMs) - inputBytes);
   const [name = '', subcommand] = client.lastCommand.split('|');
   const command = client.server.catalog.find(name);
   const called = subcommand === undefined ? command : command?.subcommands?.get(subcommand);
-  const nowMs = client.server.scheduler.nowMs();
   const seconds = (sinceMs: number): number => Math.floor((nowMs - sinceMs) / 1000);
   const fields: readonly (readonly [string, string | number])[] = [
     ['id', client.id],
@@ -66,13 +67,13 @@ function describeClient(client: Client): string {
     ['fd', -1],
     ['name', client.name],
     ['age', seconds(client.connectedMs)],
-    ['idle', seconds(client.lastRequestMs)],
+    ['idle', seconds(client.input.receivedMs)],
     ['flags', flagsOf(client)],
     ['db', client.database],
     ['sub', subscriptions.namesOf(client, 'channel').size],
     ['psub', subscriptions.namesOf(client, 'pattern').size],
     ['ssub', subscriptions.namesOf(client, 'sharded').size],
-    ['multi', client.queuedCommands],
+    ['multi', queuedCommands],
     ['watch', countWatched([client])],
     ['qbuf', inputBytes],
     ['qbuf-free', freeBytes],
@@ -103,7 +104,7 @@ function flagsOf(client: Client): string {
   const flags = [
     client.server.monitors.clients.has(client) ? 'O' : '',
     client.server.subscriptions.has(client) ? 'P' : '',
-    client.queuedCommands >= 0 ? 'x' : '',
+    client.interpreter.queuedCommands >= 0 ? 'x' : '',
     client.blocked === null ? '' : 'b',
     client.cache.options === null ? '' : 't',
     client.cache.isRedirectBroken ? 'R' : '',

@@ -57,7 +57,7 @@ export function setStale(isStale: boolean): NodeBehaviour {
 export const unwatch: NodeBehaviour = {
   inTransaction: true,
   run: immediately((client) => {
-    client.discardTransaction();
+    client.interpreter.discardTransaction();
     return OK;
   }),
 };
@@ -68,7 +68,7 @@ const RESET = new SimpleString('RESET');
 export const reset: NodeBehaviour = {
   beforeAuthentication: true,
   run: immediately((client) => {
-    client.discardTransaction();
+    client.interpreter.discardTransaction();
     client.feeds.stop();
     client.cache.stop();
     client.server.subscriptions.removeAll(client);

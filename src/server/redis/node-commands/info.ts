@@ -148,11 +148,11 @@ function clientFields(asking: Viewer): readonly Field[] {
     ['cluster_connections', peers.filter((peer) => peer.connected).length],
     ['maxclients', server.configuration.limits.connectionsMax],
     ['client_recent_max_input_buffer', Math.max(0, ...clients.map((client) => client.inputBytes))],
-    ['client_recent_max_output_buffer', Math.max(0, ...clients.map((client) => client.outputBytes))],
+    ['client_recent_max_output_buffer', Math.max(0, ...clients.map(({ output }) => output.totalBytes))],
     ['blocked_clients', clients.filter((client) => client.blocked !== null).length],
     ['tracking_clients', server.tracking.clientCount],
     ['pubsub_clients', clients.filter((client) => server.subscriptions.has(client)).length],
-    ['watching_clients', clients.filter((client) => client.watchedKeys.length > 0).length],
+    ['watching_clients', clients.filter((client) => client.interpreter.watched.length > 0).length],
     ['total_watched_keys', countWatched(clients)],
     ['total_blocking_keys', new Set(blocking).size],
   ];

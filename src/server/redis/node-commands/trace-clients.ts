@@ -40,7 +40,7 @@ function reportOf(client: Client): ClientReport {
     library: client.libraryName === '' ? null : `${client.libraryName} ${client.libraryVersion}`.trimEnd(),
     database,
     command: awaited?.command ?? (lastCommand === 'NULL' ? '' : lastCommand.toUpperCase().replace('|', ' ')),
-    idleMs: Math.floor(nowMs - client.lastRequestMs),
+    idleMs: Math.floor(nowMs - client.input.receivedMs),
     blockedMs: blocked === null ? -1 : Math.floor(nowMs - client.blockedAtMs),
     keys: firstOf(awaited?.keys ?? []),
     keyCount: awaited?.keys.length ?? 0,

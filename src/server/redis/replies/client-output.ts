@@ -122,6 +122,11 @@ export class ClientOutput implements OutputHolder {
     return this.closed ? 0 : this.replies.bytes + this.unsentBytes + this.link.writableLength;
   }
 
+  /** With the spool. */
+  get totalBytes(): number {
+    return this.bytes + this.spool.bytes;
+  }
+
   get builtBytes(): number {
     return this.replies.heldBytes + this.replies.overheadBytes;
   }

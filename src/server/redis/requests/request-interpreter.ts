@@ -82,7 +82,6 @@ export class RequestInterpreter {
     return this.transaction?.size ?? -1;
   }
 
-  /** The approximate size of the queued commands, in bytes. */
   get queuedBytes(): number {
     return this.transaction?.bytes ?? 0;
   }
@@ -93,8 +92,10 @@ export class RequestInterpreter {
 
   /** Whether a command must wait for the end of a pause. `raw` is as the client sent it. */
   isPaused(raw: readonly BinaryString[]): boolean {
+    const { pause } = this.client.server;
+    if (!pause.isActive) return false;
     const name = upperCase(raw[0] ?? '');
-    return this.client.server.pause.holds(name, name === 'EXEC' && this.transaction?.writes === true, raw);
+    return pause.holds(name, name === 'EXEC' && this.transaction?.writes === true, raw);
   }
 
   /** Leaves MULTI and forgets the watched keys. */

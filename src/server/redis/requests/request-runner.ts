@@ -16,7 +16,6 @@ import { WindowShare } from '../limits/write-window.js';
 import { wordsToLog } from '../monitoring/slow-log.js';
 import { isPublishing, withReceivers } from '../pubsub/publishing.js';
 import type { ClientOutput, PushOrder } from '../replies/client-output.js';
-import { ReplyMode } from '../replies/reply-mode.js';
 import type { ReplySlot } from '../replies/reply-queue.js';
 import { PutOffReads } from './put-off-reads.js';
 import { askingForCalls, type RequestRecord, withoutCalls } from './request-record.js';
@@ -30,7 +29,6 @@ const RUNNING_ARGUMENTS_MAX = 32_768;
 const SCRIPT_ARGUMENTS_MIN = 256;
 
 export class RequestRunner {
-  readonly replyMode = new ReplyMode();
   /** The size of all requests that are not answered yet, in bytes. */
   runningBytes = 0;
   answeredCount = 0;
@@ -75,12 +73,12 @@ export class RequestRunner {
     const isLookedAt = server.followers.isActive || server.monitors.clients.size > 0;
     record.isFollowed = isLookedAt && record.isObserved && record.stage !== 'queued';
     server.observers.began(record);
-    this.replyMode.next();
+    this.client.replyMode.next();
     if (request.type === 'answered') {
       this.client.cache.passRequest();
       this.answeredCount += 1;
       server.observers.answered(record, request.reply, 0, 0);
-      if (!this.replyMode.isSilent) this.answerNow(record, request.substitute ?? request.reply);
+      if (!this.client.replyMode.isSilent) this.answerNow(record, request.substitute ?? request.reply);
       return;
     }
     // Long values would otherwise stay in memory until the cluster has decided the write.
@@ -113,12 +111,12 @@ export class RequestRunner {
       request.type === 'read' && answer === plain && !followsWrites && !server.steps.isFollowed;
     if (server.steps.isFollowed) this.carryOutTraced(record, request, answer, followsWrites);
     else this.carryOut(record, request, answer, followsWrites);
-    slot.isSilent = this.replyMode.isSilent;
+    slot.isSilent = this.client.replyMode.isSilent;
   }
 
   /** Sends an error that does not answer a command, after the replies to the running requests. */
   sendError(error: ErrorReply): void {
-    if (!this.replyMode.isSilent) this.fill(this.output.replies.reserve(), error, '');
+    if (!this.client.replyMode.isSilent) this.fill(this.output.replies.reserve(), error, '');
   }
 
   /** Sends a message. CLIENT REPLY does not silence it. */
@@ -168,12 +166,12 @@ export class RequestRunner {
       if (
         read !== null &&
         slot.mayRepeat &&
-        !this.client.isClosed &&
+        this.client.state !== 'closed' &&
         this.putOff.takes(read, slot, reply, answer)
       )
         return;
       // Quick replies that leave together are timed together.
-      if (!sharesClock || this.answeredMs <= startedMs || this.client.isClosed)
+      if (!sharesClock || this.answeredMs <= startedMs || this.client.state === 'closed')
         this.answeredMs = this.client.server.scheduler.nowMs();
       const { blockedAtMs, server } = this.client;
       const blockedMs = blockedAtMs >= startedMs ? this.answeredMs - blockedAtMs : 0;
@@ -186,14 +184,14 @@ export class RequestRunner {
         server.writeWindow.noteReply(reply, startedMs, this.answeredMs);
       }
       this.runningArguments -= argumentCount;
-      if (this.client.isClosed) {
+      if (this.client.state === 'closed') {
         this.answeredLate();
         return;
       }
       const { interceptor } = this.client;
       const shown =
         interceptor !== null && reply instanceof ErrorReply ? interceptor.failures.shown(reply) : reply;
-      if (shown === NO_REPLY || (slot.isSilent ?? this.replyMode.isSilent))
+      if (shown === NO_REPLY || (slot.isSilent ?? this.client.replyMode.isSilent))
         this.output.replies.leaveOut(slot);
       else this.fill(slot, shown, record.name, type === 'read');
       if (type === 'read') this.readWeight.noteReply(slot.encodedBytesMax);
