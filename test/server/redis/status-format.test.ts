@@ -4,6 +4,7 @@ import { processScheduler } from '../../../src/base/system/process-timeouts.js';
 import type { PaxosStatus } from '../../../src/contracts/report/paxos-report.js';
 import type { RaftStatus } from '../../../src/contracts/report/raft-report.js';
 import { systemFacts } from '../../../src/server/node/front-end-host.js';
+import type { NodeBehaviour } from '../../../src/server/redis/context/node-command.js';
 import type { Client } from '../../../src/server/redis/context/server-context.js';
 import { info } from '../../../src/server/redis/node-commands/info.js';
 import { paxos } from '../../../src/server/redis/node-commands/paxos.js';
@@ -122,7 +123,7 @@ function clientOf(status: RaftStatus | PaxosStatus): Client {
   return { server } as unknown as Client;
 }
 
-function ask(behaviour: typeof raft, status: RaftStatus | PaxosStatus, ...words: string[]): Reply {
+function ask(behaviour: NodeBehaviour<Client>, status: RaftStatus | PaxosStatus, ...words: string[]): Reply {
   let reply: Reply = null;
   behaviour.run(clientOf(status), words, (answer) => {
     reply = answer;

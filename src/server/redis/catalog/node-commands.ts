@@ -16,6 +16,7 @@ import {
   withGuard,
   withHelp,
 } from '../context/node-command.js';
+import type { Client, Uses } from '../context/server-context.js';
 import { endpointCommand } from '../endpoint/identity.js';
 import { authenticate } from '../node-commands/auth.js';
 import { backup } from '../node-commands/backup.js';
@@ -49,7 +50,7 @@ import { configCommand } from '../settings/config.js';
 const DESCRIPTIONS = [...connectionCommands, ...lockCommands, ...serverCommands, ...subscriptionCommands];
 
 /** One entry for each described command; the compiler checks that none is missing. */
-const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = {
+const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour<Client>>> = {
   ACL: acl,
   ASKING: asking,
   AUTH: authenticate,
@@ -110,7 +111,7 @@ export const nodeCommands: ReadonlyMap<string, NodeCommand> = new Map(
 );
 
 /** A node that reads this command runs no script itself. The command must not wait in the log behind the script of another node. */
-const killScript: NodeBehaviour = {
+const killScript: NodeBehaviour<Uses<'isExecuting', 'killScripts'>> = {
   inTransaction: true,
   run: ({ isExecuting, server }, _, answer) => {
     if (isExecuting) answer(NOT_BUSY);
@@ -118,7 +119,7 @@ const killScript: NodeBehaviour = {
   },
 };
 
-const SUBCOMMAND_BEHAVIOUR: ReadonlyMap<string, NodeBehaviour> = new Map([
+const SUBCOMMAND_BEHAVIOUR = new Map<string, NodeBehaviour<Client>>([
   ['MEMORY|STATS', memoryStatistics],
   ['SCRIPT|KILL', killScript],
 ]);

@@ -3,11 +3,11 @@ import { SLOT_COUNT } from '../../../base/resp/key-slot.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../base/resp/reply.js';
 import type { MemberAddress } from '../../../protocols/consensus/types.js';
 import { echoed } from '../../store/commands/arity.js';
-import type { Client } from '../context/server-context.js';
+import type { Viewer } from '../context/server-context.js';
 import type { SlotGroup } from './masters.js';
 import { isReachable, nodeHash, visibleMembers } from './masters.js';
 
-export function describeSlots(client: Client, groups: readonly SlotGroup[]): Reply {
+export function describeSlots(client: Viewer, groups: readonly SlotGroup[]): Reply {
   return groups.map(({ master, replicas, slots }) => [
     ...slots,
     ...[master, ...replicas].map(({ clientPort, host, id }) => [host, clientPort, nodeHash(client, id), []]),
@@ -15,7 +15,7 @@ export function describeSlots(client: Client, groups: readonly SlotGroup[]): Rep
 }
 
 /** As in Redis, a master has one entry with all its ranges. */
-export function describeShards(client: Client, groups: readonly SlotGroup[]): Reply {
+export function describeShards(client: Viewer, groups: readonly SlotGroup[]): Reply {
   const describe = (member: MemberAddress, role: string, offset: number): Reply =>
     new MapReply([
       ['id', nodeHash(client, member.id)],
@@ -43,13 +43,13 @@ export function describeShards(client: Client, groups: readonly SlotGroup[]): Re
     });
 }
 
-export function describeNodes(client: Client, groups: readonly SlotGroup[]): Reply {
+export function describeNodes(client: Viewer, groups: readonly SlotGroup[]): Reply {
   const lines = visibleMembers(client).map((member) => describeNode(client, groups, member));
   return `${lines.join('\n')}\n`;
 }
 
 /** The lines of CLUSTER NODES for the replicas of the master with that id. */
-export function describeReplicas(client: Client, groups: readonly SlotGroup[], hash: BinaryString): Reply {
+export function describeReplicas(client: Viewer, groups: readonly SlotGroup[], hash: BinaryString): Reply {
   const members = visibleMembers(client);
   const master = members.find(({ id }) => nodeHash(client, id) === hash);
   if (master === undefined) return new ErrorReply(`ERR Unknown node ${echoed(hash)}`);
@@ -60,7 +60,7 @@ export function describeReplicas(client: Client, groups: readonly SlotGroup[], h
     .map((member) => describeNode(client, groups, member));
 }
 
-function describeNode(client: Client, groups: readonly SlotGroup[], member: MemberAddress): string {
+function describeNode(client: Viewer, groups: readonly SlotGroup[], member: MemberAddress): string {
   const master = masterAbove(member, groups);
   const reachable = isReachable(client, member.id);
   const flags = [
@@ -82,7 +82,7 @@ function describeNode(client: Client, groups: readonly SlotGroup[], member: Memb
 }
 
 /** Clients refuse to connect if the state is `fail`, so it is `ok` as long as any slots are served. */
-export function describeState(client: Client, groups: readonly SlotGroup[]): Reply {
+export function describeState(client: Viewer, groups: readonly SlotGroup[]): Reply {
   const { address } = client.server.information;
   const slotsUp = groups.reduce((sum, { isUp, slots }) => sum + (isUp ? slots[1] - slots[0] + 1 : 0), 0);
   const lines = [
@@ -100,7 +100,7 @@ export function describeState(client: Client, groups: readonly SlotGroup[]): Rep
 }
 
 /** If this node cannot serve a group, it vouches for none of its replicas: those that it reaches may be cut off with it. */
-function isHealthy(client: Client, { id }: MemberAddress, groups: readonly SlotGroup[]): boolean {
+function isHealthy(client: Viewer, { id }: MemberAddress, groups: readonly SlotGroup[]): boolean {
   const replicated = groups.filter(({ replicas }) => replicas.some((replica) => replica.id === id));
   return isReachable(client, id) && (replicated.length === 0 || replicated.some(({ isUp }) => isUp));
 }

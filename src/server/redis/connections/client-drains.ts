@@ -3,13 +3,12 @@
 import type { Scheduler } from '../../../base/host/scheduler.js';
 import { pollUntil, timeLimitOf } from '../../../base/host/waiting.js';
 import type { DrainTimes } from '../../../contracts/draining/draining.js';
-import type { Client } from '../context/server-context.js';
 import { ConnectionDrain, type DrainClock } from './connection-drain.js';
 import type { Session } from './session.js';
 
 export class ClientDrains {
   /** For whom new connections are turned away: a tool, or null for the node itself. */
-  private readonly holders = new Set<Client | null>();
+  private readonly holders = new Set<object | null>();
 
   constructor(
     private readonly connections: ReadonlySet<Session>,
@@ -19,7 +18,7 @@ export class ClientDrains {
   ) {}
 
   /** Serves no application until the connection of `holder` closes. Resolves once all that had begun is answered, or at the bound. */
-  all(holder: Client | null): Promise<void> {
+  all(holder: object | null): Promise<void> {
     this.holders.add(holder);
     return this.drain([...this.connections]);
   }
@@ -35,7 +34,7 @@ export class ClientDrains {
   }
 
   /** Once the last holder is gone, the connections that have not ended yet are served again. */
-  closed(holder: Client): void {
+  closed(holder: Session): void {
     if (!this.holders.delete(holder) || this.holders.size > 0) return;
     for (const connection of this.connections) {
       if (connection.isClosing) continue;

@@ -247,12 +247,16 @@ export class Session extends ClientData implements Client, MemoryHolder {
     this.runner.close();
     this.note();
     this.output.close();
+    this.stopFollowing();
+    this.ended();
+  }
+
+  stopFollowing(): void {
     this.feeds.stop();
     this.cache.stop();
     this.server.subscriptions.removeAll(this);
     this.server.monitors.clients.delete(this);
     endCopy(this);
-    this.ended();
   }
 
   // The rest is what commands, limits and sweeps ask of a connection.

@@ -14,7 +14,7 @@ import { concernsConsumers, pollRead } from '../../store/commands/streams/polls.
 import { commandFor, QUIET_POLLS_VERSION } from '../../store/revised-commands.js';
 import { singleKeyOf } from '../../store/single-key.js';
 import type { Request } from '../context/request.js';
-import type { Client } from '../context/server-context.js';
+import type { Uses } from '../context/server-context.js';
 import { questionsFor, unservedIn, withSightings } from './sighted-replies.js';
 
 type Done = (replies: readonly Reply[]) => void;
@@ -23,7 +23,7 @@ export class ConsumerRequests {
   private isBusy = false;
   private followedCount = 0;
 
-  constructor(private readonly client: Client) {}
+  constructor(private readonly client: Uses<'stale', 'engine' | 'information' | 'sightings'>) {}
 
   /** A script changes sightings as it runs, and other commands when they are answered. So it must wait for those before it. */
   holdsBack(request: Request): boolean {

@@ -6,7 +6,9 @@
 import { SLOW_MACHINE } from '../../../base/progress/timeouts.js';
 import { CATCH_UP_READ, type Engine } from '../../replica/contract/engine.js';
 import { askEach } from '../../replica/shared/ask-all.js';
-import type { Client } from './server-context.js';
+import type { Uses } from './server-context.js';
+
+export type WritingClient = Uses<'hasNewWrites' | 'writtenShards', 'engine' | 'scheduler'>;
 
 /** An engine, or one shard. */
 export type Group = Pick<Engine, 'read'>;
@@ -15,7 +17,7 @@ export type Group = Pick<Engine, 'read'>;
 const TIMEOUT_MS = 200;
 
 /** Calls `next` once, also if no majority answers. A connection waits for its own writes as long as for any read. */
-export function catchUp(client: Client, groups: readonly Group[], next: () => void): void {
+export function catchUp(client: WritingClient, groups: readonly Group[], next: () => void): void {
   if (client.server.engine.changes === null || groups.length === 0) {
     next();
     return;
@@ -36,7 +38,7 @@ export function catchUp(client: Client, groups: readonly Group[], next: () => vo
 }
 
 /** Like `catchUp`, but only if the connection has written since it last caught up. */
-export function afterOwnWrites(client: Client, next: () => void): void {
+export function afterOwnWrites(client: WritingClient, next: () => void): void {
   const { engine } = client.server;
   if (client.hasNewWrites)
     catchUp(client, engine.shards === null ? [engine] : [...client.writtenShards], next);

@@ -8,18 +8,19 @@ import type { Answer } from '../../replica/contract/engine.js';
 import { requestFailed } from '../../store/request-bugs.js';
 import type { Client } from './server-context.js';
 
-/** How a node answers one of its own commands. */
-export interface NodeBehaviour {
+/** How a node answers one of its own commands. `Caller` names what the command uses (see `Uses`), which by default is nothing. */
+export interface NodeBehaviour<Caller = unknown> {
   /** Whether it is answered before the client has authenticated. */
   readonly beforeAuthentication?: boolean;
   /** Whether MULTI may queue it. While `isExecuting`, such a command must not wait for others. */
   readonly inTransaction?: boolean;
   /** Whether it neither sees nor affects the earlier requests of its connection. All others wait until those are answered. */
   readonly isIndependent?: boolean | ((commandArguments: readonly BinaryString[]) => boolean);
-  run(client: Client, commandArguments: readonly BinaryString[], answer: Answer): void;
+  /** It is a property, because the compiler checks the parameters of a method less strictly. */
+  readonly run: (client: Caller, commandArguments: readonly BinaryString[], answer: Answer) => void;
 }
 
-export interface NodeCommand extends NodeBehaviour {
+export interface NodeCommand extends NodeBehaviour<Client> {
   readonly specification: CommandSpecification;
 }
 
@@ -67,8 +68,8 @@ export function withGuard(command: NodeCommand): NodeCommand {
 }
 
 /** For commands that answer at once. */
-export function immediately(
-  reply: (client: Client, commandArguments: readonly BinaryString[]) => Reply,
-): NodeBehaviour['run'] {
+export function immediately<Caller>(
+  reply: (client: Caller, commandArguments: readonly BinaryString[]) => Reply,
+): NodeBehaviour<Caller>['run'] {
   return (client, commandArguments, answer) => answer(reply(client, commandArguments));
 }

@@ -110,7 +110,7 @@ export interface ServerContext extends ClientServerOptions {
   readonly catalog: CommandCatalog;
   readonly pause: ClientPause;
   /** See `ClientDrains`. */
-  readonly drains: { all(holder: Client): Promise<void>; ofEndpoint(): Promise<void> };
+  readonly drains: { all(holder: object): Promise<void>; ofEndpoint(): Promise<void> };
   readonly blockedClients: BlockedClients;
   /** Null if the engine has no history of changes. */
   readonly watchers: NodeWatchers | null;
@@ -170,10 +170,24 @@ export interface ClientInterceptor {
   push(order: PushOrder, reply: Reply): void;
 }
 
-/** What decides how a node describes itself. A script has this too, although it has no connection. */
-export type Viewer = Pick<Client, 'endpoint' | 'interceptor' | 'isTool' | 'server'>;
+/**
+ * The type of a handler's client. It names the members of the client and of its server that the handler uses, so touching any other is a
+ * compile error. At run time it is the whole connection.
+ */
+export type Uses<Own extends keyof Client, OfServer extends keyof ServerContext = never> = Pick<
+  Client,
+  Own
+> & {
+  readonly server: Pick<ServerContext, OfServer>;
+};
 
-/** One connected client, as commands see it. */
+/** A handler that uses nothing of the client itself. */
+export type UsesServer<OfServer extends keyof ServerContext> = Uses<never, OfServer>;
+
+/** What decides how a node describes itself. A script has this too, although it has no connection. */
+export type Viewer = Uses<'endpoint' | 'isTool', 'configuration' | 'engine' | 'events' | 'information'>;
+
+/** One connected client. The path of a request sees all of it, and a handler only what it names in `Uses`. */
 export interface Client extends ClientData, Pick<Requester, 'hasLeft'> {
   readonly id: number;
   readonly server: ServerContext;
@@ -230,6 +244,8 @@ export interface Client extends ClientData, Pick<Requester, 'hasLeft'> {
   push(reply: Reply): void;
   /** Like `push`, but after every reply about keys that is known by now. */
   pushBehindReplies(reply: Reply): void;
+  /** Ends its feeds, subscriptions, monitoring and tracking, and lets go of its copy of the keys. */
+  stopFollowing(): void;
   /** Continues with its requests and its input, as far as it may. */
   resume(): void;
   /** Ends the connection once everything received so far is answered. */

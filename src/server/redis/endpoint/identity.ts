@@ -7,7 +7,9 @@ import { isAttached } from '../../../contracts/configuration/configuration.js';
 import { isLedReport } from '../../../contracts/report/engines.js';
 import { SYNTAX_ERROR } from '../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
-import type { Client, Viewer } from '../context/server-context.js';
+import type { Uses, Viewer } from '../context/server-context.js';
+
+type Caller = Uses<'closeWhenAnswered' | 'endpoint' | 'generation' | 'lastCommand', 'isFenced'>;
 
 /** Whether the client is to see one Redis without cluster support. conclave's own tools need READONLY, so they see the node as it is. */
 export function isStandalone({ endpoint, isTool, server }: Viewer): boolean {
@@ -50,7 +52,7 @@ export function isMaster(client: Viewer): boolean {
  * ENDPOINT CLUSTER|STANDALONE port [host]: the endpoint sends it ahead of the requests of each client, so before that authenticates. It
  * changes only how the node describes itself to this connection, and outlasts RESET. So does ENDPOINT GENERATION number.
  */
-export const endpointCommand: NodeBehaviour = {
+export const endpointCommand: NodeBehaviour<Caller> = {
   beforeAuthentication: true,
   run: immediately((client, [, given = '', port = '', host, excess]) => {
     const mode = upperCase(given);
@@ -65,7 +67,7 @@ export const endpointCommand: NodeBehaviour = {
 };
 
 /** A node that was paused may accept a connection long after the endpoint has given it up. */
-function joinGeneration(client: Client, number: string): Reply {
+function joinGeneration(client: Caller, number: string): Reply {
   if (!/^\d{1,15}$/.test(number)) return SYNTAX_ERROR;
   client.generation = Number(number);
   client.lastCommand = 'NULL';

@@ -2,7 +2,9 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { type BinaryString, ErrorReply, OK } from '../../../base/resp/reply.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
-import type { Client } from '../context/server-context.js';
+import type { Uses } from '../context/server-context.js';
+
+type Caller = Uses<'authenticated', 'configuration'>;
 
 export const NO_AUTHENTICATION = new ErrorReply('NOAUTH Authentication required.');
 const WRONG_PASSWORD = new ErrorReply('WRONGPASS invalid username-password pair or user is disabled.');
@@ -11,7 +13,7 @@ const NO_PASSWORD = new ErrorReply(
 );
 
 /** Null if the password is right, otherwise the error. */
-export function checkPassword(client: Client, user: BinaryString, password: BinaryString): ErrorReply | null {
+export function checkPassword(client: Caller, user: BinaryString, password: BinaryString): ErrorReply | null {
   const expected = client.server.configuration.password;
   if (user !== 'default') return WRONG_PASSWORD;
   // As in Redis, any password is accepted for the default user if none is required.
@@ -22,7 +24,7 @@ export function checkPassword(client: Client, user: BinaryString, password: Bina
   return WRONG_PASSWORD;
 }
 
-export const authenticate: NodeBehaviour = {
+export const authenticate: NodeBehaviour<Caller> = {
   beforeAuthentication: true,
   inTransaction: true,
   run: immediately((client, commandArguments) => {

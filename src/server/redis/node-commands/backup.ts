@@ -10,8 +10,10 @@ import { BACKUP_FIELDS } from '../../../contracts/report/backup-report.js';
 import { writeFields } from '../../../contracts/report/fields.js';
 import type { Answer, Engine } from '../../replica/contract/engine.js';
 import type { NodeBehaviour } from '../context/node-command.js';
-import type { Client } from '../context/server-context.js';
-import { scopedEngine } from '../shards/shard-scope.js';
+import type { Uses } from '../context/server-context.js';
+import { type ScopedClient, scopedEngine } from '../shards/shard-scope.js';
+
+type Caller = ScopedClient & Uses<'heldCopy' | 'isClosed'>;
 
 const NOT_BEGUN = new ErrorReply('ERR BACKUP NEXT without BACKUP BEGIN on this connection');
 
@@ -19,7 +21,7 @@ const NO_SHARD_SELECTED = new ErrorReply(
   'NOTSUPPORTED each shard is copied by itself. Send SHARD SELECT with its id first',
 );
 
-export const backup: NodeBehaviour = {
+export const backup: NodeBehaviour<Caller> = {
   // A piece is read only after the one before it.
   run: (client, [, subcommand = ''], answer) => {
     switch (upperCase(subcommand)) {
@@ -36,12 +38,12 @@ export const backup: NodeBehaviour = {
   },
 };
 
-export function endCopy(client: Client): void {
+export function endCopy(client: Uses<'heldCopy'>): void {
   client.heldCopy?.end();
   client.heldCopy = null;
 }
 
-function begin(client: Client, answer: Answer): void {
+function begin(client: Caller, answer: Answer): void {
   const engine = scopedEngine(client);
   if (engine instanceof ErrorReply || engine.copyKeys === null) {
     answer(engine instanceof ErrorReply ? engine : NO_SHARD_SELECTED);
@@ -65,13 +67,13 @@ function begin(client: Client, answer: Answer): void {
   });
 }
 
-function readHighestToken({ server }: Client, { locks }: Engine, answer: Answer): void {
+function readHighestToken({ server }: Caller, { locks }: Engine, answer: Answer): void {
   if (server.information.clusterVersion() < APPLICATIONS_VERSION) answer(0);
   else locks.run({ type: 'floor', token: 0 }, answer);
 }
 
 /** The number of keys and their records; null after the last ones. */
-function next(client: Client, answer: Answer): void {
+function next(client: Caller, answer: Answer): void {
   const copy = client.heldCopy;
   if (copy === null) {
     answer(NOT_BEGUN);

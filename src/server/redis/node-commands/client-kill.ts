@@ -3,8 +3,10 @@ import { type BinaryString, ErrorReply, OK, type Reply } from '../../../base/res
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { parseInteger } from '../../store/commands/integers.js';
 import { SYNTAX_ERROR, upToZero } from '../../store/errors.js';
-import type { Client } from '../context/server-context.js';
+import type { Client, UsesServer } from '../context/server-context.js';
 import { clientType, typeOf } from './client-list.js';
+
+type Caller = UsesServer<'clients' | 'scheduler'>;
 
 interface Filter {
   id: number | null;
@@ -20,7 +22,7 @@ interface Filter {
  * The old form answers OK and may kill the caller; the new form returns a count, and spares the caller by
  * default.
  */
-export function kill(client: Client, options: readonly BinaryString[]): Reply {
+export function kill(client: Caller, options: readonly BinaryString[]): Reply {
   const [first = ''] = options;
   if (options.length === 1) {
     const filter = { id: null, address: first, localAddress: null, type: null, skipsSelf: false };
@@ -30,7 +32,7 @@ export function kill(client: Client, options: readonly BinaryString[]): Reply {
   return filter instanceof ErrorReply ? filter : killAll(client, filter);
 }
 
-function killAll(client: Client, filter: Filter): number {
+function killAll(client: Caller, filter: Filter): number {
   const found = [...client.server.clients()].filter((each) => matches(each, filter, client));
   for (const each of found) {
     // The caller still gets its answer.
@@ -40,7 +42,7 @@ function killAll(client: Client, filter: Filter): number {
   return found.length;
 }
 
-function matches(each: Client, filter: Filter, self: Client): boolean {
+function matches(each: Client, filter: Filter, self: Caller): boolean {
   if (filter.address !== null && each.address !== filter.address) return false;
   if (filter.localAddress !== null && each.localAddress !== filter.localAddress) return false;
   if (filter.id !== null && each.id !== filter.id) return false;

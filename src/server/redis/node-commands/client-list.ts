@@ -4,17 +4,24 @@ import { type BinaryString, ErrorReply, type Reply, VerbatimReply } from '../../
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { parseInteger } from '../../store/commands/integers.js';
 import { SYNTAX_ERROR, upToZero } from '../../store/errors.js';
-import type { Client } from '../context/server-context.js';
+import type { ClientData } from '../context/client-data.js';
+import type { Client, Uses } from '../context/server-context.js';
+import type { Receiver } from '../pubsub/subscriptions.js';
 import { redirection } from './client-tracking.js';
+
+type Traffic = Uses<'input' | 'inputBytes' | 'output' | 'totals'>;
+type Activity = Uses<'blocked' | 'cache' | 'interpreter', 'catalog' | 'monitors' | 'subscriptions'>;
+type Origin = Uses<'address' | 'connectedMs' | 'id' | 'localAddress', 'clients' | 'scheduler'>;
+export type ListedClient = Readonly<ClientData> & Receiver & Origin & Activity & Traffic;
 
 /** Types that Redis knows. Clients here are normal, or have subscriptions. */
 const CLIENT_TYPES: ReadonlySet<string> = new Set(['normal', 'master', 'replica', 'slave', 'pubsub']);
 
-export function clientInformation(client: Client): Reply {
+export function clientInformation(client: ListedClient): Reply {
   return listed([client]);
 }
 
-export function clientList(client: Client, [option, ...values]: readonly BinaryString[]): Reply {
+export function clientList(client: ListedClient, [option, ...values]: readonly BinaryString[]): Reply {
   const all = [...client.server.clients()];
   if (option === undefined) return listed(all);
   const name = upperCase(option);
@@ -34,22 +41,22 @@ export function clientType(text: BinaryString): string | ErrorReply {
   return CLIENT_TYPES.has(type) ? type : new ErrorReply(`ERR Unknown client type '${upToZero(text)}'`);
 }
 
-export function typeOf(client: Client): string {
+export function typeOf(client: Receiver & Activity): string {
   return client.server.subscriptions.has(client) ? 'pubsub' : 'normal';
 }
 
 /** A key counts once, however often it is watched. */
-export function countWatched(clients: readonly Client[]): number {
+export function countWatched(clients: readonly Pick<Client, 'interpreter'>[]): number {
   const watched = clients.flatMap(({ interpreter }) => interpreter.watched);
   return new Set(watched.map(({ database, key }) => `${database} ${key}`)).size;
 }
 
-function listed(clients: readonly Client[]): Reply {
+function listed(clients: readonly ListedClient[]): Reply {
   return new VerbatimReply(clients.map((client) => `${describeClient(client)}\n`).join(''));
 }
 
 /** One line of CLIENT LIST, without its break, with the fields that Redis and Valkey share. `fd` is -1, since the runtime does not expose the descriptors of sockets. */
-function describeClient(client: Client): string {
+function describeClient(client: ListedClient): string {
   const { inputBytes } = client;
   const { queuedBytes, queuedCommands } = client.interpreter;
   const { scheduler, subscriptions } = client.server;
@@ -100,7 +107,7 @@ function describeClient(client: Client): string {
   return fields.map(([name, value]) => `${name}=${value}`).join(' ');
 }
 
-function flagsOf(client: Client): string {
+function flagsOf(client: ListedClient): string {
   const flags = [
     client.server.monitors.clients.has(client) ? 'O' : '',
     client.server.subscriptions.has(client) ? 'P' : '',

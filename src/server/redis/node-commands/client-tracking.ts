@@ -13,7 +13,12 @@ import { parseInteger } from '../../store/commands/integers.js';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, upToZero } from '../../store/errors.js';
 import type { CacheOptions } from '../context/client-cache.js';
 import { portInClientId } from '../context/client-ids.js';
-import type { Client } from '../context/server-context.js';
+import type { Client, Uses } from '../context/server-context.js';
+
+export type TrackingCaller = Uses<
+  'cache' | 'isClosed',
+  'clients' | 'configuration' | 'engine' | 'information'
+>;
 
 /** Each change of a key is compared with every prefix. */
 const PREFIXES_MAX = 256;
@@ -41,7 +46,7 @@ interface GivenOptions {
 
 /** `answer` may be called later, unless a transaction is running. */
 export function tracking(
-  client: Client,
+  client: TrackingCaller,
   [state = '', ...words]: readonly BinaryString[],
   answer: Answer,
 ): void {
@@ -59,7 +64,7 @@ export function tracking(
   } else answer(SYNTAX_ERROR);
 }
 
-export function trackingInformation(client: Client): Reply {
+export function trackingInformation(client: Uses<'cache'>): Reply {
   const { isExcepted, isRedirectBroken, options } = client.cache;
   const { mode = 'all', prefixes = [], skipsOwn = false } = options ?? {};
   const flags = [
@@ -77,7 +82,7 @@ export function trackingInformation(client: Client): Reply {
   ]);
 }
 
-export function caching({ cache }: Client, [choice = '']: readonly BinaryString[]): Reply {
+export function caching({ cache }: Uses<'cache'>, [choice = '']: readonly BinaryString[]): Reply {
   if (cache.options === null) return NOT_TRACKING;
   const name = upperCase(choice);
   if (name !== 'YES' && name !== 'NO') return SYNTAX_ERROR;
@@ -92,11 +97,11 @@ export function caching({ cache }: Client, [choice = '']: readonly BinaryString[
 }
 
 /** The ID of the client that gets the invalidations; 0 without REDIRECT, and -1 without tracking. */
-export function redirection({ cache: { options } }: Client): number {
+export function redirection({ cache: { options } }: Uses<'cache'>): number {
   return options === null ? -1 : (options.redirect?.id ?? 0);
 }
 
-function parseOptions(client: Client, words: readonly BinaryString[]): GivenOptions | ErrorReply {
+function parseOptions(client: TrackingCaller, words: readonly BinaryString[]): GivenOptions | ErrorReply {
   const given: GivenOptions = { flags: new Set(), prefixes: [], redirect: null };
   for (let at = 0; at < words.length; at += 1) {
     const option = upperCase(words[at] ?? '');
@@ -120,7 +125,7 @@ function parseOptions(client: Client, words: readonly BinaryString[]): GivenOpti
   return given;
 }
 
-function findReceiver({ server }: Client, text: BinaryString): Client | ErrorReply {
+function findReceiver({ server }: TrackingCaller, text: BinaryString): Client | ErrorReply {
   const id = parseInteger(text);
   if (id === null) return NOT_AN_INTEGER;
   for (const each of server.clients()) if (each.id === id && !each.isClosing) return each;

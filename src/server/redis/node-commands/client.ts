@@ -8,19 +8,28 @@ import { PROBE_NAME } from '../../../contracts/report/probe-name.js';
 import { subcommandSyntaxError } from '../../store/commands/arity.js';
 import { parseInteger } from '../../store/commands/integers.js';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, upToZero } from '../../store/errors.js';
+import type { ClientData } from '../context/client-data.js';
 import type { NodeBehaviour } from '../context/node-command.js';
-import type { Client } from '../context/server-context.js';
+import type { Uses } from '../context/server-context.js';
 import { kill } from './client-kill.js';
-import { clientInformation, clientList } from './client-list.js';
-import { caching, redirection, tracking, trackingInformation } from './client-tracking.js';
+import { clientInformation, clientList, type ListedClient } from './client-list.js';
+import {
+  caching,
+  redirection,
+  type TrackingCaller,
+  tracking,
+  trackingInformation,
+} from './client-tracking.js';
 import { timeoutOf } from './timeout-argument.js';
+
+type Caller = ClientData & ListedClient & TrackingCaller & Uses<'markAsProbe', 'pause'>;
 
 type Subcommand = keyof Extract<
   (typeof connectionCommands)[number],
   { readonly name: 'CLIENT' }
 >['subcommands'];
 
-type Run = (client: Client, commandArguments: readonly BinaryString[], subcommand: BinaryString) => Reply;
+type Run = (client: Caller, commandArguments: readonly BinaryString[], subcommand: BinaryString) => Reply;
 
 const SUBCOMMANDS: Readonly<Record<Exclude<Subcommand, 'TRACKING'>, Run>> = {
   CACHING: caching,
@@ -43,7 +52,7 @@ const SUBCOMMANDS: Readonly<Record<Exclude<Subcommand, 'TRACKING'>, Run>> = {
 
 const handlers: ReadonlyMap<string, Run> = new Map(Object.entries(SUBCOMMANDS));
 
-export const clientCommand: NodeBehaviour = {
+export const clientCommand: NodeBehaviour<Caller> = {
   inTransaction: true,
   isIndependent: ([, subcommand = '']) => /^(CACHING|REPLY)$/i.test(subcommand),
   run: (client, [, subcommand = '', ...rest], answer) => {
@@ -72,7 +81,10 @@ export function checkName(name: BinaryString): ErrorReply | null {
   return null;
 }
 
-export function setName(client: Client, name: BinaryString): ErrorReply | null {
+export function setName(
+  client: Uses<'isTool' | 'markAsProbe' | 'name'>,
+  name: BinaryString,
+): ErrorReply | null {
   const refusal = checkName(name);
   if (refusal !== null) return refusal;
   if (name === TOOL_NAME) client.isTool = true;
@@ -82,7 +94,7 @@ export function setName(client: Client, name: BinaryString): ErrorReply | null {
 }
 
 /** CLIENT SETINFO LIB-NAME | LIB-VER value, as in Redis 7.2. Libraries send it on each connection, whatever version the server reports. */
-function setLibrary(client: Client, [attribute = '', value = '']: readonly BinaryString[]): Reply {
+function setLibrary(client: Caller, [attribute = '', value = '']: readonly BinaryString[]): Reply {
   const name = upperCase(attribute);
   if (name !== 'LIB-NAME' && name !== 'LIB-VER')
     return new ErrorReply(`ERR Unrecognized option '${upToZero(attribute)}'`);
@@ -107,7 +119,7 @@ const BAD_MODE = new ErrorReply('ERR CLIENT PAUSE mode must be WRITE or ALL');
 
 /** CLIENT PAUSE milliseconds [WRITE | ALL] and CLIENT UNPAUSE, for the clients of this node. */
 function pause(
-  client: Client,
+  client: Caller,
   [time = '', mode = 'ALL', ...more]: readonly BinaryString[],
   subcommand: BinaryString,
 ): Reply {
@@ -120,7 +132,7 @@ function pause(
   return OK;
 }
 
-function unpause(client: Client): Reply {
+function unpause(client: Caller): Reply {
   client.server.pause.end();
   return OK;
 }
@@ -129,7 +141,7 @@ function unpause(client: Client): Reply {
 const NOT_IN_EXEC = new ErrorReply('ERR CLIENT REPLY OFF and SKIP are not allowed inside a transaction');
 
 /** CLIENT REPLY ON | OFF | SKIP: which requests are answered. */
-function setReplyMode(client: Client, [mode = '']: readonly BinaryString[]): Reply {
+function setReplyMode(client: Caller, [mode = '']: readonly BinaryString[]): Reply {
   const name = upperCase(mode);
   if (name === 'ON') {
     client.replyMode.turnOn();
@@ -146,7 +158,7 @@ const BAD_REASON = new ErrorReply('ERR CLIENT UNBLOCK reason should be TIMEOUT o
 
 /** CLIENT UNBLOCK id [TIMEOUT | ERROR]: ends a blocking command of another client of this node. 1 if that was blocked, otherwise 0. */
 function unblock(
-  { server }: Client,
+  { server }: Caller,
   [text = '', reason = 'TIMEOUT', ...more]: readonly BinaryString[],
   subcommand: BinaryString,
 ): Reply {

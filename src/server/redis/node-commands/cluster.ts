@@ -26,9 +26,11 @@ import {
 import type { SlotGroup } from '../cluster/masters.js';
 import { canServe, epochOf, masterFirst, nodeHash } from '../cluster/masters.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
-import type { Client } from '../context/server-context.js';
+import type { Uses, Viewer } from '../context/server-context.js';
 import { isRemote } from '../endpoint/identity.js';
 import { Topology } from '../shards/topology.js';
+
+type Caller = Viewer & Uses<'stale', 'notes'>;
 
 const INVALID_SLOT = new ErrorReply('ERR Invalid slot');
 const INVALID_SLOT_OR_LIMIT = new ErrorReply('ERR Invalid slot or number of keys');
@@ -42,7 +44,7 @@ const DISCOVERY: ReadonlySet<string> = new Set(['SLOTS', 'SHARDS', 'NODES']);
 /** Slots never migrate, so no client is sent here by ASK. */
 export const asking: NodeBehaviour = { inTransaction: true, run: immediately(() => OK) };
 
-export const clusterCommand: NodeBehaviour = {
+export const clusterCommand: NodeBehaviour<Caller> = {
   inTransaction: true,
   run: (client, [, subcommand = '', argument = '', limit = ''], answer) => {
     const name = upperCase(subcommand);
@@ -55,7 +57,7 @@ export const clusterCommand: NodeBehaviour = {
   },
 };
 
-function describe(client: Client, subcommand: string, argument: BinaryString): Reply {
+function describe(client: Caller, subcommand: string, argument: BinaryString): Reply {
   switch (subcommand) {
     case 'SLOTS':
       return describeSlots(client, groupsOf(client));
@@ -83,7 +85,7 @@ function describe(client: Client, subcommand: string, argument: BinaryString): R
   }
 }
 
-function groupsOf(client: Client): readonly SlotGroup[] {
+function groupsOf(client: Caller): readonly SlotGroup[] {
   const { engine, information } = client.server;
   const { shards } = engine;
   if (shards !== null && !isRemote(client)) return new Topology(client.server, shards).groups();
@@ -96,7 +98,7 @@ function groupsOf(client: Client): readonly SlotGroup[] {
 }
 
 /** A frame is held only until it is written, so a link has no more room than it uses. */
-function describeLinks(client: Client): Reply {
+function describeLinks(client: Caller): Reply {
   return client.server.information.links().map(
     ({ createdAtMs, direction, peer, unsentBytes }) =>
       new MapReply([
@@ -110,7 +112,7 @@ function describeLinks(client: Client): Reply {
   );
 }
 
-function countKeysInSlot(client: Client, slotText: BinaryString, answer: Answer): void {
+function countKeysInSlot(client: Caller, slotText: BinaryString, answer: Answer): void {
   const slot = parseInteger(slotText);
   if (slot === null) answer(NOT_AN_INTEGER);
   else if (slot < 0 || slot >= SLOT_COUNT) answer(INVALID_SLOT);
@@ -118,7 +120,7 @@ function countKeysInSlot(client: Client, slotText: BinaryString, answer: Answer)
 }
 
 function getKeysInSlot(
-  client: Client,
+  client: Caller,
   slotText: BinaryString,
   limitText: BinaryString,
   answer: Answer,
@@ -140,7 +142,7 @@ function getKeysInSlot(
  * Visits the keys with a single read; `SCAN` would need many. Redis answers these commands also while its cluster is down, so a node
  * that has all keys falls back on its own copy if it finds no majority.
  */
-function readSlot(client: Client, words: readonly BinaryString[], answer: Answer): void {
+function readSlot(client: Caller, words: readonly BinaryString[], answer: Answer): void {
   const command = singleCommand([COUNT_KEYS_IN_SLOT_READ, ...words]);
   const { engine } = client.server;
   const hasAllKeys = engine.shards === null;

@@ -8,12 +8,12 @@ import { upperCase } from '../../../base/resp/upper-case.js';
 import { checkArity } from '../../store/commands/arity.js';
 import { SYNTAX_ERROR } from '../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
-import type { CommandCatalog } from '../context/server-context.js';
+import type { CommandCatalog, UsesServer } from '../context/server-context.js';
 import { categoriesOf } from '../descriptions/command-categories.js';
 import { commandInfo, flagSet } from '../descriptions/command-info.js';
 import { documentedArguments } from '../descriptions/syntax-arguments.js';
 
-export const commandCommand: NodeBehaviour = {
+export const commandCommand: NodeBehaviour<UsesServer<'catalog'>> = {
   inTransaction: true,
   run: immediately((client, words) => describeCommands(client.server.catalog, words)),
 };

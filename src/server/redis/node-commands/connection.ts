@@ -3,14 +3,15 @@ import { OK, SimpleString } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { wrongArity } from '../../store/commands/arity.js';
 import { databaseNumberOf } from '../../store/commands/databases.js';
+import type { ClientData } from '../context/client-data.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
+import type { Uses } from '../context/server-context.js';
 import { isInSubscriberMode } from '../pubsub/subscriber-mode.js';
-import { endCopy } from './backup.js';
 
 const PONG = new SimpleString('PONG');
 
 /** PING [message]. */
-export const ping: NodeBehaviour = {
+export const ping: NodeBehaviour<Uses<'destroy' | 'protocol' | 'push', 'subscriptions'>> = {
   isIndependent: true,
   inTransaction: true,
   run: immediately((client, commandArguments) => {
@@ -28,7 +29,7 @@ export const echo: NodeBehaviour = {
 };
 
 /** SELECT index: one of 16 databases. */
-export const select: NodeBehaviour = {
+export const select: NodeBehaviour<Uses<'database'>> = {
   isIndependent: true,
   inTransaction: true,
   run: immediately((client, commandArguments) => {
@@ -40,7 +41,7 @@ export const select: NodeBehaviour = {
 };
 
 /** READONLY and READWRITE: whether this node may answer reads from its own state, without the leader. */
-export function setStale(isStale: boolean): NodeBehaviour {
+export function setStale(isStale: boolean): NodeBehaviour<Uses<'stale'>> {
   return {
     inTransaction: true,
     run: immediately((client) => {
@@ -54,7 +55,7 @@ export function setStale(isStale: boolean): NodeBehaviour {
  * UNWATCH: forgets the watched keys. Inside MULTI it has no effect, as in Redis: EXEC has already checked
  * them.
  */
-export const unwatch: NodeBehaviour = {
+export const unwatch: NodeBehaviour<Uses<'interpreter'>> = {
   inTransaction: true,
   run: immediately((client) => {
     client.interpreter.discardTransaction();
@@ -62,18 +63,16 @@ export const unwatch: NodeBehaviour = {
   }),
 };
 
+type ResetCaller = ClientData & Uses<'authenticated' | 'interpreter' | 'stopFollowing', 'configuration'>;
+
 const RESET = new SimpleString('RESET');
 
 /** RESET: returns the connection to its initial state. */
-export const reset: NodeBehaviour = {
+export const reset: NodeBehaviour<ResetCaller> = {
   beforeAuthentication: true,
   run: immediately((client) => {
     client.interpreter.discardTransaction();
-    client.feeds.stop();
-    client.cache.stop();
-    client.server.subscriptions.removeAll(client);
-    client.server.monitors.clients.delete(client);
-    endCopy(client);
+    client.stopFollowing();
     client.replyMode.turnOn();
     client.database = 0;
     client.name = '';
@@ -88,7 +87,7 @@ export const reset: NodeBehaviour = {
 };
 
 /** QUIT: answers OK and ends the connection. */
-export const quit: NodeBehaviour = {
+export const quit: NodeBehaviour<Uses<'closeWhenAnswered'>> = {
   isIndependent: true,
   beforeAuthentication: true,
   run: immediately((client) => {

@@ -7,8 +7,9 @@ import { OK } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { SYNTAX_ERROR } from '../../store/errors.js';
 import type { NodeBehaviour } from '../context/node-command.js';
+import type { Uses } from '../context/server-context.js';
 
-export const drain: NodeBehaviour = {
+export const drain: NodeBehaviour<Uses<'isTool', 'drains'>> = {
   run: (client, [, scope, excess], answer) => {
     const { drains } = client.server;
     if (excess !== undefined || (scope !== undefined && upperCase(scope) !== 'ENDPOINT')) {

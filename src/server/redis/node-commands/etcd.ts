@@ -5,8 +5,9 @@ import { upperCase } from '../../../base/resp/upper-case.js';
 import { ETCD_FIELDS } from '../../../contracts/report/etcd-report.js';
 import { writeFields } from '../../../contracts/report/fields.js';
 import type { NodeBehaviour } from '../context/node-command.js';
+import type { Uses } from '../context/server-context.js';
 import { answerAboutMembers, leaderReply, MEMBER_HELP } from './members.js';
-import { processReport } from './process-report.js';
+import { processReport, type Reporter } from './process-report.js';
 
 const HELP: readonly string[] = [
   'ETCD STATUS: the state of this gateway, and of every member of etcd.',
@@ -22,7 +23,7 @@ const NO_ETCD = new ErrorReply(
   'NOTSUPPORTED this cluster keeps its data itself, not in etcd. See RAFT HELP or PAXOS HELP',
 );
 
-export const etcd: NodeBehaviour = {
+export const etcd: NodeBehaviour<Reporter & Uses<'feeds'>> = {
   run: (client, [, subcommand = '', ...rest], answer) => {
     const { engine } = client.server;
     if (engine.kind !== 'etcd') {

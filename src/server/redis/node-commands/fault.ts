@@ -12,9 +12,11 @@ import { describeNodeFault } from '../../../contracts/faults/node-fault.js';
 import type { SavedFault } from '../../../contracts/faults/saved-fault.js';
 import { SYNTAX_ERROR } from '../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
-import type { ServerContext } from '../context/server-context.js';
+import type { ServerContext, UsesServer } from '../context/server-context.js';
 import { linkRuleOf, splitDuration } from './fault-arguments.js';
 import { isolationOf, type Link, linkFaultOf, OWN_FAULTS, slotEndOf } from './fault-description.js';
+
+type Server = Pick<ServerContext, 'configuration' | 'faults' | 'information'>;
 
 const HELP: readonly string[] = [
   'FAULT ISOLATE [FOR milliseconds]: drop every message to and from the peers of this node.',
@@ -44,7 +46,7 @@ const DIRECTIONS: ReadonlyMap<string, readonly LinkDirection[]> = new Map([
 ]);
 const ALL_PEERS_NAME = '*';
 
-export const fault: NodeBehaviour = {
+export const fault: NodeBehaviour<UsesServer<keyof Server | 'engine' | 'scheduler' | 'statistics'>> = {
   run: immediately(({ server }, [, subcommand = '', ...words]) => {
     const name = upperCase(subcommand);
     if (OF_OWN_DATA.has(name) && server.engine.memory === null) return NO_OWN_DATA;
@@ -76,7 +78,7 @@ const NO_OWN_DATA = new ErrorReply(
   'NOTSUPPORTED this node is a gateway to etcd, which has its own links, disks and clocks. Pause the node instead',
 );
 
-function isolate(server: ServerContext, words: readonly BinaryString[]): Reply {
+function isolate(server: Server, words: readonly BinaryString[]): Reply {
   const timed = splitDuration(words);
   if (timed instanceof ErrorReply) return timed;
   if (timed.words.length > 0) return SYNTAX_ERROR;
@@ -85,7 +87,7 @@ function isolate(server: ServerContext, words: readonly BinaryString[]): Reply {
 }
 
 function changeLink(
-  { configuration, faults, information }: ServerContext,
+  { configuration, faults, information }: Server,
   [name = '', directions = '', ...words]: readonly BinaryString[],
 ): Reply {
   const peers = information.peers().map(({ id }) => id);
@@ -113,7 +115,7 @@ function changeLink(
 
 /** Its disk, its clock or its clients. */
 function disturbNode(
-  { configuration, faults }: ServerContext,
+  { configuration, faults }: Server,
   subcommand: BinaryString,
   words: readonly BinaryString[],
 ): Reply {
@@ -126,7 +128,7 @@ function disturbNode(
   return begun instanceof ErrorReply ? begun : change(() => faults.begin([begun], timed.forMs));
 }
 
-function heal({ faults }: ServerContext, [id, ...more]: readonly BinaryString[]): Reply {
+function heal({ faults }: Server, [id, ...more]: readonly BinaryString[]): Reply {
   if (more.length > 0) return SYNTAX_ERROR;
   if (id === undefined) return change(() => faults.end(() => true));
   const ids = faults.inForce.map((fault) => fault.id);

@@ -9,10 +9,18 @@ import { concernsShard } from '../../../contracts/trace/events.js';
 import { parseWatchRequest } from '../../replica/contract/watch-request.js';
 import { NOT_AN_INTEGER } from '../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
-import type { Client } from '../context/server-context.js';
-import { selectedShard } from '../shards/shard-scope.js';
+import type { Uses } from '../context/server-context.js';
+import { type ScopedClient, selectedShard } from '../shards/shard-scope.js';
 import { followCommands } from './monitor.js';
 import { applicationClients, clientsReply } from './trace-clients.js';
+
+type EventsCaller = ScopedClient & Uses<'feeds', 'events'>;
+type TraceCaller = ScopedClient &
+  Uses<
+    'feeds' | 'output',
+    'clients' | 'followers' | 'messages' | 'scheduler' | 'steps' | 'subscriptions' | 'usage'
+  >;
+type ChangesCaller = Uses<'database' | 'feeds' | 'output' | 'push' | 'shardScope', 'watchers'>;
 
 const DEFAULT_COUNT = 100;
 
@@ -20,7 +28,7 @@ const DEFAULT_COUNT = 100;
  * EVENTS [COUNT n [NOCOMMITS]] | FOLLOW: the recent events of this node, or all events from now on, as JSON. After `SHARD SELECT id`,
  * those of other groups are left out, whether or not the node has a replica of the shard yet.
  */
-export const events: NodeBehaviour = {
+export const events: NodeBehaviour<EventsCaller> = {
   // So that nothing but events follows the OK.
   run: immediately((client, [, subcommand, count = '', option]) => {
     if (subcommand === undefined) return recent(client, DEFAULT_COUNT, true);
@@ -37,7 +45,7 @@ export const events: NodeBehaviour = {
 };
 
 /** Without `withSamples`, advances of the commit index are left out. */
-function recent(client: Client, count: number, withSamples: boolean): Reply {
+function recent(client: EventsCaller, count: number, withSamples: boolean): Reply {
   return client.server.events
     .recent(count, withSamples, selectedShard(client))
     .map((event) => toBinary(JSON.stringify(event)));
@@ -47,7 +55,7 @@ function recent(client: Client, count: number, withSamples: boolean): Reply {
  * TRACE FOLLOW | MESSAGES: the steps that commands cause on this node from now on, or the messages it sends to peers, as JSON.
  * TRACE USAGE: how applications use this node.
  */
-export const trace: NodeBehaviour = {
+export const trace: NodeBehaviour<TraceCaller> = {
   // So that nothing but steps follows the OK.
   run: immediately((client, [, subcommand = '', ...rest]) => {
     const { feeds, server } = client;
@@ -61,7 +69,7 @@ export const trace: NodeBehaviour = {
   }),
 };
 
-function usageReply({ server }: Client): Reply {
+function usageReply({ server }: TraceCaller): Reply {
   const { information, usage } = server;
   const nowMs = server.scheduler.nowMs();
   return writeFields(USAGE_FIELDS, {
@@ -80,7 +88,7 @@ const NO_ORDER = new ErrorReply(
 const ALREADY = new ErrorReply('ERR this connection already follows changes; use another one, or RESET');
 
 /** CHANGES FOLLOW: pushes the changes of a key or a prefix until the connection ends or is reset. */
-export const changes: NodeBehaviour = {
+export const changes: NodeBehaviour<ChangesCaller> = {
   run: (client, commandArguments, answer) => {
     const { feeds, server } = client;
     const request = parseWatchRequest(client.database, commandArguments);

@@ -9,17 +9,19 @@ import { parseInteger } from '../../store/commands/integers.js';
 import { upToZero } from '../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import { reportedVersion } from '../context/reported-version.js';
-import type { Client } from '../context/server-context.js';
+import type { Uses, Viewer } from '../context/server-context.js';
 import { isMaster, modeOf } from '../endpoint/identity.js';
 import { checkPassword } from './auth.js';
 import { checkName, setName } from './client.js';
+
+type Caller = Viewer & Uses<'authenticated' | 'id' | 'interceptor' | 'markAsProbe' | 'name' | 'protocol'>;
 
 const UNSUPPORTED = new ErrorReply('NOPROTO unsupported protocol version');
 const NEEDS_AUTHENTICATION = new ErrorReply(
   'NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> option can be used to authenticate the client and select the RESP protocol version at the same time',
 );
 
-export const hello: NodeBehaviour = {
+export const hello: NodeBehaviour<Caller> = {
   beforeAuthentication: true,
   inTransaction: true,
   run: immediately((client, commandArguments) => {
@@ -37,7 +39,7 @@ export const hello: NodeBehaviour = {
 };
 
 /** No option takes effect unless all are valid, and the client is authenticated. */
-function takeOptions(client: Client, options: readonly BinaryString[]): ErrorReply | null {
+function takeOptions(client: Caller, options: readonly BinaryString[]): ErrorReply | null {
   let login: readonly [user: BinaryString, password: BinaryString] | null = null;
   const names: BinaryString[] = [];
   for (let at = 0; at < options.length; ) {
@@ -60,7 +62,7 @@ function takeOptions(client: Client, options: readonly BinaryString[]): ErrorRep
   return null;
 }
 
-function describe(client: Client): Reply {
+function describe(client: Caller): Reply {
   return new MapReply([
     ['server', 'redis'],
     ['version', reportedVersion(client.server.engine, client.server.information.clusterVersion())],

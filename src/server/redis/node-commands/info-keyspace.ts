@@ -3,10 +3,11 @@
 import { singleCommand } from '../../store/command.js';
 import { KEYSPACE_READ } from '../../store/commands/internal-reads.js';
 import { DATABASE_COUNT } from '../../store/keyspace/keyspace.js';
-import { catchUp, type Group } from '../context/catch-up.js';
-import type { Client } from '../context/server-context.js';
-import { coveredShards } from '../shards/shard-scope.js';
+import { catchUp, type Group, type WritingClient } from '../context/catch-up.js';
+import { coveredShards, type ScopedClient } from '../shards/shard-scope.js';
 import { Topology } from '../shards/topology.js';
+
+type Caller = ScopedClient & WritingClient;
 
 type KeyspaceField = readonly [database: string, figures: string];
 
@@ -24,13 +25,13 @@ interface Figures {
  * answers in time; otherwise they show what one replica has applied. A Paxos node counts the keys of its own
  * acceptor.
  */
-export function keyspaceFields(client: Client, done: (fields: readonly KeyspaceField[]) => void): void {
+export function keyspaceFields(client: Caller, done: (fields: readonly KeyspaceField[]) => void): void {
   countKeys(client, groupsOf(client), (totals) => done(totals.flatMap(fieldsOf)));
 }
 
 /** The figures of each database, summed over the groups. */
 export function countKeys(
-  client: Client,
+  client: WritingClient,
   groups: readonly Group[],
   done: (totals: readonly Figures[]) => void,
 ): void {
@@ -61,7 +62,7 @@ export function countKeys(
 }
 
 /** Leaves out the shards that no node can count. */
-function groupsOf(client: Client): readonly Group[] {
+function groupsOf(client: Caller): readonly Group[] {
   const { server } = client;
   const { shards } = server.engine;
   if (shards === null) return [server.engine];

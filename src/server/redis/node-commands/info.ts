@@ -10,14 +10,22 @@ import { infoFields } from '../../../contracts/report/fields.js';
 import { PAXOS_FIELDS, roundsPerOperation } from '../../../contracts/report/paxos-report.js';
 import { RAFT_FIELDS } from '../../../contracts/report/raft-report.js';
 import { clusterHash, connectedMembers } from '../cluster/masters.js';
+import type { WritingClient } from '../context/catch-up.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import { reportedVersion } from '../context/reported-version.js';
-import type { Viewer } from '../context/server-context.js';
+import type { Uses, UsesServer, Viewer } from '../context/server-context.js';
 import { isMaster, isSoleMaster, isStandalone, modeOf, portOf } from '../endpoint/identity.js';
+import type { ScopedClient } from '../shards/shard-scope.js';
 import { countWatched } from './client-list.js';
 import { keyspaceFields } from './info-keyspace.js';
 import { memoryFields } from './memory.js';
+import type { Reporter } from './process-report.js';
 import { wallMicroseconds } from './time.js';
+
+type Counters = UsesServer<'commandStatistics' | 'lookups' | 'memory' | 'statistics'>;
+type Connections = UsesServer<'clients' | 'connectionCount' | 'subscriptions' | 'tracking'>;
+/** What the sections use, apart from the one about keys. */
+export type InfoViewer = Viewer & Reporter & Counters & Connections & Uses<'interceptor'>;
 
 const EVERYTHING = ['all', 'everything'];
 /** As in Redis, it is long and shown only on request. */
@@ -27,10 +35,10 @@ type Field = readonly [name: string, value: string | number];
 
 interface Section {
   readonly title: string;
-  fields(client: Viewer): readonly Field[];
+  fields(client: InfoViewer): readonly Field[];
 }
 
-export const info: NodeBehaviour = {
+export const info: NodeBehaviour<InfoViewer & ScopedClient & WritingClient> = {
   inTransaction: true,
   run: (client, words, answer) => {
     const isWanted = sectionFilter(words);
@@ -45,7 +53,10 @@ export const info: NodeBehaviour = {
 };
 
 /** A script cannot wait until the keys are counted. Undefined if it asks for that section by name. */
-export function infoWithoutKeys(viewer: Viewer, words: readonly BinaryString[]): VerbatimReply | undefined {
+export function infoWithoutKeys(
+  viewer: InfoViewer,
+  words: readonly BinaryString[],
+): VerbatimReply | undefined {
   if (words.some((word) => word.toLowerCase() === 'keyspace')) return undefined;
   return new VerbatimReply(renderSections(viewer, sectionFilter(words)).join('\r\n'));
 }
@@ -58,7 +69,7 @@ function sectionFilter([, ...names]: readonly BinaryString[]): (title: string) =
     (title !== COMMANDS_TITLE && (wanted.size === 0 || wanted.has('default')));
 }
 
-function renderSections(viewer: Viewer, isWanted: (title: string) => boolean): readonly string[] {
+function renderSections(viewer: InfoViewer, isWanted: (title: string) => boolean): readonly string[] {
   return [...SECTIONS, engineSection(viewer)]
     .filter(({ title }) => isWanted(title))
     .map(({ fields, title }) => renderFields(title, fields(viewer)));
@@ -89,7 +100,7 @@ const SECTIONS: readonly Section[] = [
   { title: 'Cluster', fields: (client) => [['cluster_enabled', isStandalone(client) ? 0 : 1]] },
 ];
 
-function engineSection({ server }: Viewer): Section {
+function engineSection({ server }: InfoViewer): Section {
   const status = server.engine.status();
   switch (status.engine) {
     case 'raft':
@@ -111,7 +122,7 @@ function renderFields(title: string, fields: readonly Field[]): string {
   return `# ${title}\r\n${fields.map(([name, value]) => `${name}:${value}\r\n`).join('')}`;
 }
 
-function serverFields(client: Viewer): readonly Field[] {
+function serverFields(client: InfoViewer): readonly Field[] {
   const { server } = client;
   const { information } = server;
   const uptimeSeconds = Math.floor((server.scheduler.nowMs() - information.startedMs) / 1000);
@@ -135,7 +146,7 @@ function serverFields(client: Viewer): readonly Field[] {
   ];
 }
 
-function clientFields(asking: Viewer): readonly Field[] {
+function clientFields(asking: InfoViewer): readonly Field[] {
   const { server } = asking;
   const peers = isStandalone(asking) ? [] : server.information.peers();
   const clients = [...server.clients()];
@@ -159,7 +170,7 @@ function clientFields(asking: Viewer): readonly Field[] {
 }
 
 /** ioredis waits for `loading_eta_seconds` before it asks again. */
-function loadingFields(client: Viewer): readonly Field[] {
+function loadingFields(client: InfoViewer): readonly Field[] {
   const loading = client.interceptor?.failures.loading ?? null;
   if (loading === null) return [['loading', 0]];
   const { sinceMs, untilMs } = loading;
@@ -172,7 +183,7 @@ function loadingFields(client: Viewer): readonly Field[] {
   ];
 }
 
-function statisticsFields({ server }: Viewer): readonly Field[] {
+function statisticsFields({ server }: InfoViewer): readonly Field[] {
   const { statistics, subscriptions } = server;
   return [
     ['total_connections_received', statistics.connectionsReceived],
@@ -205,7 +216,7 @@ const SOLE_MASTER: readonly Field[] = [
 ];
 
 /** Those of a Redis that has never had a replica. The ID stays the same for the life of the cluster, whichever node answers. */
-function standaloneReplicationFields(client: Viewer): readonly Field[] {
+function standaloneReplicationFields(client: InfoViewer): readonly Field[] {
   return [
     ...SOLE_MASTER,
     ['master_failover_state', 'no-failover'],
@@ -221,7 +232,7 @@ function standaloneReplicationFields(client: Viewer): readonly Field[] {
 }
 
 /** After an injected failover. The new master has the same address. */
-function formerMasterFields(client: Viewer): readonly Field[] {
+function formerMasterFields(client: InfoViewer): readonly Field[] {
   return [
     ['role', 'slave'],
     ['master_host', client.server.information.address.host],
@@ -236,7 +247,7 @@ function formerMasterFields(client: Viewer): readonly Field[] {
   ];
 }
 
-function replicationFields(client: Viewer): readonly Field[] {
+function replicationFields(client: InfoViewer): readonly Field[] {
   if (client.interceptor?.failures.isOnReplica) return formerMasterFields(client);
   if (isStandalone(client)) return standaloneReplicationFields(client);
   const { engine, information } = client.server;
@@ -266,7 +277,7 @@ function replicationFields(client: Viewer): readonly Field[] {
  * Counted since the node started, like `fsyncs`: subtract two readings to get the cost of replication between
  * them.
  */
-function peerFields({ server }: Viewer): readonly Field[] {
+function peerFields({ server }: InfoViewer): readonly Field[] {
   const { peers, traffic } = server.information;
   return [
     ['peers_connected', peers().filter((peer) => peer.connected).length],
@@ -278,7 +289,7 @@ function peerFields({ server }: Viewer): readonly Field[] {
   ];
 }
 
-function processorFields({ server }: Viewer): readonly Field[] {
+function processorFields({ server }: InfoViewer): readonly Field[] {
   const { user, system } = server.system.processorMicroseconds();
   return [
     ['used_cpu_sys', (system / 1_000_000).toFixed(6)],

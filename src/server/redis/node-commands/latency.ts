@@ -12,6 +12,7 @@ import { subcommandSyntaxError } from '../../store/commands/arity.js';
 import { parseInteger } from '../../store/commands/integers.js';
 import { upToZero } from '../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
+import type { UsesServer } from '../context/server-context.js';
 
 const ADVICE =
   'Latency is not monitored here. SLOWLOG GET lists slow commands, and "conclave trace -- COMMAND" shows where one spends its time.\n';
@@ -45,7 +46,7 @@ const BAD_COUNT = new ErrorReply('ERR count should be greater than or equal to -
 const DEFAULT_COUNT = 10;
 
 /** SLOWLOG GET | LEN | RESET. The time of a command is how long its client waited, so it includes replication. */
-export const slowlog: NodeBehaviour = {
+export const slowlog: NodeBehaviour<UsesServer<'slowLog'>> = {
   inTransaction: true,
   run: immediately(({ server: { slowLog } }, [, subcommand = '', text, ...more]) => {
     if (upperCase(subcommand) === 'LEN') return slowLog.length;

@@ -3,8 +3,11 @@ import { OK } from '../../../base/resp/reply.js';
 import { runLockCommand } from '../../replica/services/dispatch.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import { NO_REPLY } from '../context/request.js';
+import type { Uses } from '../context/server-context.js';
 
-export const lock: NodeBehaviour = {
+type Caller = Uses<'awaited' | 'blocked' | 'generation' | 'hasLeft' | 'isProbe', 'engine'>;
+
+export const lock: NodeBehaviour<Caller> = {
   run: (client, commandArguments, answer) => {
     let hasLeft = false;
     const end = runLockCommand(
@@ -27,7 +30,7 @@ export const lock: NodeBehaviour = {
   },
 };
 
-export const fence: NodeBehaviour = {
+export const fence: NodeBehaviour<Caller & Uses<'isExecuting'>> = {
   inTransaction: true,
   run: (client, commandArguments, answer) => {
     // A transaction that gets this far has passed its fences.

@@ -1,8 +1,11 @@
 /** The memory of this node: the section `# Memory` of INFO, and MEMORY STATS. Figures that only Redis's allocator has are left out. */
 import { DoubleReply, MapReply, type Reply } from '../../../base/resp/reply.js';
+import type { WritingClient } from '../context/catch-up.js';
 import type { NodeBehaviour } from '../context/node-command.js';
-import type { ServerContext, Viewer } from '../context/server-context.js';
+import type { UsesServer } from '../context/server-context.js';
 import { countKeys } from './info-keyspace.js';
+
+type Caller = UsesServer<'configuration' | 'engine' | 'information' | 'memory' | 'system'>;
 
 const KIBIBYTE = 1024;
 
@@ -16,14 +19,14 @@ interface MemoryUse {
   readonly dataset: number;
 }
 
-function measure({ engine, system }: ServerContext): MemoryUse {
+function measure({ engine, system }: Caller['server']): MemoryUse {
   const { peakResident, total, used } = system.memory();
   // Buffers that were never written to are not resident.
   const peak = Math.max(used, peakResident);
   return { used, resident: system.residentBytes(), peak, total, dataset: engine.memory?.dataBytes ?? 0 };
 }
 
-export function memoryFields({ server }: Viewer): readonly (readonly [string, string | number])[] {
+export function memoryFields({ server }: Caller): readonly (readonly [string, string | number])[] {
   const { dataset, peak, resident, total, used } = measure(server);
   const dataBytesMax = server.engine.memory?.dataBytesMax ?? 0;
   return [
@@ -58,7 +61,7 @@ function mebibytes(bytes: number): string {
 }
 
 /** With shards, it counts the keys of all replicas on this node, since those are what takes its memory. */
-export const memoryStatistics: NodeBehaviour = {
+export const memoryStatistics: NodeBehaviour<Caller & WritingClient> = {
   inTransaction: true,
   run: (client, _words, answer) => {
     const { server } = client;
@@ -74,7 +77,7 @@ export const memoryStatistics: NodeBehaviour = {
   },
 };
 
-function statistics(server: ServerContext, keyCount: number): Reply {
+function statistics(server: Caller['server'], keyCount: number): Reply {
   const { dataset, peak, resident, used } = measure(server);
   return new MapReply([
     ['peak.allocated', peak],

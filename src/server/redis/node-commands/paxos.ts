@@ -9,8 +9,9 @@ import type { Acceptance } from '../../../protocols/paxos/register.js';
 import type { InspectedAcceptor } from '../../replica/contract/engine.js';
 import { shownContent } from '../../store/single-key.js';
 import type { NodeBehaviour } from '../context/node-command.js';
+import type { Uses } from '../context/server-context.js';
 import { answerAboutMembers, MEMBER_HELP } from './members.js';
-import { presentStatus } from './process-report.js';
+import { presentStatus, type Reporter } from './process-report.js';
 
 const HELP: readonly string[] = [
   'PAXOS STATUS: the state of this node: its ballots, its acceptor, and its rounds since it started.',
@@ -25,7 +26,7 @@ const NO_PAXOS = {
   etcd: new ErrorReply('NOTSUPPORTED this cluster keeps its data in etcd, which runs Raft. See ETCD HELP'),
 };
 
-export const paxos: NodeBehaviour = {
+export const paxos: NodeBehaviour<Reporter & Uses<'database'>> = {
   run: (client, [, subcommand = '', ...rest], answer) => {
     const [key = ''] = rest;
     const { engine } = client.server;

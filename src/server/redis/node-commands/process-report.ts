@@ -7,10 +7,15 @@ import { PAXOS_FIELDS } from '../../../contracts/report/paxos-report.js';
 import type { ProcessReport } from '../../../contracts/report/process-report.js';
 import { RAFT_FIELDS } from '../../../contracts/report/raft-report.js';
 import { NUMBERS_PER_MILLISECOND } from '../../../contracts/versions/write-ids.js';
-import type { Client } from '../context/server-context.js';
+import type { UsesServer } from '../context/server-context.js';
+
+/** What the status of a node is made from. */
+export type Reporter = UsesServer<
+  'configuration' | 'engine' | 'faults' | 'information' | 'scheduler' | 'system'
+>;
 
 /** The reply to STATUS, without a digest, and with what a gateway has last heard of etcd. */
-export function presentStatus(client: Pick<Client, 'server'>): Reply {
+export function presentStatus(client: Reporter): Reply {
   const { engine } = client.server;
   const own = processReport(client);
   if (engine.kind === 'raft') return writeFields(RAFT_FIELDS, { ...engine.status(), ...own, digest: null });
@@ -19,7 +24,7 @@ export function presentStatus(client: Pick<Client, 'server'>): Reply {
 }
 
 /** It is the same for every engine. */
-export function processReport({ server }: Pick<Client, 'server'>): ProcessReport {
+export function processReport({ server }: Reporter): ProcessReport {
   const { configuration, information, faults } = server;
   const { address } = information;
   const { receipts } = server.engine;

@@ -15,10 +15,9 @@ import { EntryKind, type LogEntry } from '../../../protocols/consensus/types.js'
 import type { Answer, RaftNodeEngine } from '../../replica/contract/engine.js';
 import { commandBeginning, commandTime } from '../../store/codec/command-codec.js';
 import type { NodeBehaviour } from '../context/node-command.js';
-import type { Client } from '../context/server-context.js';
-import { scopedEngine } from '../shards/shard-scope.js';
+import { type ScopedClient, scopedEngine } from '../shards/shard-scope.js';
 import { answerAboutMembers, leaderReply, MEMBER_HELP } from './members.js';
-import { processReport } from './process-report.js';
+import { processReport, type Reporter } from './process-report.js';
 
 const LOG_COUNT = 10;
 const LOG_COUNT_MAX = 10_000;
@@ -42,7 +41,7 @@ const NO_RAFT = {
   etcd: new ErrorReply('NOTSUPPORTED this cluster keeps its data in etcd, which has the log. See ETCD HELP'),
 };
 
-export const raft: NodeBehaviour = {
+export const raft: NodeBehaviour<Reporter & ScopedClient> = {
   run: (client, [, subcommand = '', ...rest], answer) => {
     const [first, second] = rest;
     // The members are those of the cluster in any scope: only the ring changes the replicas of a shard.
@@ -72,7 +71,7 @@ export const raft: NodeBehaviour = {
 };
 
 function status(
-  client: Client,
+  client: Reporter & ScopedClient,
   engine: RaftNodeEngine,
   option: BinaryString | undefined,
   answer: Answer,

@@ -10,12 +10,14 @@ import type { RaftStatus } from '../../../contracts/report/raft-report.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import { connectedMembers } from '../cluster/masters.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
-import type { Client } from '../context/server-context.js';
+import type { Uses, Viewer } from '../context/server-context.js';
 import { isMaster, isSoleMaster, portOf } from '../endpoint/identity.js';
 
-export const role: NodeBehaviour = { inTransaction: true, run: immediately(roleOf) };
+type Caller = Viewer & Uses<'id' | 'interceptor'>;
 
-function roleOf(client: Client): Reply {
+export const role: NodeBehaviour<Caller> = { inTransaction: true, run: immediately(roleOf) };
+
+function roleOf(client: Caller): Reply {
   const { engine, information } = client.server;
   // The new master has the same address.
   if (client.interceptor?.failures.isOnReplica)

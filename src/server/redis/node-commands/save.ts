@@ -5,6 +5,7 @@ import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/re
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { SYNTAX_ERROR } from '../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
+import type { UsesServer } from '../context/server-context.js';
 
 const NOTHING_TO_SAVE = new ErrorReply(
   'NOTSUPPORTED SAVE is not needed: every acknowledged write is already on the disks of a majority',
@@ -18,7 +19,7 @@ const NOT_STOPPED_BY_CLIENTS = new ErrorReply(
 const NO_SHUTDOWN = new ErrorReply('ERR No shutdown in progress.');
 const SHUTDOWN_OPTIONS: ReadonlySet<string> = new Set(['NOSAVE', 'SAVE', 'NOW', 'FORCE', 'ABORT']);
 
-export const save: NodeBehaviour = {
+export const save: NodeBehaviour<UsesServer<'configuration'>> = {
   run: immediately(({ server: { configuration } }) =>
     configuration.skipsSync || configuration.sync === false ? NOT_SYNCED : NOTHING_TO_SAVE,
   ),

@@ -9,12 +9,15 @@ import { votersOf } from '../../../protocols/consensus/quorum.js';
 import type { Shard } from '../../replica/contract/engine.js';
 import { epochOf } from '../cluster/masters.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
-import type { Client } from '../context/server-context.js';
+import type { Uses, Viewer } from '../context/server-context.js';
+import type { ScopedClient } from '../shards/shard-scope.js';
 import { NO_AUTHENTICATION } from './auth.js';
+
+type Caller = Viewer & ScopedClient & Uses<'authenticated' | 'defaultShardScope'>;
 
 type ListedShard = Pick<Shard, 'id' | 'leader' | 'term' | 'replicas'>;
 
-export const shardCommand: NodeBehaviour = {
+export const shardCommand: NodeBehaviour<Caller> = {
   beforeAuthentication: true,
   run: immediately((client, [, given = '', scope = '']) => {
     const subcommand = upperCase(given);
@@ -26,7 +29,7 @@ export const shardCommand: NodeBehaviour = {
   }),
 };
 
-function select(client: Client, argument: BinaryString): Reply {
+function select(client: Caller, argument: BinaryString): Reply {
   const count = client.server.engine.shards?.all.length ?? 1;
   const word = upperCase(argument);
   if (word === 'ALL' || word === 'LED') client.shardScope = word;
@@ -35,7 +38,7 @@ function select(client: Client, argument: BinaryString): Reply {
   return OK;
 }
 
-function list(client: Client): Reply {
+function list(client: Caller): Reply {
   const shards: readonly ListedShard[] = client.server.engine.shards?.all ?? [soleShard(client)];
   return shards.map(
     ({ id, leader, replicas, term }) =>
@@ -49,7 +52,7 @@ function list(client: Client): Reply {
   );
 }
 
-function soleShard(client: Client): ListedShard {
+function soleShard(client: Caller): ListedShard {
   const { engine } = client.server;
   return {
     id: 0,

@@ -6,6 +6,7 @@ import type { DataMemory } from '../../replica/contract/engine.js';
 import { type SingleCommand, singleCommand } from '../../store/command.js';
 import { RewindCommand } from '../../store/rewind/names.js';
 import type { NodeBehaviour } from '../context/node-command.js';
+import type { UsesServer } from '../context/server-context.js';
 
 /** If the tool is killed, the clients of this node can write again after this time. */
 const HOLD_MS = 2000;
@@ -13,7 +14,7 @@ const HOLD_MS = 2000;
 const NO_PAST = new ErrorReply('NOTSUPPORTED only Raft without shards keeps a history');
 const TOO_MUCH = new ErrorReply("OOM after the rewind, the keys would take more than 'maxmemory'");
 
-export const stage: NodeBehaviour = {
+export const stage: NodeBehaviour<UsesServer<'engine' | 'pause' | 'sightings'>> = {
   run: ({ server: { engine, pause, sightings } }, words, answer) => {
     if (upperCase(words[1] ?? '') === 'HOLD') {
       pause.holdWrites(words[2] === 'ON' ? HOLD_MS : 0);

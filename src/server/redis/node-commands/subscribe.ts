@@ -11,14 +11,18 @@ import type { SubscriberCounts, SubscriptionKind } from '../../replica/contract/
 import { subcommandSyntaxError } from '../../store/commands/arity.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import { NO_REPLY } from '../context/request.js';
-import type { Client } from '../context/server-context.js';
+import type { Uses, UsesServer, Viewer } from '../context/server-context.js';
 import { isMaster } from '../endpoint/identity.js';
 import { isSentinelName } from '../pubsub/sentinel-clients.js';
+import type { Receiver } from '../pubsub/subscriptions.js';
+
+type Waiter = Uses<'blocked' | 'inputEnded' | 'isClosed' | 'isClosing' | 'isExecuting', 'scheduler'>;
+type Caller = Viewer & Waiter & Receiver & UsesServer<'notifications' | 'sentinelClients' | 'subscriptions'>;
 
 const RETRY_MS = 50;
 const SHARDED_IN_TRANSACTION = new ErrorReply("ERR SSUBSCRIBE isn't allowed for a DENY BLOCKING client");
 
-export function subscribe(kind: SubscriptionKind): NodeBehaviour {
+export function subscribe(kind: SubscriptionKind): NodeBehaviour<Caller> {
   return {
     inTransaction: true,
     run: (client, [command = '', ...names], answer) => {
@@ -52,7 +56,7 @@ export function subscribe(kind: SubscriptionKind): NodeBehaviour {
  * Waits for a majority for as long as the client does. Libraries subscribe again after reconnecting, and expect no
  * error there: they would crash, or stay without messages for good.
  */
-function catchUpPatiently(client: Client, done: (failure: ErrorReply | null) => void): void {
+function catchUpPatiently(client: Caller, done: (failure: ErrorReply | null) => void): void {
   let isWaiting = !client.inputEnded;
   client.blocked = () => {
     isWaiting = false;
@@ -70,7 +74,7 @@ function catchUpPatiently(client: Client, done: (failure: ErrorReply | null) => 
 }
 
 /** Succeeds also if the node cannot catch up. */
-export function unsubscribe(kind: SubscriptionKind): NodeBehaviour {
+export function unsubscribe(kind: SubscriptionKind): NodeBehaviour<Caller> {
   return {
     inTransaction: true,
     run: (client, [command = '', ...given], answer) => {
@@ -94,7 +98,7 @@ export function unsubscribe(kind: SubscriptionKind): NodeBehaviour {
 }
 
 /** Sends the confirmations, and returns the reply. In a transaction, they become part of the reply to EXEC. */
-function confirm(client: Client, confirmations: readonly Reply[]): Reply {
+function confirm(client: Caller, confirmations: readonly Reply[]): Reply {
   if (client.isExecuting) return confirmations;
   for (const each of confirmations) client.push(each);
   return NO_REPLY;
@@ -102,7 +106,7 @@ function confirm(client: Client, confirmations: readonly Reply[]): Reply {
 
 /** As in Redis, channels and patterns are counted together, and sharded channels separately. */
 function confirmation(
-  client: Client,
+  client: Caller,
   command: string,
   kind: SubscriptionKind,
   name: BinaryString | null,
@@ -113,7 +117,7 @@ function confirmation(
 }
 
 /** PUBSUB. As in Redis Cluster, it counts the subscribers of this node only. */
-export const pubsub: NodeBehaviour = {
+export const pubsub: NodeBehaviour<UsesServer<'subscriptions'>> = {
   inTransaction: true,
   run: immediately(({ server }, words) => describeSubscribers(server.subscriptions.counts, words)),
 };

@@ -2,7 +2,7 @@
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { CLIENTS_FIELDS, type ClientReport } from '../../../contracts/report/client-report.js';
 import { writeFields } from '../../../contracts/report/fields.js';
-import type { Client, ServerContext } from '../context/server-context.js';
+import type { Client, ServerContext, UsesServer } from '../context/server-context.js';
 
 /** A new connection that has sent nothing yet may still turn out to be conclave's own. */
 const GREETING_MS = 1000;
@@ -11,7 +11,7 @@ const CLIENTS_MAX = 500;
 const NAMES_MAX = 8;
 const NAME_BYTES_MAX = 512;
 
-export function applicationClients(server: ServerContext): readonly Client[] {
+export function applicationClients(server: Pick<ServerContext, 'clients' | 'scheduler'>): readonly Client[] {
   const nowMs = server.scheduler.nowMs();
   return [...server.clients()].filter(
     ({ connectedMs, isTool, lastCommand }) =>
@@ -19,7 +19,7 @@ export function applicationClients(server: ServerContext): readonly Client[] {
   );
 }
 
-export function clientsReply({ server }: Client): Reply {
+export function clientsReply({ server }: UsesServer<'clients' | 'scheduler' | 'subscriptions'>): Reply {
   const all = applicationClients(server);
   const rank = (client: Client): number =>
     client.blocked === null ? Number(server.subscriptions.has(client)) : 2;

@@ -12,11 +12,15 @@ import { leastCounts } from '../../replica/engines/shards/keyless/least-counts.j
 import { UNBLOCKED } from '../../replica/services/blocking/waiting-room.js';
 import { type Integer, parseInteger } from '../../store/commands/integers.js';
 import { NOT_AN_INTEGER } from '../../store/errors.js';
+import type { WritingClient } from '../context/catch-up.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import { NO_REPLY } from '../context/request.js';
-import type { Client, ServerContext } from '../context/server-context.js';
+import type { ServerContext, Uses } from '../context/server-context.js';
 import { NOT_SYNCED, syncedCounts } from '../context/synced-counts.js';
 import { timeoutOf } from './timeout-argument.js';
+
+type Caller = Uses<'blocked' | 'inputEnded' | 'interceptor' | 'isExecuting', keyof Server> & WritingClient;
+type Server = Pick<ServerContext, 'configuration' | 'engine' | 'unsupported'>;
 
 const POLL_MS = 5;
 const ON_REPLICA = new ErrorReply(
@@ -36,7 +40,7 @@ interface Wait {
   readonly timeoutMs: number;
 }
 
-export const wait: NodeBehaviour = {
+export const wait: NodeBehaviour<Caller> = {
   inTransaction: true,
   run: (client, words, answer) => {
     const { server } = client;
@@ -51,7 +55,7 @@ export const wait: NodeBehaviour = {
 };
 
 /** As in Redis, a script gets the counts of this moment, which do not cover its own writes. */
-export function waitInScript(server: ServerContext, words: readonly BinaryString[]): Reply {
+export function waitInScript(server: Server, words: readonly BinaryString[]): Reply {
   const parsed = parseWait(words);
   return parsed instanceof ErrorReply ? parsed : replyAtOnce(server, parsed);
 }
@@ -73,7 +77,7 @@ function replyOf({ needsSync }: Wait, count: number): Reply {
   return count === NOT_SYNCED ? [0, 0] : [1, count];
 }
 
-function replyAtOnce({ configuration, engine, unsupported }: ServerContext, parsed: Wait): Reply {
+function replyAtOnce({ configuration, engine, unsupported }: Server, parsed: Wait): Reply {
   const { skipsSync, sync } = configuration;
   if (parsed.needsSync && skipsSync)
     unsupported.report({ kind: 'ignored', command: 'WAITAOF', reason: NEVER_SYNCS });
@@ -90,7 +94,7 @@ function otherVoters({ voters, votersOutgoing }: Configuration): number {
   return Math.min(...sets.map((set) => majorityOf(set.length))) - 1;
 }
 
-function answerByRaft(client: Client, ofAll: ReplicaCounter, parsed: Wait, answer: Answer): void {
+function answerByRaft(client: Caller, ofAll: ReplicaCounter, parsed: Wait, answer: Answer): void {
   const { configuration, engine } = client.server;
   const { needsSync, timeoutMs, wanted } = parsed;
   // With shards, it is about those that the connection has written to.
@@ -113,7 +117,7 @@ function answerByRaft(client: Client, ofAll: ReplicaCounter, parsed: Wait, answe
   else poll(client, counts.follow(), { ...parsed, timeoutMs: timeoutMs || longestMs }, answer);
 }
 
-function poll(client: Client, replicas: ReplicaCount, parsed: Wait, answer: Answer): void {
+function poll(client: Caller, replicas: ReplicaCount, parsed: Wait, answer: Answer): void {
   const { timeoutMs, wanted } = parsed;
   const { configuration, scheduler } = client.server;
   const deadlineMs = scheduler.nowMs() + timeoutMs;

@@ -4,9 +4,9 @@ import { keySlot } from '../../../base/resp/key-slot.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import type { ServerContext, Viewer } from '../context/server-context.js';
+import type { ServerContext } from '../context/server-context.js';
 import { describeCommands } from '../node-commands/command.js';
-import { infoWithoutKeys } from '../node-commands/info.js';
+import { type InfoViewer, infoWithoutKeys } from '../node-commands/info.js';
 import { describeSubscribers } from '../node-commands/subscribe.js';
 import { waitInScript } from '../node-commands/wait.js';
 
@@ -41,7 +41,7 @@ export function answerScript(
 }
 
 /** Without shards, a script sees a single Redis. */
-function viewerOf(server: ServerContext): Viewer {
+function viewerOf(server: ServerContext): InfoViewer {
   const port = server.information.address.clientPort;
   return {
     server,

@@ -6,13 +6,18 @@ import type { ServerContext } from '../context/server-context.js';
 import { isRemote, isStandalone } from '../endpoint/identity.js';
 import type { Receiver } from '../pubsub/subscriptions.js';
 
+type Server = Pick<
+  ServerContext,
+  'clients' | 'configuration' | 'events' | 'information' | 'scheduler' | 'sentinelClients' | 'subscriptions'
+>;
+
 /**
  * The clients of a leader that has crashed are already looking for the next one. ioredis gives up for good if the
  * announcement arrives in the middle of that, so it waits for longer than the pauses between its attempts.
  */
 const AFTER_CRASH_MS = 3000;
 
-export function announceFailovers(server: ServerContext): void {
+export function announceFailovers(server: Server): void {
   const { configuration, events, information } = server;
   let master: MemberAddress | undefined;
   events.subscribe((event) => {
@@ -29,7 +34,7 @@ export function announceFailovers(server: ServerContext): void {
 }
 
 /** It goes only to the connections that are open now: later ones already know the new master. */
-function announcement(server: ServerContext, former: MemberAddress, master: MemberAddress): () => void {
+function announcement(server: Server, former: MemberAddress, master: MemberAddress): () => void {
   const { clusterName } = server.configuration;
   const present = new Set<Receiver>(
     [...server.clients()].filter((client) => !isStandalone(client) && !isRemote(client)),

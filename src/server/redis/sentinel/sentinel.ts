@@ -16,8 +16,10 @@ import {
   nodeHash,
 } from '../cluster/masters.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
-import type { Client } from '../context/server-context.js';
+import type { Uses, Viewer } from '../context/server-context.js';
 import { isRemote } from '../endpoint/identity.js';
+
+type Caller = Viewer & Uses<'destroy' | 'push', 'sentinelClients'>;
 
 const NO_LEADER = new ErrorReply(
   'NOTSUPPORTED Sentinel needs a leader, and Paxos has none. Connect to any node',
@@ -32,7 +34,7 @@ const NO_FAILOVER = new ErrorReply(
 
 type Fields = readonly (readonly [name: string, value: string | number])[];
 
-export const sentinel: NodeBehaviour = {
+export const sentinel: NodeBehaviour<Caller> = {
   run: immediately((client, [, given = '', name]) => {
     const { configuration, engine } = client.server;
     const subcommand = upperCase(given);
@@ -50,19 +52,19 @@ export const sentinel: NodeBehaviour = {
  * A client of Sentinel stays with the master that it was given, so a node that may lose the election must not stand in. A remote client
  * gets the address of the endpoint, which is right whichever node wins.
  */
-function lacksMaster(client: Client): boolean {
+function lacksMaster(client: Caller): boolean {
   return !isRemote(client) && isStandIn(client);
 }
 
 /** The description of a master needs an address even while there is none. It gets that of the last leader, or of any other node. */
-function membersFor(client: Client): readonly MemberAddress[] {
+function membersFor(client: Caller): readonly MemberAddress[] {
   if (!lacksMaster(client)) return masterFirst(client);
   const { configuration, events, information } = client.server;
   const others = information.members().filter(({ id }) => id !== configuration.nodeId);
   return masterFirst(client, (others.find(({ id }) => id === events.lastLeader) ?? others[0])?.id);
 }
 
-function answerAbout(client: Client, subcommand: string): Reply {
+function answerAbout(client: Caller, subcommand: string): Reply {
   const members = membersFor(client);
   const [master, ...replicas] = members;
   if (master === undefined) return NO_SUCH_MASTER;
@@ -88,7 +90,7 @@ function answerAbout(client: Client, subcommand: string): Reply {
   }
 }
 
-function describeMaster(client: Client, master: MemberAddress, others: number): Reply {
+function describeMaster(client: Caller, master: MemberAddress, others: number): Reply {
   const { configuration, engine } = client.server;
   return describe(client, master, 'master', configuration.clusterName, [
     ['role-reported', 'master'],
@@ -101,11 +103,11 @@ function describeMaster(client: Client, master: MemberAddress, others: number): 
 }
 
 /** A node without a leader vouches for no replica: it and those that it reaches may be the side that is cut off. */
-function isHealthyReplica(client: Client, { id }: MemberAddress): boolean {
+function isHealthyReplica(client: Caller, { id }: MemberAddress): boolean {
   return canServe(client) && isReachable(client, id);
 }
 
-function describeReplica(client: Client, replica: MemberAddress, master: MemberAddress): Reply {
+function describeReplica(client: Caller, replica: MemberAddress, master: MemberAddress): Reply {
   return describe(client, replica, 'slave', `${replica.host}:${replica.clientPort}`, [
     ['role-reported', 'slave'],
     ['master-link-status', isHealthyReplica(client, replica) ? 'ok' : 'err'],
@@ -119,14 +121,14 @@ function describeReplica(client: Client, replica: MemberAddress, master: MemberA
  * A node that is cut off does not call its master `s_down`, since its clients may still reach that. A crashed one is `disconnected`
  * at once, as in Redis. Without that flag, node-redis 5 would try its address for ever.
  */
-function flagsOf(client: Client, member: MemberAddress, role: string): string {
+function flagsOf(client: Caller, member: MemberAddress, role: string): string {
   if (role === 'master' && lacksMaster(client)) return 's_down,master,disconnected';
   if (role === 'master') return isDisconnected(client, member.id) ? 'master,disconnected' : role;
   const isUp = role === 'slave' ? isHealthyReplica(client, member) : isReachable(client, member.id);
   return isUp ? role : `s_down,${role},disconnected`;
 }
 
-function describe(client: Client, member: MemberAddress, role: string, name: string, more: Fields): Reply {
+function describe(client: Caller, member: MemberAddress, role: string, name: string, more: Fields): Reply {
   const fields: Fields = [
     ['name', name],
     ['ip', member.host],

@@ -9,19 +9,22 @@ import { upperCase } from '../../../base/resp/upper-case.js';
 import type { Unsupported } from '../../../contracts/report/unsupported.js';
 import type { Answer } from '../../replica/contract/engine.js';
 import { SYNTAX_ERROR, upToZero } from '../../store/errors.js';
-import { afterOwnWrites } from '../context/catch-up.js';
+import { afterOwnWrites, type WritingClient } from '../context/catch-up.js';
 import type { NodeBehaviour } from '../context/node-command.js';
-import type { Client, ServerContext } from '../context/server-context.js';
+import type { ServerContext, UsesServer } from '../context/server-context.js';
 import { ServerStatistics } from '../context/server-statistics.js';
 import { BAD_EVENT_CLASS, NOTIFICATIONS } from '../pubsub/keyspace-notifications.js';
 import { ALIASES, FIXED_SETTINGS, IGNORED_SETTINGS, REFUSED_SETTINGS } from './redis-settings.js';
-import { NUMBERS, shownSettings } from './shown-settings.js';
+import { NUMBERS, type SettingsViewer, shownSettings } from './shown-settings.js';
 import type { Parser } from './values.js';
+
+type Caller = SettingsViewer & WritingClient & UsesServer<keyof Server | 'unsupported'>;
+type Server = Pick<ServerContext, 'commandStatistics' | 'engine' | 'lookups' | 'scheduler' | 'statistics'>;
 
 const NO_FILE = new ErrorReply('ERR The server is running without a config file');
 const NOT_SHARED = 'On this engine, it holds only until the endpoint moves to another node.';
 
-export const configCommand: NodeBehaviour = {
+export const configCommand: NodeBehaviour<Caller> = {
   inTransaction: true,
   run: (client, [, subcommand = '', ...rest], answer) => {
     switch (upperCase(subcommand)) {
@@ -39,7 +42,7 @@ export const configCommand: NodeBehaviour = {
 };
 
 /** As in Redis, a name without wildcards is returned exactly as it was first requested. */
-function get(client: Client, patterns: readonly BinaryString[]): Reply {
+function get(client: Caller, patterns: readonly BinaryString[]): Reply {
   const found = new Map<string, readonly [string, string]>();
   const all = shownSettings(client);
   for (const pattern of patterns) {
@@ -54,7 +57,7 @@ function get(client: Client, patterns: readonly BinaryString[]): Reply {
 }
 
 /** The next connection of a client of the endpoint may reach another node, so the reply waits until all of them can know. */
-function setAndShare(client: Client, pairs: readonly BinaryString[], answer: Answer): void {
+function setAndShare(client: Caller, pairs: readonly BinaryString[], answer: Answer): void {
   const values = parsePairs(client, pairs);
   if (values instanceof ErrorReply) {
     answer(values);
@@ -71,7 +74,7 @@ function setAndShare(client: Client, pairs: readonly BinaryString[], answer: Ans
 
 /** The new values by their present names. As in Redis, all names are checked before any value. */
 function parsePairs(
-  client: Client,
+  client: Caller,
   pairs: readonly BinaryString[],
 ): ReadonlyMap<string, BinaryString> | ErrorReply {
   if (pairs.length % 2 !== 0) return SYNTAX_ERROR;
@@ -104,7 +107,7 @@ function presentName(name: string): string {
   return ALIASES.get(name) ?? name;
 }
 
-function parseValue(client: Client, name: string, text: BinaryString): ReturnType<Parser> {
+function parseValue(client: Caller, name: string, text: BinaryString): ReturnType<Parser> {
   const parse = (NUMBERS.get(name) ?? IGNORED_SETTINGS.get(name))?.parse;
   if (parse !== undefined) return parse(text);
   const problem = REFUSED_SETTINGS.get(name) ?? client.server.notifications.refusalOf(text);
@@ -113,7 +116,7 @@ function parseValue(client: Client, name: string, text: BinaryString): ReturnTyp
   return { problem };
 }
 
-function change(client: Client, name: string, value: BinaryString): void {
+function change(client: Caller, name: string, value: BinaryString): void {
   const { server } = client;
   if (name === NOTIFICATIONS) server.notifications.change(value);
   NUMBERS.get(name)?.set(server, Number(value));
@@ -128,7 +131,7 @@ function change(client: Client, name: string, value: BinaryString): void {
   note(client, 'ignored', name, ignored.instead);
 }
 
-function note({ isTool, server }: Client, kind: Unsupported['kind'], name: string, reason: string): void {
+function note({ isTool, server }: Caller, kind: Unsupported['kind'], name: string, reason: string): void {
   if (!isTool) server.unsupported.report({ kind, command: `CONFIG SET ${name}`, reason });
 }
 
@@ -136,13 +139,7 @@ function refused(name: string, reason: string): ErrorReply {
   return new ErrorReply(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${reason}`);
 }
 
-export function resetStatistics({
-  commandStatistics,
-  engine,
-  lookups,
-  scheduler,
-  statistics,
-}: ServerContext): void {
+export function resetStatistics({ commandStatistics, engine, lookups, scheduler, statistics }: Server): void {
   commandStatistics.reset();
   Object.assign(statistics, new ServerStatistics(scheduler.nowMs()), {
     expiredKeysBefore: engine.expiredKeys,

@@ -3,16 +3,19 @@
 import { VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
 import { LISTED_BYTES_MAX, SMALL_SIZE_MAX } from '../../store/commands/elements/dictionary.js';
 import { SPARSE_BYTES_MAX } from '../../store/commands/hyperloglog/counter.js';
-import type { Client, ServerContext } from '../context/server-context.js';
+import type { ServerContext, UsesServer, Viewer } from '../context/server-context.js';
 import { isStandalone, portOf } from '../endpoint/identity.js';
 import { NOTIFICATIONS } from '../pubsub/keyspace-notifications.js';
 import { ALIASES, IGNORED_SETTINGS } from './redis-settings.js';
 import { integer, LONG_MAX, type Parser } from './values.js';
 
+type Server = Pick<ServerContext, 'idleTimeout' | 'slowLog' | 'tracking'>;
+export type SettingsViewer = Viewer & UsesServer<keyof Server | 'ignoredSettings' | 'notifications'>;
+
 interface NumberSetting {
   readonly parse: Parser;
-  get(server: ServerContext): number;
-  set(server: ServerContext, value: number): void;
+  get(server: Server): number;
+  set(server: Server, value: number): void;
 }
 
 /** Each node has values of its own, until it restarts. */
@@ -93,7 +96,7 @@ const CONSTANTS = {
 const NO_REPLICATION = { replicaof: '', 'replica-read-only': 'yes' };
 
 /** All that CONFIG GET shows, in the order of the names. */
-export function shownSettings(client: Client): ReadonlyMap<string, string> {
+export function shownSettings(client: SettingsViewer): ReadonlyMap<string, string> {
   const { server } = client;
   const shown = new Map(Object.entries(inForce(client)).map(([name, value]) => [name, String(value)]));
   for (const [name, { get }] of NUMBERS) shown.set(name, String(get(server)));
@@ -106,7 +109,7 @@ export function shownSettings(client: Client): ReadonlyMap<string, string> {
   return new Map([...shown].sort(([one], [other]) => (one < other ? -1 : 1)));
 }
 
-function inForce(client: Client): Readonly<Record<string, string | number>> {
+function inForce(client: SettingsViewer): Readonly<Record<string, string | number>> {
   const { configuration, engine, information, notifications } = client.server;
   const { connectionsMax, outputBytesMax, requestBytesMax } = configuration.limits;
   return {

@@ -9,13 +9,13 @@ import type { SingleCommand, TransactionCommand, WriteCommand } from '../../stor
 import { checkPatternSlots } from '../../store/commands/sort/patterns.js';
 import { isAboutDatabases } from '../../store/fetched-keys.js';
 import type { Request } from '../context/request.js';
-import type { Client } from '../context/server-context.js';
-import { coveredShards } from './shard-scope.js';
+import type { Uses } from '../context/server-context.js';
+import { coveredShards, type ScopedClient } from './shard-scope.js';
 import { Topology } from './topology.js';
 
 export class ShardRequests {
   constructor(
-    private readonly client: Client,
+    private readonly client: ScopedClient & Uses<'stale' | 'writtenShards'>,
     private readonly shards: Shards,
   ) {}
 

@@ -3,16 +3,18 @@
 import { ErrorReply } from '../../../base/resp/reply.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { Engine, Shard } from '../../replica/contract/engine.js';
-import type { Client } from '../context/server-context.js';
+import type { Uses } from '../context/server-context.js';
 import { Topology } from './topology.js';
 
+export type ScopedClient = Uses<'shardScope', 'configuration' | 'engine' | 'information'>;
+
 /** Null unless the cluster has shards and the connection has selected one. */
-export function selectedShard({ server, shardScope }: Client): ShardId | null {
+export function selectedShard({ server, shardScope }: ScopedClient): ShardId | null {
   return server.engine.shards !== null && typeof shardScope === 'number' ? shardScope : null;
 }
 
 /** Sorted by id. Empty in a cluster without shards, and on a node that leads none unless the connection has selected some. */
-export function coveredShards({ server, shardScope }: Client): readonly Shard[] {
+export function coveredShards({ server, shardScope }: ScopedClient): readonly Shard[] {
   const { shards } = server.engine;
   if (shards === null) return [];
   if (shardScope === 'LED') return new Topology(server, shards).led();
@@ -23,7 +25,7 @@ export function coveredShards({ server, shardScope }: Client): readonly Shard[] 
  * This node's replica of the selected shard, in any state, or else the engine of the node. Do not keep it: replicas move.
  * `TRYAGAIN` if the node has no such replica.
  */
-export function scopedEngine({ server, shardScope }: Client): Engine | ErrorReply {
+export function scopedEngine({ server, shardScope }: ScopedClient): Engine | ErrorReply {
   const { shards } = server.engine;
   if (shards === null || typeof shardScope !== 'number') return server.engine;
   const replica = shards.replicaOf(shardScope);

@@ -19,7 +19,7 @@ export class Topology {
   private readonly cut = new Set<NodeId>();
 
   constructor(
-    { information }: ServerContext,
+    { information }: Pick<ServerContext, 'information'>,
     private readonly shards: Shards,
   ) {
     this.self = information.address;
