@@ -294,7 +294,6 @@ export const FOUNDATIONS = {
   ],
   'server/node': [
     'process',
-    'files',
     'loop',
     'faults',
     'etcd',

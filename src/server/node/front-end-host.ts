@@ -15,7 +15,7 @@ import type { FrontEndHost, Recordings, SystemFacts } from '../redis/host.js';
 import { UnsupportedCommands } from '../redis/monitoring/unsupported-commands.js';
 import { agePins } from '../wal/pins.js';
 import { FaultJournal } from './faults/fault-journal.js';
-import { RecordingFile } from './files/recording-file.js';
+import { RecordingFile } from './faults/recording-file.js';
 import { hasFirstJournalWriter } from './process/process-file.js';
 
 const KIBIBYTE = 1024;

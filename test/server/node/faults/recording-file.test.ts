@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { decodeRecording } from '../../../../src/contracts/recording/recording.js';
-import { RecordingFile } from '../../../../src/server/node/files/recording-file.js';
+import { RecordingFile } from '../../../../src/server/node/faults/recording-file.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 import { sent } from '../../../verify/explore/recorded.js';
 
