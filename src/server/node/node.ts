@@ -27,8 +27,9 @@ import type { NodeId } from '../../protocols/consensus/types.js';
 import { ClusterVersion } from '../peers/cluster-version.js';
 import { OWN_OFFER } from '../peers/handshake/offer.js';
 import { LeaderDeaths } from '../peers/leader-deaths.js';
+import { LinkFaults } from '../peers/link-faults.js';
 import { PeerTransport } from '../peers/peer-transport.js';
-import { DEFAULT_TRANSPORT_LIMITS } from '../peers/transport-options.js';
+import { DEFAULT_TRANSPORT_LIMITS, type TransportHandlers } from '../peers/transport-options.js';
 import { ClientServer } from '../redis/connections/client-server.js';
 import { reportedVersion } from '../redis/context/reported-version.js';
 import type { UnsupportedCommands } from '../redis/monitoring/unsupported-commands.js';
@@ -197,7 +198,7 @@ export class ClusterNode {
     clients.setFaults(this.faultsInForce);
     this.updateRecording();
     this.connectMembers();
-    if (this.hasPeers) await openPort(self.peerPort, () => transport.listen());
+    if (this.hasPeers) await openPort(self.peerPort, () => transport.listen(this.peerHandlers()));
     await openPort(self.clientPort, () =>
       clients.listen(
         new ClientPort({ host: self.host, port: self.clientPort }, (link) => clients.accept(link), this.log),
@@ -325,32 +326,34 @@ export class ClusterNode {
       self,
       clusterId: configuration.clusterId,
       secret: configuration.clusterSecret,
-      messageDelayMs: configuration.messageDelayMs,
+      faults: new LinkFaults(configuration.messageDelayMs),
       log,
       loop: this.loop,
       offer: OWN_OFFER,
       clusterVersion: this.clusterVersion,
       limits: DEFAULT_TRANSPORT_LIMITS,
-      leaderDeaths: configuration.leaseReads
-        ? new LeaderDeaths((term) => this.parts?.replica.leaderEnded?.(term))
-        : undefined,
-      handlers: {
-        frame: (from, message) => this.receive(from, message),
-        partialFrame: (from) => this.parts?.replica.noteActivity?.(from),
-        lifeSign: (from, roles) => {
-          this.lifeSigns.received(from);
-          for (const role of roles) this.parts?.replica.noteAlive?.(from, role);
-        },
-        peerUp: (peer) => {
-          this.parts?.replica.peerUp(peer);
-          this.startFirstElection();
-        },
-        peerConnected: () => this.startFirstElection(),
-        peerDisconnected: (peer) => this.parts?.replica.peerDisconnected?.(peer),
-        peerDown: (peer) => this.parts?.replica.peerDown(peer),
-        removed: () => this.leaveCluster(),
-      },
+      leaderDeaths: configuration.leaseReads ? new LeaderDeaths() : undefined,
     });
+  }
+
+  private peerHandlers(): TransportHandlers {
+    return {
+      frame: (from, message) => this.receive(from, message),
+      partialFrame: (from) => this.parts?.replica.noteActivity?.(from),
+      lifeSign: (from, roles) => {
+        this.lifeSigns.received(from);
+        for (const role of roles) this.parts?.replica.noteAlive?.(from, role);
+      },
+      peerUp: (peer) => {
+        this.parts?.replica.peerUp(peer);
+        this.startFirstElection();
+      },
+      peerConnected: () => this.startFirstElection(),
+      peerDisconnected: (peer) => this.parts?.replica.peerDisconnected?.(peer),
+      peerDown: (peer) => this.parts?.replica.peerDown(peer),
+      removed: () => this.leaveCluster(),
+      leaderEnded: (term) => this.parts?.replica.leaderEnded?.(term),
+    };
   }
 
   /** Where messages are slow on purpose, people want to see the election timers run out. */

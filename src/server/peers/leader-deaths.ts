@@ -31,8 +31,6 @@ export class LeaderDeaths {
   private readonly timers = new Set<NodeJS.Timeout>();
 
   constructor(
-    /** Called with a term whose leader's process has ended. */
-    private readonly proven: (term: Term) => void,
     /** With null, this node neither names itself nor finds any proof. */
     readonly own: ProcessIdentity | null = watchableIdentity(),
   ) {}
@@ -41,18 +39,18 @@ export class LeaderDeaths {
     sender.hasEnded = this.own && watchEnd(identity, this.own);
   }
 
-  /** Looks often at first, because a failover waits for it. */
-  connectionClosed(sender: Sender, waitedMs = 0): void {
+  /** Calls `proven` with the term that `sender` led, if its process ends. Looks often at first, because a failover waits for it. */
+  connectionClosed(sender: Sender, proven: (term: Term) => void, waitedMs = 0): void {
     const { hasEnded, ledTerm } = sender;
     if (hasEnded === null || ledTerm === 0 || waitedMs > LOOKING_MS_MAX) return;
     if (hasEnded()) {
-      this.proven(ledTerm);
+      proven(ledTerm);
       return;
     }
     const delayMs = 1 + Math.floor(waitedMs / 8);
     const timer = setTimeout(() => {
       this.timers.delete(timer);
-      this.connectionClosed(sender, waitedMs + delayMs);
+      this.connectionClosed(sender, proven, waitedMs + delayMs);
     }, delayMs);
     this.timers.add(timer);
   }

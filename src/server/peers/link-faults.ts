@@ -19,11 +19,11 @@ export class LinkFaults {
     in: new Map<NodeId, FaultyLink | null>(),
   };
 
-  /** `travelMs`: the delay of every message to a peer, faults apart. `changed` is called after `set`. */
-  constructor(
-    private readonly travelMs = 0,
-    private readonly changed = (): void => {},
-  ) {
+  /** Called after `set`. */
+  changed = (): void => undefined;
+
+  /** `travelMs`: how long each message to a peer takes on purpose, faults apart, so that people can follow it. */
+  constructor(private readonly travelMs = 0) {
     this.isActive = travelMs > 0;
   }
 

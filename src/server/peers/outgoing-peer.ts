@@ -26,12 +26,12 @@ import { DialerHandshake } from './handshake/dialer-handshake.js';
 import { HandshakeError } from './handshake/handshake.js';
 import { NO_OFFER, type Offer, refusalOf } from './handshake/offer.js';
 import { IDENTITY_PROTOCOL } from './leader-deaths.js';
-import type { TransportLimits, TransportOptions } from './transport-options.js';
+import type { TransportHandlers, TransportLimits, TransportOptions } from './transport-options.js';
 
 /** When closing, the last messages are still written, unless the peer reads nothing for this long. */
 const LINGER_MS = 1000;
 
-export class OutgoingPeer {
+class OutgoingPeer {
   private readonly queue: SendQueue;
   private socket: Socket | null = null;
   /** Was begun and must be completed before the next frame. */
@@ -84,7 +84,7 @@ export class OutgoingPeer {
   }
 
   /** Connects now, unless a connection is open or being opened. */
-  dial(): void {
+  dial(handlers: TransportHandlers): void {
     if (this.closed || this.socket !== null) return;
     if (this.retryTimer !== null) clearTimeout(this.retryTimer);
     this.retryTimer = null;
@@ -97,12 +97,12 @@ export class OutgoingPeer {
     );
     socket.on('connect', () => socket.write(handshake.opening));
     socket.on('data', (chunk) => {
-      if (this.receive(socket, handshake, chunk)) deadline.cancel();
+      if (this.receive(socket, handshake, chunk, handlers)) deadline.cancel();
     });
     socket.on('error', (error) => this.note(error.message));
     socket.on('close', () => {
       deadline.cancel();
-      this.lost();
+      this.lost(handlers);
     });
   }
 
@@ -194,10 +194,14 @@ export class OutgoingPeer {
   }
 
   /** True once the handshake is done. After it, the peer sends only signs of life on this connection. */
-  private receive(socket: Socket, handshake: DialerHandshake, chunk: Buffer): boolean {
+  private receive(
+    socket: Socket,
+    handshake: DialerHandshake,
+    chunk: Buffer,
+    handlers: TransportHandlers,
+  ): boolean {
     if (this.provenAtMs !== null) {
-      if (this.protocol >= LIFE_SIGNS_PROTOCOL)
-        this.options.handlers.lifeSign(this.peer.id, decodeLifeSigns(chunk));
+      if (this.protocol >= LIFE_SIGNS_PROTOCOL) handlers.lifeSign(this.peer.id, decodeLifeSigns(chunk));
       else this.giveUp(socket, 'peer sent data on a send-only connection');
       return false;
     }
@@ -206,7 +210,7 @@ export class OutgoingPeer {
       if (step === null) return false;
       if (step === 'removed') {
         this.giveUp(socket, 'refused the connection: this node was removed from the cluster');
-        this.options.handlers.removed(this.peer.id);
+        handlers.removed(this.peer.id);
         return false;
       }
       if (step !== 'welcome') {
@@ -221,43 +225,43 @@ export class OutgoingPeer {
       this.giveUp(socket, error.reason);
       return false;
     }
-    this.established();
+    this.established(handlers);
     return true;
   }
 
-  private established(): void {
+  private established(handlers: TransportHandlers): void {
     if (this.closed) return;
     this.provenAtMs = performance.now();
     this.loggedReason = '';
     this.announce(this.announcement);
     const identity = this.options.leaderDeaths?.own;
     if (identity && this.protocol >= IDENTITY_PROTOCOL) this.sendFact(encodeIdentity(identity));
-    this.options.handlers.peerUp(this.peer.id);
+    handlers.peerUp(this.peer.id);
   }
 
-  private lost(): void {
+  private lost(handlers: TransportHandlers): void {
     const { provenAtMs } = this;
     this.socket = null;
     this.provenAtMs = null;
     this.queue.clear();
     this.partial = null;
     if (this.closed) return;
-    this.dialLater(provenAtMs);
-    if (provenAtMs !== null) this.options.handlers.peerDown(this.peer.id);
+    this.retryTimer = setTimeout(() => this.dial(handlers), this.nextDelayMs(provenAtMs));
+    if (provenAtMs !== null) handlers.peerDown(this.peer.id);
   }
 
   /**
    * Waits longer each time, unless the last connection held. Connections that break at once must not cause a
    * rush of new ones.
    */
-  private dialLater(provenAtMs: number | null): void {
+  private nextDelayMs(provenAtMs: number | null): number {
     const { reconnectMsMin, reconnectMsMax } = this.options.limits;
     const held = provenAtMs !== null && performance.now() - provenAtMs >= reconnectMsMax;
     if (held) this.failures = 0;
     const delayMs = Math.min(reconnectMsMax, reconnectMsMin * 2 ** this.failures);
     this.failures += 1;
     // Random, so that nodes that lost each other do not keep dialling at the same moment.
-    this.retryTimer = setTimeout(() => this.dial(), delayMs * (0.5 + Math.random() / 2));
+    return delayMs * (0.5 + Math.random() / 2);
   }
 
   private giveUp(socket: Socket, reason: string): void {
@@ -339,7 +343,8 @@ export class OutgoingPeers {
   private readonly peers = new Map<NodeId, OutgoingPeer>();
   /** Connections that are no longer needed, until the last frames are written. */
   private readonly leaving = new Set<Promise<void>>();
-  private isDialling = false;
+  /** Null until `startDialling`. */
+  private handlers: TransportHandlers | null = null;
   private announcement: Announcement = { ready: 1, inForce: 1 };
 
   constructor(
@@ -366,14 +371,18 @@ export class OutgoingPeers {
       if (this.peers.has(id)) continue;
       const peer = new OutgoingPeer(address, this.options, this.traffic, this.log, this.announcement);
       this.peers.set(id, peer);
-      if (this.isDialling) peer.dial();
+      this.dial(id);
     }
   }
 
   /** Before this, no connection is opened. */
-  startDialling(): void {
-    this.isDialling = true;
-    for (const peer of this.peers.values()) peer.dial();
+  startDialling(handlers: TransportHandlers): void {
+    this.handlers = handlers;
+    for (const id of this.peers.keys()) this.dial(id);
+  }
+
+  dial(id: NodeId): void {
+    if (this.handlers !== null) this.peers.get(id)?.dial(this.handlers);
   }
 
   /** Does nothing if it is the same as the last one. */
@@ -398,6 +407,6 @@ export class OutgoingPeers {
     this.peers.delete(id);
     const closed = peer.close().then(() => void this.leaving.delete(closed));
     this.leaving.add(closed);
-    if (connected) this.options.handlers.peerDown(id);
+    if (connected) this.handlers?.peerDown(id);
   }
 }

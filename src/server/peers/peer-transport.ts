@@ -10,7 +10,7 @@
  */
 
 import { once } from 'node:events';
-import { createServer, type Server, type Socket } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import { processScheduler } from '../../base/system/process-timeouts.js';
 import type { CarriedMessage } from '../../contracts/faults/faulty-link.js';
 import { LateMessages } from '../../contracts/faults/late-messages.js';
@@ -32,9 +32,9 @@ import { HandshakeError, REFUSALS } from './handshake/handshake.js';
 import { refusalOf } from './handshake/offer.js';
 import { type IncomingHandlers, IncomingPeer } from './incoming-peer.js';
 import { Sender } from './leader-deaths.js';
-import { LinkFaults } from './link-faults.js';
+import type { LinkFaults } from './link-faults.js';
 import { OutgoingPeers } from './outgoing-peer.js';
-import type { TransportOptions } from './transport-options.js';
+import type { TransportHandlers, TransportOptions } from './transport-options.js';
 
 /** How often the receiver sees that a long message is arriving on a throttled link; less than an election timeout. */
 const PART_MS = 50;
@@ -56,7 +56,7 @@ export class PeerTransport {
     this.flushSoon();
   });
   private isFlushDue = false;
-  private readonly server: Server;
+  private readonly server = createServer();
   /** The other members, at the addresses of their configuration. */
   private members: ReadonlyMap<NodeId, MemberAddress> = new Map();
   private formerMembers: readonly NodeId[] = [];
@@ -74,23 +74,14 @@ export class PeerTransport {
 
   /** Has no peers until `setMembers`. Throws NameTooLongError if a name is too long to be sent. */
   constructor(private readonly options: TransportOptions) {
-    this.faults = new LinkFaults(options.messageDelayMs, () => this.late.deliverHealed());
     this.log = new ConnectionLog(options.log);
-    const lifeSign = (from: NodeId, roles: readonly GroupRole[]): void =>
-      this.receiveSign(from, () => options.handlers.lifeSign(from, roles));
-    const peerUp = (peer: NodeId): void => {
-      for (const count of this.subscribers.all()) this.outgoing.get(peer)?.sendCount(count);
-      for (const sighting of this.sightings.all()) this.outgoing.get(peer)?.sendSighting(sighting);
-      this.flushSoon();
-      options.handlers.peerUp(peer);
-    };
-    const handlers = { ...options.handlers, lifeSign, peerUp };
-    this.outgoing = new OutgoingPeers({ ...options, handlers }, this.traffic, this.log);
+    this.outgoing = new OutgoingPeers(options, this.traffic, this.log);
     this.late = new LateMessages(processScheduler, options.limits.queueBytesMax, () => this.flush());
+    this.faults = options.faults;
+    this.faults.changed = () => this.late.deliverHealed();
     checkName(options.clusterId);
     checkName(options.self.id);
     checkName(options.self.host);
-    this.server = createServer((socket) => this.accept(socket));
   }
 
   /**
@@ -118,15 +109,25 @@ export class PeerTransport {
   }
 
   /** Opens the peer port and starts dialling. Rejects with the error of `listen`, such as EADDRINUSE. */
-  async listen(): Promise<void> {
+  async listen(handlers: TransportHandlers): Promise<void> {
     const { host, peerPort } = this.options.self;
+    this.server.on('connection', (socket) => this.accept(socket, handlers));
     this.opening = once(this.server.listen({ host, port: peerPort }), 'listening');
     await this.opening;
     // The process may be out of file descriptors for a while; peers will dial again.
     this.server.on('error', (error) => {
       this.log.refused({ who: 'unknown', kind: 'accept', reason: error.message });
     });
-    this.outgoing.startDialling();
+    this.outgoing.startDialling({
+      ...handlers,
+      lifeSign: (from, roles) => this.receiveSign(from, () => handlers.lifeSign(from, roles)),
+      peerUp: (peer) => {
+        for (const count of this.subscribers.all()) this.outgoing.get(peer)?.sendCount(count);
+        for (const sighting of this.sightings.all()) this.outgoing.get(peer)?.sendSighting(sighting);
+        this.flushSoon();
+        handlers.peerUp(peer);
+      },
+    });
   }
 
   /** The other members and the guests, and the current state of the links to them. */
@@ -260,7 +261,7 @@ export class PeerTransport {
     this.outgoing.announce({ ready, inForce });
   }
 
-  private accept(socket: Socket): void {
+  private accept(socket: Socket, handlers: TransportHandlers): void {
     if (this.closed) {
       socket.destroy();
       return;
@@ -268,29 +269,28 @@ export class PeerTransport {
     this.makeRoom();
     const { leaderDeaths } = this.options;
     const sender = new Sender();
-    const handlers: IncomingHandlers = {
+    const incoming: IncomingHandlers = {
       admit: (peer) => this.admit(peer),
-      proven: (peer) => this.proven(peer, connection),
+      proven: (peer) => this.proven(peer, connection, handlers),
       announced: () => this.agreeOnVersion(),
       sighted: (sighting) => this.sightings.merge(sighting),
       identified: (identity) => leaderDeaths?.identify(sender, identity),
       frame: (from, frame, bytes) => {
         sender.note(frame);
-        this.receive(from, frame, bytes);
+        this.receive(from, frame, bytes, handlers);
       },
-      partialFrame: (from) => this.receiveSign(from, () => this.options.handlers.partialFrame(from)),
+      partialFrame: (from) => this.receiveSign(from, () => handlers.partialFrame(from)),
       refused: (problem) => this.log.refused(problem),
       closed: () => {
-        this.disconnected(connection);
-        if (!this.closed) leaderDeaths?.connectionClosed(sender);
+        this.disconnected(connection, handlers);
+        if (!this.closed) leaderDeaths?.connectionClosed(sender, handlers.leaderEnded);
       },
     };
-    const connection = new IncomingPeer(socket, this.options, handlers, this.traffic);
+    const connection = new IncomingPeer(socket, this.options, incoming, this.traffic);
     this.unproven.add(connection);
   }
 
-  private receive(from: NodeId, frame: ReplicaMessage, bytes: number): void {
-    const { handlers } = this.options;
+  private receive(from: NodeId, frame: ReplicaMessage, bytes: number, handlers: TransportHandlers): void {
     if (this.faults.on('in', from) === null) handlers.frame(from, frame);
     else {
       this.carry('in', from, { bytes, mayRepeat: mayRepeat(frame) }, () => (share) => {
@@ -368,24 +368,24 @@ export class PeerTransport {
   }
 
   /** A peer that connects again has lost its old connection, even if this side has not detected it. */
-  private proven(peer: MemberAddress, connection: IncomingPeer): void {
+  private proven(peer: MemberAddress, connection: IncomingPeer, handlers: TransportHandlers): void {
     this.unproven.delete(connection);
     const former = this.incoming.get(peer.id);
     this.incoming.set(peer.id, connection);
     former?.refuse('doubled', `${peer.id} has connected again; its old connection was closed`);
     this.updateOutgoing();
     // The peer is running, so there is no reason to wait before dialling it.
-    this.outgoing.get(peer.id)?.dial();
-    this.options.handlers.peerConnected(peer.id);
+    this.outgoing.dial(peer.id);
+    handlers.peerConnected(peer.id);
   }
 
-  private disconnected(connection: IncomingPeer): void {
+  private disconnected(connection: IncomingPeer, handlers: TransportHandlers): void {
     this.unproven.delete(connection);
     const id = connection.peer?.id;
     if (id === undefined || this.incoming.get(id) !== connection) return;
     this.incoming.delete(id);
     this.updateOutgoing();
-    if (!this.closed) this.options.handlers.peerDisconnected(id);
+    if (!this.closed) handlers.peerDisconnected(id);
   }
 }
 

@@ -3,32 +3,31 @@
 import type { EventLoop } from '../../base/host/event-loop.js';
 import type { Log } from '../../base/host/log.js';
 import type { MemberAddress } from '../../contracts/configuration/configuration.js';
-import type { NodeId } from '../../protocols/consensus/types.js';
+import type { NodeId, Term } from '../../protocols/consensus/types.js';
 import type { GroupRole } from '../replica/contract/node-replica.js';
 import type { ReplicaMessage } from '../replica/contract/replica-message.js';
 import type { ClusterVersion } from './cluster-version.js';
 import type { Offer } from './handshake/offer.js';
 import type { LeaderDeaths } from './leader-deaths.js';
+import type { LinkFaults } from './link-faults.js';
 
 export interface TransportOptions {
   readonly self: MemberAddress;
   readonly clusterId: string;
   /** Hexadecimal. */
   readonly secret: string;
-  /** How long each message takes on purpose, so that people can follow it; 0: as fast as it goes. */
-  readonly messageDelayMs: number;
+  readonly faults: LinkFaults;
   readonly offer: Offer;
   readonly clusterVersion: Pick<ClusterVersion, 'inForce' | 'isHeld' | 'raise'>;
   readonly log: Pick<Log, 'error' | 'warn'>;
   readonly loop: EventLoop;
-  readonly handlers: TransportHandlers;
   /** Only with read leases. The transport closes it. */
   readonly leaderDeaths?: LeaderDeaths | undefined;
   readonly limits: TransportLimits;
 }
 
 /** Errors thrown by these handlers are not the peer's fault, and are not caught. */
-interface TransportHandlers {
+export interface TransportHandlers {
   frame(from: NodeId, frame: ReplicaMessage): void;
   /** Part of a frame has arrived, and the rest is still on its way. */
   partialFrame(from: NodeId): void;
@@ -44,6 +43,8 @@ interface TransportHandlers {
   peerDown(peer: NodeId): void;
   /** `peer`, which belongs to the cluster, reports that this node was removed from it. */
   removed(peer: NodeId): void;
+  /** The process that led `term` has ended. Only `leaderDeaths` finds such a proof. */
+  leaderEnded(term: Term): void;
 }
 
 export interface TransportLimits {

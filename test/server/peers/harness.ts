@@ -15,9 +15,11 @@ import {
 } from '../../../src/server/peers/handshake/handshake.js';
 import { encodeHello } from '../../../src/server/peers/handshake/hello.js';
 import { type Offer, OWN_OFFER } from '../../../src/server/peers/handshake/offer.js';
+import { LinkFaults } from '../../../src/server/peers/link-faults.js';
 import { PeerTransport } from '../../../src/server/peers/peer-transport.js';
 import {
   DEFAULT_TRANSPORT_LIMITS,
+  type TransportHandlers,
   type TransportLimits,
   type TransportOptions,
 } from '../../../src/server/peers/transport-options.js';
@@ -45,10 +47,13 @@ export interface TestTransport {
   readonly roles: GroupRole[];
   /** `up n2`, `down n2`, and `removed by n2` if n2 reports that this node was removed. */
   readonly changes: string[];
+  /** The terms whose leaders are proven to have ended. */
+  readonly endedTerms: number[];
   /** Each log entry: message and fields. */
   readonly log: string[];
   /** Whether a log entry matches. */
   hasLogged(pattern: RegExp): boolean;
+  listen(): Promise<void>;
 }
 
 export interface TestTransportOptions {
@@ -74,6 +79,7 @@ export function transportOf(
   const partialFrames: NodeId[] = [];
   const roles: GroupRole[] = [];
   const changes: string[] = [];
+  const endedTerms: number[] = [];
   const log: string[] = [];
   const note = (fields: unknown, message?: string): void => {
     log.push(`${message} ${JSON.stringify(fields)}`);
@@ -82,29 +88,31 @@ export function transportOf(
     self: address,
     clusterId: options.clusterId ?? CLUSTER_ID,
     secret: options.secret ?? SECRET,
-    messageDelayMs: options.messageDelayMs ?? 0,
+    faults: new LinkFaults(options.messageDelayMs),
     offer: options.offer ?? OWN_OFFER,
     // Raw connections make no offer, so they are only welcome at the first version.
     clusterVersion: options.clusterVersion ?? { inForce: 1, isHeld: false, raise: () => undefined },
     log: { error: note, warn: note },
     loop: new EventLoop(setImmediate, processScheduler.nowMs),
     leaderDeaths: options.leaderDeaths,
-    handlers: {
-      frame: options.frame ?? ((from, frame) => frames.push({ from, frame })),
-      partialFrame: (from) => partialFrames.push(from),
-      lifeSign: (_, received) => roles.push(...received),
-      peerUp: (peer) => changes.push(`up ${peer}`),
-      peerConnected: () => undefined,
-      peerDisconnected: () => undefined,
-      peerDown: (peer) => changes.push(`down ${peer}`),
-      removed: (peer) => changes.push(`removed by ${peer}`),
-    },
     limits: { ...DEFAULT_TRANSPORT_LIMITS, ...options.limits },
   });
+  const handlers: TransportHandlers = {
+    frame: options.frame ?? ((from, frame) => frames.push({ from, frame })),
+    partialFrame: (from) => partialFrames.push(from),
+    lifeSign: (_, received) => roles.push(...received),
+    peerUp: (peer) => changes.push(`up ${peer}`),
+    peerConnected: () => undefined,
+    peerDisconnected: () => undefined,
+    peerDown: (peer) => changes.push(`down ${peer}`),
+    removed: (peer) => changes.push(`removed by ${peer}`),
+    leaderEnded: (term) => endedTerms.push(term),
+  };
   transport.setMembers(all, []);
   onTestFinished(() => transport.close());
   const hasLogged = (pattern: RegExp): boolean => log.some((line) => pattern.test(line));
-  return { transport, address, frames, partialFrames, roles, changes, log, hasLogged };
+  const listen = (): Promise<void> => transport.listen(handlers);
+  return { transport, address, frames, partialFrames, roles, changes, endedTerms, log, hasLogged, listen };
 }
 
 export async function start(
@@ -113,7 +121,7 @@ export async function start(
   options: TestTransportOptions = {},
 ): Promise<TestTransport> {
   const created = transportOf(id, all, options);
-  await created.transport.listen();
+  await created.listen();
   return created;
 }
 

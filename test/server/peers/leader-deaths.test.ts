@@ -9,15 +9,14 @@ import { members, start, type TestTransport, until } from './harness.js';
 
 async function follower() {
   const all = await members('n1', 'n2');
-  const ended: number[] = [];
-  const n2 = await start('n2', all, { leaderDeaths: new LeaderDeaths((term) => ended.push(term)) });
-  return { all, ended, n2 };
+  const n2 = await start('n2', all, { leaderDeaths: new LeaderDeaths() });
+  return { all, ended: n2.endedTerms, n2 };
 }
 
 /** A process of n1 sends n2 a heartbeat of `term`. Its connections and its life can end separately. */
 async function lead(all: readonly MemberAddress[], n2: TestTransport, term: number, offer = OWN_OFFER) {
   const { child, identity } = sleeper();
-  const { transport } = await start('n1', all, { offer, leaderDeaths: new LeaderDeaths(() => {}, identity) });
+  const { transport } = await start('n1', all, { offer, leaderDeaths: new LeaderDeaths(identity) });
   await until('the connection', () => transport.connected('n2'));
   const addressed = { groupId: 1, from: 'n1', to: 'n2', term };
   const heartbeat = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, readRound: 0 };

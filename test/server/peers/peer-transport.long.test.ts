@@ -141,7 +141,7 @@ describe('the transport between nodes', () => {
   it('rejects if its port is in use', async () => {
     const all = await members('n1', 'n2');
     await start('n1', all);
-    await expect(transportOf('n1', all).transport.listen()).rejects.toThrow(/EADDRINUSE/);
+    await expect(transportOf('n1', all).listen()).rejects.toThrow(/EADDRINUSE/);
   });
 
   it('rejects a name that is too long to be sent', async () => {
@@ -243,7 +243,7 @@ describe('a transport that is closed', () => {
   it('does not keep its port open if it was closed while opening', async () => {
     const all = await members('n1', 'n2');
     const a = transportOf('n1', all);
-    const listening = a.transport.listen();
+    const listening = a.listen();
     await a.transport.close();
     await listening;
     await start('n1', all);
