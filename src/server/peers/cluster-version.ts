@@ -29,18 +29,16 @@ const HOLD_CHECK_MS = 100;
 
 /** The version in force on this node. */
 export class ClusterVersion {
-  inForce = 1;
+  inForce: number;
   isHeld = false;
   private holdTimer: NodeJS.Timeout | undefined;
 
+  /** Throws NewerFormatError if the cluster has moved past this version of conclave. */
   constructor(
     private readonly dataFolder: string,
     private readonly log: Pick<Log, 'warn'>,
-  ) {}
-
-  /** Throws NewerFormatError if the cluster has moved past this version of conclave. */
-  load(): void {
-    this.inForce = readClusterVersion(this.dataFolder);
+  ) {
+    this.inForce = readClusterVersion(dataFolder);
   }
 
   /** Holds the loaded version for as long as `file` exists. An empty data folder has no version to hold. */

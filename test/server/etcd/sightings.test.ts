@@ -1,6 +1,6 @@
 /** How gateways tell each other of consumers that find nothing. */
 import { expect, test } from 'vitest';
-import { gatewayVersion } from '../../../src/server/node/etcd/gateway-sharing.js';
+import { gatewayVersion } from '../../../src/server/node/cluster/gateway-member.js';
 import type { SimulatedGateway } from './sim/simulated-gateway.js';
 import { simulate, type World } from './sim/world.js';
 

@@ -25,9 +25,7 @@ interface VersionedNode extends TestTransport {
 }
 
 function versionIn(folder: string): ClusterVersion {
-  const version = new ClusterVersion(folder, { warn: () => undefined });
-  version.load();
-  return version;
+  return new ClusterVersion(folder, { warn: () => undefined });
 }
 
 async function node(

@@ -132,14 +132,12 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
   const messages = new MessageFeed(options.id ?? 'n1', Date.now);
   const lines: string[] = [];
   const log = pino({ level: 'warn' }, { write: (line: string) => void lines.push(line) });
-  let started: ClientServer | null = null;
   const clusterFolder = options.clusterFolder ?? temporaryFolder();
   const faultsFolder = options.faultsFolder ?? join(clusterFolder, FAULTS_FOLDER);
   const faults = new NodeFaults({
     node: options.id ?? 'n1',
     folder: faultsFolder,
     log,
-    apply: (parts) => started?.setFaults(parts),
     changed: (names) => events.record({ type: 'faultsChanged', term: null, faults: names }),
   });
   const subscribers = new SubscriberCounts();
@@ -182,7 +180,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
     options.drainTimes,
     options.drainClock,
   );
-  started = server;
+  faults.subscribe((inForce) => server.setFaults(inForce));
   server.setFaults([]);
   await server.listen(new ClientPort({ host: '127.0.0.1', port }, (link) => server.accept(link), log));
   const host = new Host(server, engine, events, steps, messages, faults, port, lines, clusterFolder);

@@ -25,12 +25,13 @@ import type { NodeLog } from '../process/node-log.js';
 /** The longest wait for the end of a fault: the clock of the machine may be set in the meantime. */
 const CHECK_MS = 1000;
 
+/** Puts exactly these faults in force. */
+type FaultListener = (faults: readonly FaultInForce[]) => void;
+
 export interface NodeFaultsOptions {
   readonly node: NodeId;
   readonly folder: string;
   readonly log: NodeLog;
-  /** Puts exactly these faults in force. */
-  readonly apply: (faults: readonly FaultInForce[]) => void;
   /** Called with the new `names` when they change. */
   readonly changed: (names: readonly string[]) => void;
 }
@@ -40,6 +41,7 @@ export class NodeFaults implements SavedFaults {
   /** Distinguishes the ids of faults that begin here from those of other nodes and of the tools. */
   private readonly prefix: string;
   inForce: readonly SavedFault[] = [];
+  private readonly listeners: FaultListener[] = [];
   private timer: NodeJS.Timeout | null = null;
 
   /** No fault is in force before the first `update`. */
@@ -50,6 +52,12 @@ export class NodeFaults implements SavedFaults {
 
   get names(): readonly string[] {
     return [...new Set(partsOf(this.inForce).map(describeNodeFault))];
+  }
+
+  /** Calls `listener` now and after each update, in the order of subscription. */
+  subscribe(listener: FaultListener): void {
+    this.listeners.push(listener);
+    listener(partsOf(this.inForce));
   }
 
   /** Puts the saved faults in force. If they cannot be read, the current ones continue until their time is over. */
@@ -88,7 +96,7 @@ export class NodeFaults implements SavedFaults {
   private use(faults: readonly SavedFault[]): void {
     const before = this.names;
     this.inForce = faults;
-    this.options.apply(partsOf(faults));
+    for (const listener of this.listeners) listener(partsOf(faults));
     const { names } = this;
     if (names.join() !== before.join()) this.options.changed(names);
     this.awaitEnd();

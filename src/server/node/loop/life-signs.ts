@@ -14,8 +14,6 @@ const LONG_SLEEP_MS = 160;
 export interface LifeSignPorts {
   /** Monotonic milliseconds. */
   nowMs(): number;
-  /** Sends a sign to the peers at once. `isStalled`: the node cannot send its heartbeats. */
-  send(isStalled: boolean): void;
   /** Leaves a mark for the tools and the endpoint, whose questions a busy node cannot answer. */
   mark(): void;
   /** Runs `action` once the present turn has ended. Only a node that sleeps for long needs it. */
@@ -23,6 +21,8 @@ export interface LifeSignPorts {
 }
 
 export class LifeSigns {
+  /** Sends a sign to the peers at once, if the node has any yet. `isStalled`: the node cannot send its heartbeats. */
+  send: (isStalled: boolean) => void = () => undefined;
   private readonly intervalMs: number;
   private readonly own = new Series();
   private readonly ofPeers = new Map<NodeId, Series>();
@@ -96,7 +96,7 @@ export class LifeSigns {
   }
 
   private sign(nowMs: number, isStalled: boolean): void {
-    this.ports.send(isStalled);
+    this.send(isStalled);
     this.own.add(nowMs);
     if (this.own.count % LONG_WORK_SIGNS === 0) this.ports.mark();
   }

@@ -4,6 +4,21 @@ import type { ClientServer } from '../../redis/connections/client-server.js';
 
 type Usage = Pick<ClientServer, 'connections' | 'connectionsReceived'>;
 
+const CHECK_MS = 1000;
+
+/**
+ * The tools start the gateway to an attached cluster when they need it, and no one has to stop it. Returns a function that stops the
+ * watch.
+ */
+export function watchIdleness(clients: Usage, idleMsMax: number, expired: () => void): () => void {
+  const idleness = new Idleness(performance.now());
+  const check = (): void => {
+    if (idleness.measure(clients, performance.now()) >= idleMsMax) expired();
+  };
+  const timer = setInterval(check, Math.min(CHECK_MS, idleMsMax));
+  return () => clearInterval(timer);
+}
+
 export class Idleness {
   private received = 0;
 

@@ -35,9 +35,10 @@ function faultsOf(folder: string): TestFaults {
     node: 'n1',
     folder,
     log: pino({ level: 'silent' }),
-    apply: (parts) => applied.push(parts),
     changed: (names) => changes.push(names),
   });
+  faults.subscribe((parts) => applied.push(parts));
+  expect(applied.splice(0)).toEqual([[]]);
   onTestFinished(() => faults.close());
   return { faults, applied, changes };
 }

@@ -9,7 +9,7 @@ import { stall } from '../../../steady-clock.js';
 
 function timeOn(clock = new ClockFaults()) {
   const { nowMs } = clock;
-  return replicaTime(clock, new LoopPauses(nowMs), new LifeSigns(50, { nowMs, send() {}, mark() {} }));
+  return replicaTime(clock, new LoopPauses(nowMs), new LifeSigns(50, { nowMs, mark() {} }));
 }
 
 const STALLS = (cause: string): boolean => cause === 'stall';

@@ -17,11 +17,11 @@ it('a node sends signs only while work holds up its ticks, and requests wait onl
   let marks = 0;
   const signs = new LifeSigns(50, {
     nowMs: () => nowMs,
-    send: (isStalled) => sent.push(isStalled),
     mark: () => {
       marks += 1;
     },
   });
+  signs.send = (isStalled) => sent.push(isStalled);
   for (; nowMs < 1000; nowMs += 10) {
     signs.progressed();
     signs.ticked(10);
@@ -38,7 +38,7 @@ it('a node sends signs only while work holds up its ticks, and requests wait onl
 });
 
 it('the work of one peer does not hide that another one hangs', () => {
-  const signs = new LifeSigns(50, { nowMs: () => 0, send: () => {}, mark: () => {} });
+  const signs = new LifeSigns(50, { nowMs: () => 0, mark: () => {} });
   for (let count = 0; count < 10; count += 1) signs.received('n2');
   expect([SELF, 'n2', 'n3'].map((name) => signs.isWorking(name))).toEqual([false, true, false]);
 });
@@ -48,7 +48,8 @@ it('a turn that never ends stops sending signs', () => {
   const send = () => {
     sentMs = nowMs;
   };
-  const signs = new LifeSigns(50, { nowMs: () => nowMs, send, mark: () => {} });
+  const signs = new LifeSigns(50, { nowMs: () => nowMs, mark: () => {} });
+  signs.send = send;
   signs.ticked(10);
   for (; nowMs < 600_000; nowMs += 1000) signs.progressed();
   expect(sentMs).toBe(120_000);
@@ -106,12 +107,12 @@ it('a node that sleeps for long sends signs in a long turn, but not for many sho
   const sentMs: number[] = [];
   const signs = new LifeSigns(50, {
     nowMs: () => nowMs,
-    send: () => sentMs.push(nowMs),
     mark: () => {},
     afterTurn: (action) => {
       endTurn = action;
     },
   });
+  signs.send = () => sentMs.push(nowMs);
   signs.ticked(1000);
   for (; nowMs < 500; nowMs += 10) {
     signs.progressed();

@@ -1,0 +1,93 @@
+/** A gateway to etcd. Gateways do not talk to each other, so what a node hears from its peers comes from their entries in etcd. */
+
+import { join } from 'node:path';
+import { ETCD_FILE } from '../../../contracts/configuration/configuration.js';
+import { PeerTraffic } from '../../../contracts/report/peer-traffic.js';
+import type { ProcessReport } from '../../../contracts/report/process-report.js';
+import { FORMATS } from '../../../contracts/versions/formats.js';
+import type { Engine } from '../../replica/contract/engine.js';
+import { Sightings } from '../../replica/contract/sightings.js';
+import { SubscriberCounts } from '../../replica/contract/subscriber-counts.js';
+import { QUIET_POLLS_VERSION } from '../../store/revised-commands.js';
+import { MemberNames } from '../etcd/election-events.js';
+import { EtcdProcess } from '../etcd/etcd-process.js';
+import { withGatewaysHeld } from '../etcd/hold-gateways.js';
+import type { Runtime } from '../runtime.js';
+import type { ClusterMember, OpenReplica } from './cluster-member.js';
+
+type GatewayEngine = Extract<Engine, { kind: 'etcd' }>;
+
+export async function openGatewayMember(runtime: Runtime, open: OpenReplica): Promise<ClusterMember> {
+  const { electionTimeoutMs, members, nodeId, password } = runtime.configuration;
+  const etcd = await startEtcd(runtime);
+  // This is for a stop during the start. After `close`, etcd has ended already.
+  runtime.teardown.add(() => etcd?.stop(electionTimeoutMs));
+  const replica = await open({
+    // Only the front end of a gateway asks for the version: see `gatewayVersion`.
+    clusterVersion: () => FORMATS.clusterVersion.version,
+    send: () => false,
+    flush: () => undefined,
+    record: (event) => runtime.events.record(event),
+  });
+  const { engine } = replica;
+  if (engine.kind !== 'etcd') throw new Error(`a gateway cannot run the engine ${engine.kind}`);
+  const subscribers = new SubscriberCounts();
+  return {
+    replica,
+    sightings: engine.registry?.sightings ?? new Sightings(Date.now, () => undefined),
+    information: {
+      clusterVersion: () => gatewayVersion(engine),
+      peers: () => reachedMembers(engine),
+      links: () => [],
+      subscribersOf: (node = nodeId) => (node === nodeId ? subscribers : new SubscriberCounts()),
+      traffic: new PeerTraffic(),
+    },
+    listen: () => Promise.resolve(),
+    start: () => replica.start(),
+    isConnected: () => false,
+    async close(stopping) {
+      replica.stop();
+      await replica.close();
+      // A member of etcd hands over by itself when it stops.
+      const staying = members.filter(({ id }) => id !== nodeId && !stopping.includes(id));
+      if (etcd !== null)
+        await withGatewaysHeld(staying, password, (release) => etcd.stop(electionTimeoutMs, release));
+    },
+  };
+}
+
+/** The member of etcd that belongs to this node; null if etcd runs elsewhere. */
+function startEtcd({
+  configuration,
+  events,
+  failed,
+  folder,
+  log,
+  self,
+}: Runtime): Promise<EtcdProcess> | null {
+  const { clusterId, etcd, etcdProgram = null, members } = configuration;
+  const [own] = etcd?.endpoints ?? [];
+  if (etcdProgram === null || own === undefined) return null;
+  return EtcdProcess.start({
+    program: etcdProgram,
+    settingsFile: join(folder, ETCD_FILE),
+    ports: [Number(new URL(own).port), self.peerPort],
+    names: new MemberNames(members, clusterId),
+    log,
+    record: (event) => events.record(event),
+    failed,
+  });
+}
+
+/** Gateways have no log, so their version only decides how they run commands, and may fall. */
+export function gatewayVersion({ registry }: GatewayEngine): number {
+  return registry?.needsStoredPolls ? QUIET_POLLS_VERSION - 1 : FORMATS.clusterVersion.version;
+}
+
+/** A gateway has no peers, so it reports the other members of etcd in their place. */
+function reachedMembers(engine: GatewayEngine): ProcessReport['peers'] {
+  const { etcdMembers, id } = engine.status();
+  return etcdMembers
+    .filter(({ name }) => name !== id)
+    .map(({ name, reachable }) => ({ id: name, connected: reachable, sending: 'ok', receiving: 'ok' }));
+}
