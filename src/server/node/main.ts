@@ -31,39 +31,35 @@ function end(log: NodeLog, error: unknown): never {
   process.exit(1);
 }
 
-function readConfigurationOrEnd(): NodeConfiguration {
-  const file = process.argv[2];
+function readConfigurationOrEnd(file: string): NodeConfiguration {
   try {
-    if (file === undefined) throw new FatalError('BAD_CONFIGURATION', 'usage: main.js CONFIGURATION_FILE');
+    if (file === '') throw new FatalError('BAD_CONFIGURATION', 'usage: main.js CONFIGURATION_FILE');
     return readConfiguration(file);
   } catch (error) {
     return end(openLog('unknown'), error);
   }
 }
 
-async function run(): Promise<void> {
-  const configuration = readConfigurationOrEnd();
+async function run(file: string): Promise<void> {
+  const configuration = readConfigurationOrEnd(file);
   const log = openLog(configuration.nodeId);
-  process.on('uncaughtException', (error) => end(log, error));
-  process.on('unhandledRejection', (error) => end(log, error));
+  const failed = (error: unknown): void => end(log, error);
+  process.on('uncaughtException', failed);
+  process.on('unhandledRejection', failed);
   let stopping = false;
   const stop = (cause: string): void => {
     if (stopping) return;
     stopping = true;
-    const isAnnounced = markAsStopping(process.argv[2] ?? '', process.pid);
+    const isAnnounced = markAsStopping(file, process.pid);
     log.info({ cause }, 'stopping');
-    node.stop(isAnnounced).then(
-      () => {
-        // The last line of a log says why the node will not start again.
-        if (node.isRemoved)
-          log.fatal({ code: REMOVED_CODE }, `${configuration.nodeId} was removed from the cluster`);
-        process.exit(0);
-      },
-      (error) => end(log, error),
-    );
+    node.stop(isAnnounced).then(() => {
+      // The last line of a log says why the node will not start again.
+      if (node.isRemoved)
+        log.fatal({ code: REMOVED_CODE }, `${configuration.nodeId} was removed from the cluster`);
+      process.exit(0);
+    }, failed);
   };
-  const failed = (error: unknown): void => end(log, error);
-  const node = new ClusterNode(configuration, dirname(process.argv[2] ?? ''), log, failed, stop);
+  const node = new ClusterNode(configuration, dirname(file), log, failed, stop);
   process.on(FAULTS_SIGNAL, () => node.updateFaults());
   process.on('SIGTERM', stop);
   process.on('SIGINT', stop);
@@ -72,8 +68,8 @@ async function run(): Promise<void> {
   const stopAsOrphan = (): void => stop('the command that started it has ended');
   process.on('disconnect', stopAsOrphan);
   if (process.connected === false) stopAsOrphan();
-  setInterval(rotateLog, LOG_CHECK_MS, join(dirname(process.argv[2] ?? ''), LOG_FILE)).unref();
+  setInterval(rotateLog, LOG_CHECK_MS, join(dirname(file), LOG_FILE)).unref();
 }
 
 closeLeakedDescriptors();
-void run();
+void run(process.argv[2] ?? '');

@@ -1,6 +1,7 @@
 /** Faults injected into the disk of this node. They affect its log and its snapshots, not its configuration. */
 import { type DiskRule, diskError } from '../../../contracts/faults/disk-rule.js';
 import type { DiskFile, Done, FileSystem } from '../../wal/files/file-system.js';
+import { ForwardingFile } from '../../wal/files/forwarding.js';
 
 export class DiskFaults {
   /** How much longer each write and each sync takes. */
@@ -68,48 +69,42 @@ export class DiskFaults {
   }
 }
 
-class FaultyFile implements DiskFile {
+class FaultyFile extends ForwardingFile {
   constructor(
-    private readonly file: DiskFile,
+    file: DiskFile,
     /** The size of the file. Writes within it need no more space. */
     private endBytes: number,
     private readonly faults: DiskFaults,
-  ) {}
+  ) {
+    super(file);
+  }
 
-  write(data: Uint8Array, position: number, done: Done): void {
+  override write(data: Uint8Array, position: number, done: Done): void {
     if (this.admits(data, position, done)) this.file.write(data, position, this.faults.late(done));
   }
 
-  writeDurably(data: Uint8Array, position: number, done: Done): void {
+  override writeDurably(data: Uint8Array, position: number, done: Done): void {
     if (this.admits(data, position, done)) this.file.writeDurably(data, position, this.faults.late(done));
   }
 
   /** Does not take longer on a slow disk, because it only reaches the page cache. */
-  writeSync(data: Uint8Array, position: number): void {
+  override writeSync(data: Uint8Array, position: number): void {
     this.take(data, position);
     this.file.writeSync(data, position);
   }
 
-  sync(): Promise<void> {
+  override sync(): Promise<void> {
     return this.faults.sync(() => this.file.sync());
   }
 
-  async read(target: Uint8Array, position: number): Promise<number> {
+  override async read(target: Uint8Array, position: number): Promise<number> {
     this.faults.check();
     return this.file.read(target, position);
   }
 
-  readSync(target: Uint8Array, position: number): number {
+  override readSync(target: Uint8Array, position: number): number {
     this.faults.check();
     return this.file.readSync(target, position);
-  }
-
-  sizeBytes(): Promise<number> {
-    return this.file.sizeBytes();
-  }
-
-  close(): Promise<void> {
-    return this.file.close();
   }
 
   /** False if the write fails; `done` then gets the error. */

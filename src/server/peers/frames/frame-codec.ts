@@ -120,10 +120,7 @@ export function encodedFrame(frame: ReplicaMessage, protocol: number = FORMATS.p
 
 /** A frame for the transport of the peer, which its replica never sees. */
 export function encodeAnnouncement({ inForce, ready }: Announcement): Buffer {
-  const output = new OutputBuffer();
-  output.writeUint32(ANNOUNCEMENT_BYTES);
-  for (const byte of [ANNOUNCEMENT, ready, inForce]) output.writeByte(byte);
-  return Buffer.concat(output.take());
+  return frameOf(ANNOUNCEMENT, Buffer.of(ready, inForce));
 }
 
 /** Null for any other frame. `bytes` excludes the length prefix. */
