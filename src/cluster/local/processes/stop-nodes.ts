@@ -28,7 +28,7 @@ const AFTER_SCRIPT_MS = 1500;
 export const ROLLBACK_GRACE_MS = 1000;
 
 /**
- * How long an orderly stop may take (`server/node/stop-serving.ts`). Between the drain and the closing, a node finishes the writes of
+ * How long an orderly stop may take (`server/redis/stop-serving.ts`). Between the drain and the closing, a node finishes the writes of
  * other nodes and hands over leadership, for up to one election timeout each.
  */
 export function stopGraceMs({ electionTimeoutMs }: ClusterRecord): number {

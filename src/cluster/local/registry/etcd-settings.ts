@@ -14,7 +14,7 @@ export const PREFIX = 'conclave/';
 const HEARTBEATS_MIN = 5;
 /** With its defaults, `clean` of BullMQ uses about 70,000 keys in one script. */
 const TRANSACTION_OPERATIONS_MAX = 131_072;
-/** How long etcd keeps former values. Under heavy load, the gateways compact sooner (see server/etcd/growth-compactor.ts). */
+/** How long etcd keeps former values. Under heavy load, the gateways compact sooner (see server/etcd/members/growth-compactor.ts). */
 const HISTORY_KEPT = '5m';
 
 /** A node prefers its own member. */
