@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { changesNothing, readsKeys } from '../../../src/base/resp/catalog/read-commands.js';
+import { changesNothing } from '../../../src/base/resp/catalog/read-commands.js';
 
 it.each([
   'GET a',
@@ -29,15 +29,4 @@ it.each([
   '',
 ])('%s may change something', (line) => {
   expect(changesNothing(line.split(' '))).toBe(false);
-});
-
-it.each([
-  ['GET', true],
-  ['scan', true],
-  ['OBJECT', true],
-  ['SET', false],
-  ['PING', false],
-  ['NOSUCH', false],
-])('%s reads keys: %s', (name, expected) => {
-  expect(readsKeys([name])).toBe(expected);
 });

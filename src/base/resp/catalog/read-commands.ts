@@ -11,8 +11,3 @@ export function changesNothing([name = '', subcommand = '']: readonly string[]):
   if (changesNothing === undefined || changesNothing === true) return changesNothing === true;
   return changesNothing.includes(upperCase(subcommand));
 }
-
-/** True if the command only reads keys. Any node gives the same answer, so two nodes may be asked at once. */
-export function readsKeys([name = '']: readonly string[]): boolean {
-  return describedCommand(name)?.kind === 'read';
-}

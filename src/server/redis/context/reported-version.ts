@@ -3,9 +3,8 @@ import { NEWER_REDIS_VERSION } from '../../../base/resp/catalog/description.js';
 import { FORMER_REDIS_VERSION, REDIS_VERSION } from '../../../base/resp/redis-version.js';
 import type { Engine } from '../../replica/contract/engine.js';
 
-/** `engine` is undefined while the node starts. */
-export function reportedVersion(engine: Engine | undefined, clusterVersion: number): string {
+export function reportedVersion(engine: Engine, clusterVersion: number): string {
   const isUpgraded =
-    engine?.kind === 'etcd' ? engine.hasExpiringFields : clusterVersion >= NEWER_REDIS_VERSION;
+    engine.kind === 'etcd' ? engine.hasExpiringFields : clusterVersion >= NEWER_REDIS_VERSION;
   return isUpgraded ? REDIS_VERSION : FORMER_REDIS_VERSION;
 }

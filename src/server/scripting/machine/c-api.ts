@@ -113,7 +113,6 @@ export interface CApi {
   luaL_where(state: Pointer, level: number): void;
   luaL_argerror(state: Pointer, position: number, message: Pointer): never;
   luaL_checknumber(state: Pointer, position: number): number;
-  luaL_optinteger(state: Pointer, position: number, fallback: number): number;
   luaL_checklstring(state: Pointer, position: number, length: Pointer): Pointer;
   luaL_checktype(state: Pointer, position: number, type: LuaType): void;
   lua_sethook(state: Pointer, hook: number, mask: number, count: number): number;

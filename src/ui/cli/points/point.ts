@@ -19,11 +19,10 @@ const DATE_AND_TIME = new RegExp(`^${DATE}(?:[T ]${TIME} ?${ZONE}?)?$`, 'i');
 const TIME_OF_DAY = new RegExp(`^${TIME}$`);
 
 /** `action` begins the description. */
-export function pointFlag(action: string, more: object = {}): OptionFlag<Point | undefined> {
+export function pointFlag(action: string): OptionFlag<Point | undefined> {
   return custom<Point>({ parse: reading((text) => parsePoint(text, Date.now())) })({
     description: `${action}: ${POINT_FORMS}.`,
     helpValue: 'POINT',
-    ...more,
   });
 }
 
