@@ -95,7 +95,7 @@ async function fileSystemWithPast(configuration: NodeConfiguration, host: Host):
   return keepingPast(host.fileSystem, {
     dataFolder,
     neighbours: others.map(({ id }) => join(dataFolder, '..', '..', id, basename(dataFolder))),
-    log: (level, message, fields) => host.log[level](fields, message),
+    log: host.log,
   });
 }
 

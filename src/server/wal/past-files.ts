@@ -5,6 +5,7 @@
 import { rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { errorMessage, systemErrorCode } from '../../base/errors/user-error.js';
+import type { Log } from '../../base/host/log.js';
 import { PAST_FOLDER } from '../../contracts/past/past.js';
 import { isRoomCode } from './errors.js';
 import type { DiskFile, Done, FileSystem } from './files/file-system.js';
@@ -12,7 +13,6 @@ import { ForwardingFile, forwardingTo } from './files/forwarding.js';
 import { nodeFileSystem, readOnlyNodeFileSystem } from './files/node-file-system.js';
 import { SEGMENT_BYTES } from './log/open-log.js';
 import { segmentNextIndex, segmentSequence } from './log/segment-header.js';
-import type { WalLog } from './log/segments-options.js';
 import { snapshotPosition } from './snapshots/snapshot-format.js';
 
 /** The most that the log asks for before it accepts writes; see `SpareSegment`. */
@@ -24,7 +24,7 @@ export interface PastOptions {
   readonly dataFolder: string;
   /** The data folders of the other nodes. They usually share the disk, and a node that is idle or stopped does not notice that it is full. */
   readonly neighbours: readonly string[];
-  readonly log: WalLog;
+  readonly log: Log;
 }
 
 /** Never throws. Returns whether there was anything to delete. */
@@ -111,7 +111,7 @@ class PastFiles {
         const bytes = await nodeFileSystem.freeBytes(folder).catch(() => FREE_BYTES_MIN);
         if (bytes < FREE_BYTES_MIN && (await deletePast(folder))) folders.push(folder);
       }
-      if (folders.length > 0) log('warn', GIVEN_UP, { folders });
+      if (folders.length > 0) log.warn({ folders }, GIVEN_UP);
     });
   }
 
@@ -131,7 +131,7 @@ class PastFiles {
   }
 
   private async abandon(error: unknown): Promise<void> {
-    this.options.log('warn', 'could not keep the history', { reason: errorMessage(error) });
+    this.options.log.warn({ reason: errorMessage(error) }, 'could not keep the history');
     await deletePast(this.options.dataFolder);
   }
 

@@ -143,7 +143,11 @@ export class NodeFiles {
   private async opened(work: (wal: WriteAheadLog, files: SnapshotFiles) => Promise<void>): Promise<this> {
     const { folder, keepsPast } = this;
     const fileSystem = keepsPast
-      ? await keepingPast(DISK, { dataFolder: folder, neighbours: [], log: () => {} })
+      ? await keepingPast(DISK, {
+          dataFolder: folder,
+          neighbours: [],
+          log: { info() {}, warn() {}, error() {} },
+        })
       : DISK;
     const files = await SnapshotFiles.open(join(folder, 'snapshots'), { fileSystem });
     const options = { groupId: GROUP_ID, snapshot: files.latest(), segmentBytes: SEGMENT_BYTES, fileSystem };

@@ -38,7 +38,8 @@ class Node {
 
   async start(): Promise<this> {
     const { disk, folder, neighbours } = this;
-    const log = (_: string, message: string): void => void this.logged.push(message);
+    const note = (_: object, message: string): void => void this.logged.push(message);
+    const log = { info: note, warn: note, error: note };
     const fileSystem = this.keepsPast
       ? await keepingPast(disk, { dataFolder: folder, neighbours, log })
       : disk;

@@ -36,7 +36,7 @@ export function logOptions(
     fileSystem,
     clock: host,
     onFailure: (error) => host.failed(error),
-    log: (level, message, fields) => log[level](fields, message),
+    log,
     ...(segmentBytes === undefined ? {} : { segmentBytes }),
   };
 }

@@ -1,6 +1,7 @@
 /** Opens a log for writing: recovers and checks everything first, and only then repairs it. */
 
 import { dirname, join } from 'node:path';
+import type { Log } from '../../../base/host/log.js';
 import { EntryList } from '../../../protocols/consensus/entry-list.js';
 import type { GroupId, HardState, LogEntry } from '../../../protocols/consensus/types.js';
 import { BEGUN_FILE, checkLogIsNew, logHasExisted, recordLogExists } from '../begun.js';
@@ -23,7 +24,7 @@ import { connectToSnapshot, type RecoveredSegments, recoverSegments } from './re
 import { SegmentCatalog } from './segment-catalog.js';
 import { SEGMENT_SUFFIX, TEMPORARY_SUFFIX } from './segment-header.js';
 import { Segments } from './segments.js';
-import type { SegmentsOptions, WalLog } from './segments-options.js';
+import type { SegmentsOptions } from './segments-options.js';
 import { judgeTail, repairTail, type TailVerdict } from './tail.js';
 
 export const SEGMENT_BYTES = 8 * 1024 * 1024;
@@ -34,7 +35,7 @@ export interface WriteAheadLogOptions {
    * The last entry of the newest durable snapshot, which the log has to connect to; null without a snapshot.
    */
   readonly snapshot: LogPosition | null;
-  readonly log?: WalLog;
+  readonly log?: Log;
   readonly fileSystem?: FileSystem;
   readonly clock?: Clock;
   /**
@@ -89,7 +90,7 @@ export async function openLog(
   const recovered = await recoverSegments(fileSystem, folder, names, groupId, kept);
   const bootId = await attempt(folder, 'read', () => fileSystem.bootId());
   if (options.mustSync !== undefined && bootId === null) {
-    options.log?.('warn', 'syncing every write, because this system does not tell when it has restarted', {});
+    options.log?.warn({}, 'syncing every write, because this system does not tell when it has restarted');
   }
   const segmentsOptions: SegmentsOptions = {
     fileSystem,
@@ -163,11 +164,9 @@ async function resumeLog(
   const segments = await resumeSegments(segmentsOptions, recovered, verdict);
   const tornTail: TornTail = { file: newest.path, offset: newest.end, bytes: verdict.tornBytes };
   if (verdict.lostPower) {
-    options.log?.('warn', 'the machine went down while this node ran: its last writes may be missing', {
-      ...tornTail,
-    });
+    options.log?.warn(tornTail, 'the machine went down while this node ran: its last writes may be missing');
   } else if (tornTail.bytes > 0) {
-    options.log?.('warn', 'cut off an incomplete write at the end of the log', { ...tornTail });
+    options.log?.warn(tornTail, 'cut off an incomplete write at the end of the log');
   }
   // The log was just migrated, or the node crashed right after creating its first segment.
   if (!(await logHasExisted(fileSystem, dataFolder))) await recordLogExists(fileSystem, dataFolder);

@@ -1,14 +1,10 @@
 /** Settings shared by the segments of a log. */
+
+import type { Log } from '../../../base/host/log.js';
 import type { GroupId } from '../../../protocols/consensus/types.js';
 import type { Clock } from '../clock.js';
 import type { FileSystem } from '../files/file-system.js';
 import type { SegmentCatalog } from './segment-catalog.js';
-
-export type WalLog = (
-  level: 'info' | 'warn' | 'error',
-  message: string,
-  fields: Readonly<Record<string, unknown>>,
-) => void;
 
 export interface SegmentsOptions {
   readonly fileSystem: FileSystem;
@@ -21,7 +17,7 @@ export interface SegmentsOptions {
   /** Batches are acknowledged once they are written: see `BackgroundSync`. */
   readonly isBackground: boolean;
   readonly catalog: SegmentCatalog;
-  readonly log?: WalLog | undefined;
+  readonly log?: Log | undefined;
   /** Receives errors of background work; may be called more than once. */
   readonly onFailure: (error: unknown) => void;
 }

@@ -89,14 +89,13 @@ export class SpareSegment {
       this.becomeShort();
     } else if (this.isShort) {
       this.isShort = false;
-      log?.('info', 'disk space is available again: accepting new writes', { folder, freeBytes });
+      log?.info({ folder, freeBytes }, 'disk space is available again: accepting new writes');
     }
   }
 
   private becomeShort(): void {
     const { clock, folder, log } = this.options;
-    if (!this.isShort)
-      log?.('error', 'the disk is full: rejecting new writes, still serving reads', { folder });
+    if (!this.isShort) log?.error({ folder }, 'the disk is full: rejecting new writes, still serving reads');
     this.isShort = true;
     if (this.isClosed || this.cancelRetry !== null) return;
     this.cancelRetry = clock.after(RETRY_AFTER_MS, () => {
