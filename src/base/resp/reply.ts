@@ -8,6 +8,9 @@ import type { ErrorCode, ErrorText } from './error-code.js';
 /** Each character is one byte, 0 to 255. */
 export type BinaryString = string;
 
+/** A command with its arguments, or some of them. */
+export type Words = readonly BinaryString[];
+
 /**
  * A long bulk string as bytes, which never change: the value in a store, not a copy of it. Only replies that a
  * node builds have it.

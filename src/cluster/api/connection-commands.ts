@@ -1,9 +1,7 @@
 /** The Redis commands that are more than one request and one reply: they change their connection, or take it over. */
 
 import { usageError } from '../../base/errors/user-error.js';
-import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../base/resp/reply.js';
-
-type Words = readonly BinaryString[];
+import { ErrorReply, type Reply, SimpleString, type Words } from '../../base/resp/reply.js';
 
 const FOLLOWED = ['SUBSCRIBE', 'PSUBSCRIBE', 'SSUBSCRIBE', 'MONITOR', 'CHANGES FOLLOW'];
 /** These set an option of their connection, and have the same effect when they are repeated on another. */

@@ -2,12 +2,10 @@
 import { blockingMsOf } from '../../base/resp/blocking-time.js';
 import { describedCommand } from '../../base/resp/catalog/catalog.js';
 import { keysOf } from '../../base/resp/catalog/command-keys.js';
-import type { BinaryString } from '../../base/resp/reply.js';
+import type { BinaryString, Words } from '../../base/resp/reply.js';
 import { type Sharding, shardOfKey } from '../../contracts/shards/slots.js';
 import { leavesState } from '../api/connection-commands.js';
 import { Call, type CallKind, type Scopes } from './call-order.js';
-
-type Words = readonly BinaryString[];
 
 /** Which writes of one connection a node keeps in order: all, those of a shard, or those of a key. */
 type Ordering = 'one log' | Sharding | 'by key';

@@ -1,5 +1,6 @@
 /** Every command that clients may send, by name, wherever it runs. */
 
+import type { Words } from '../reply.js';
 import { upperCase } from '../upper-case.js';
 import { bitCommands } from './bits.js';
 import { connectionCommands } from './connections.js';
@@ -25,7 +26,7 @@ import { sortedSetRangeCommands } from './sorted-set-ranges.js';
 import { sortedSetCommands } from './sorted-sets.js';
 import { streamCommands } from './streams.js';
 import { stringCommands } from './strings.js';
-import type { Words, WriteTraits } from './traits.js';
+import type { WriteTraits } from './traits.js';
 import { transactionCommands } from './transactions.js';
 
 const ALL: readonly CommandDescription[] = [

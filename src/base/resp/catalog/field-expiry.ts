@@ -1,8 +1,9 @@
 /** Commands for hash fields that expire, and the others that name their fields after FIELDS. */
+
+import type { Words } from '../reply.js';
 import { upperCase } from '../upper-case.js';
 import { inGroup, NEWER_REDIS_VERSION } from './description.js';
 import { keyAt } from './key-specification.js';
-import type { Words } from './traits.js';
 
 const TIMES = 'EX seconds|PX milliseconds|EXAT unix-time-seconds|PXAT unix-time-milliseconds';
 const TIME_OPTION = /^[EP]X(?:AT)?$/;

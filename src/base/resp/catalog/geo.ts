@@ -1,8 +1,10 @@
 /** Commands on sorted sets whose scores are positions on the Earth. */
+
+import type { Words } from '../reply.js';
 import { upperCase } from '../upper-case.js';
 import { inGroup, NEWER_REDIS_VERSION } from './description.js';
 import { type KeySpecification, keyAfter, keyAt } from './key-specification.js';
-import type { Words, WriteTraits } from './traits.js';
+import type { WriteTraits } from './traits.js';
 
 const UNIT = 'M|KM|FT|MI';
 const ORDER = '[ASC|DESC] [COUNT count] [ANY]';

@@ -2,9 +2,9 @@
  * Where the keys of a command are, and what it does to them. Nodes route requests by these key specifications, and show
  * them in COMMAND, so that cluster clients can do the same. Positions count from the name of the command, which is at 0.
  */
-import { upperCase } from '../upper-case.js';
 
-type Words = readonly string[];
+import type { Words } from '../reply.js';
+import { upperCase } from '../upper-case.js';
 
 /**
  * The flags of a key in Redis's terms. The command reads it (RO), changes it (RW), overwrites it (OW) or removes it (RM).

@@ -1,8 +1,8 @@
 /** Commands for lists. The blocking ones answer at once in the store; the node does the waiting. */
 
+import type { Words } from '../reply.js';
 import { APPLICATIONS_VERSION, inGroup } from './description.js';
 import { countedKeys, keyAt, keysFrom } from './key-specification.js';
-import type { Words } from './traits.js';
 
 const LIST = { group: 'list', clusterVersion: APPLICATIONS_VERSION } as const;
 

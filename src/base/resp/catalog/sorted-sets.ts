@@ -1,10 +1,10 @@
 /** Commands on single members of sorted sets. */
 
+import type { Words } from '../reply.js';
 import { upperCase } from '../upper-case.js';
 import { APPLICATIONS_VERSION, inGroup } from './description.js';
 import { countedKeys, keyAt, keysFrom } from './key-specification.js';
 import { poppedEnd } from './lists.js';
-import type { Words } from './traits.js';
 
 export const sortedSetCommands = inGroup({ group: 'sorted-set', clusterVersion: APPLICATIONS_VERSION }, [
   {

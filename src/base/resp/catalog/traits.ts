@@ -1,6 +1,5 @@
 /** What a command does to the data, and what its reply shows. The store, the faults and the explorer read these traits. */
-
-export type Words = readonly string[];
+import type { Words } from '../reply.js';
 
 /** Each effect that a write can have, and whether it is idempotent: a repeat then leaves the data as it is. */
 const IS_IDEMPOTENT = {

@@ -7,7 +7,7 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { describedWrite } from '../../../base/resp/catalog/catalog.js';
 import { keysOf } from '../../../base/resp/catalog/command-keys.js';
 import { PAXOS_COLLECTION_BYTES_MAX } from '../../../base/resp/limits.js';
-import type { BinaryString } from '../../../base/resp/reply.js';
+import type { BinaryString, Words } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { sizeText } from '../../../base/text/figures.js';
 import { toPrintable } from '../../../base/text/printable.js';
@@ -17,7 +17,6 @@ import type { EngineName } from '../../../contracts/report/engines.js';
 import { partCommands } from '../backup/collection-commands.js';
 import { Flaw } from './bad-lines.js';
 
-type Words = readonly BinaryString[];
 /** An element that replaces another of the same name has that name. */
 type Added = readonly [name: BinaryString | null, bytes: number];
 

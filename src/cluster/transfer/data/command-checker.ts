@@ -16,7 +16,7 @@ import {
   TRANSACTION_COMMANDS_MAX,
   VALUE_BYTES_MAX,
 } from '../../../base/resp/limits.js';
-import type { BinaryString } from '../../../base/resp/reply.js';
+import type { BinaryString, Words } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { toBinary } from '../../../base/text/binary-text.js';
 import { formatNumber } from '../../../base/text/count.js';
@@ -30,8 +30,6 @@ import { CollectionGrowth } from './collection-growth.js';
 import { type DataTarget, needsUpgrade, refusalOfCommand, refusalOfTransaction } from './engine-limits.js';
 import { lineOf } from './key-lines.js';
 import type { FileCommand } from './read-commands.js';
-
-type Words = readonly BinaryString[];
 
 const SHOWN_BYTES = 40;
 /** The most that RESP adds to an argument. */

@@ -5,11 +5,9 @@ import { coversDatabases, keysOf } from '../../../base/resp/catalog/command-keys
 import { type CommandDescription, NEWER_REDIS_VERSION } from '../../../base/resp/catalog/description.js';
 import { sortOptionsIn } from '../../../base/resp/catalog/sort.js';
 import { hasHashTag, keySlot } from '../../../base/resp/key-slot.js';
-import type { BinaryString } from '../../../base/resp/reply.js';
+import type { BinaryString, Words } from '../../../base/resp/reply.js';
 import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import { Flaw } from './bad-lines.js';
-
-type Words = readonly BinaryString[];
 
 /** The cluster that data is meant for. It need not exist yet. */
 export interface DataTarget {

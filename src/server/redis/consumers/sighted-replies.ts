@@ -1,13 +1,12 @@
 /** Notes the polls that found nothing, and adds such sightings to the replies of the store. */
 
-import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, MapReply, type Reply, type Words } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import type { ConsumerName, GroupName, Sightings, StreamName } from '../../replica/contract/sightings.js';
 import type { ConsumerCall } from '../../store/commands/scripts/interpreter.js';
 import { NEVER_ACTIVE } from '../../store/commands/streams/group.js';
 import { parseStreamRead } from '../../store/commands/streams/read-arguments.js';
 
-type Words = readonly BinaryString[];
 type Fields = Readonly<Record<string, Reply>>;
 
 /** How a reply describes a consumer. */

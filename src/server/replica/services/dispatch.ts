@@ -6,7 +6,7 @@ import { asReadIfPossible } from '../../../base/resp/catalog/catalog.js';
 import { choosesKeys, coversDatabases } from '../../../base/resp/catalog/command-keys.js';
 import { isScriptCommand } from '../../../base/resp/catalog/scripts.js';
 import type { CommandSpecification } from '../../../base/resp/catalog/specification.js';
-import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, type Words } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { Requester, SingleCommand, TransactionCommand, WatchedKey } from '../../store/command.js';
 import { commandTable } from '../../store/commands/command-table.js';
@@ -19,8 +19,6 @@ import type { Locks } from '../contract/lock-request.js';
 import { parseLockRequest } from '../contract/lock-request.js';
 import { mayBlock, waitOf } from './blocking/parse-wait.js';
 import type { Wait } from './blocking/wait.js';
-
-type Words = readonly BinaryString[];
 
 export interface ReadRequest {
   readonly type: 'read';

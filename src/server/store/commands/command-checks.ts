@@ -4,12 +4,10 @@ import { keysOf } from '../../../base/resp/catalog/command-keys.js';
 import type { CommandSpecification } from '../../../base/resp/catalog/specification.js';
 import { checkPattern } from '../../../base/resp/glob.js';
 import { KEY_BYTES_MAX, PATTERN_REST_BYTES_MAX } from '../../../base/resp/limits.js';
-import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, type Words } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { NEWER_OPTIONS } from './newer-options.js';
 import { scanOptionsIn } from './scan.js';
-
-type Words = readonly BinaryString[];
 
 /** The glob patterns among the arguments, by command. PSUBSCRIBE has stricter limits of its own, and checks them itself. */
 const PATTERNS = new Map<string, (words: Words) => Words>([

@@ -1,11 +1,9 @@
 /** The options that commands have gained in a later cluster version than their own. */
 import { COMMON_COMMANDS_VERSION, NEWER_REDIS_VERSION } from '../../../base/resp/catalog/description.js';
-import type { BinaryString } from '../../../base/resp/reply.js';
+import type { Words } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { newerComparisonIn } from './conditions.js';
 import { scanOptionsIn } from './scan.js';
-
-type Words = readonly BinaryString[];
 
 interface NewerOption {
   readonly clusterVersion: number;

@@ -5,7 +5,7 @@
  */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { type BinaryString, OK, type Reply } from '../../../base/resp/reply.js';
+import { OK, type Reply, type Words } from '../../../base/resp/reply.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
 import {
@@ -17,8 +17,6 @@ import {
 } from '../../../cluster/api/connection-commands.js';
 import type { Keys, KeysOptions } from '../../../cluster/api/keys.js';
 import { routeKeyOf } from './open-keys.js';
-
-type Words = readonly BinaryString[];
 
 /** How many nodes a command of a transaction may lose. */
 const MOVES_MAX = 2;

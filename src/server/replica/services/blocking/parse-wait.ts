@@ -1,6 +1,6 @@
 /** Finds out from the arguments of a command what it waits for. */
 
-import type { BinaryString } from '../../../../base/resp/reply.js';
+import type { BinaryString, Words } from '../../../../base/resp/reply.js';
 import type { SingleCommand } from '../../../store/command.js';
 import {
   multiplePopArguments,
@@ -18,7 +18,6 @@ import type { Wait } from './wait.js';
 
 type PopArguments = Pick<Wait, 'keys'> &
   Partial<Pick<Wait, 'count' | 'destination'>> & { readonly timeout: BinaryString | undefined };
-type Words = readonly BinaryString[];
 
 const LIST_ENDS = ['LEFT', 'RIGHT'];
 

@@ -1,5 +1,5 @@
 /** Parses the arguments of the geo commands. If several are wrong, the error is about the same one as in Redis. */
-import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, type Words } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { ReadonlyCollection } from '../../collections/collection.js';
 import { SYNTAX_ERROR } from '../../errors.js';
@@ -10,8 +10,6 @@ import { scoreOf } from '../sorted-sets/sorted-set.js';
 import type { Shape } from './area.js';
 import { degreesText } from './fixed-point.js';
 import { LATITUDE_MAX, LONGITUDE_MAX, type Position, positionOf } from './grid.js';
-
-type Words = readonly BinaryString[];
 
 const UNIT_METERS: ReadonlyMap<string, number> = new Map(
   Object.entries({ M: 1, KM: 1000, FT: 0.3048, MI: 1609.34 }),

@@ -1,13 +1,11 @@
 /** The arguments of the commands that name their fields after FIELDS. Where Redis and Valkey word an error differently, it is Redis's. */
 import { FIELD_EXPIRY_MS_MAX } from '../../../../base/resp/limits.js';
-import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, type Words } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { invalidExpireTime, upToZero } from '../../errors.js';
 import { refuse } from '../../refusal.js';
 import { parseInteger } from '../integers.js';
 import { anyExpiry, TIME_OPTIONS, type TimeUnit } from '../time-arguments.js';
-
-type Words = readonly BinaryString[];
 
 const MISPLACED_FIELDS = new ErrorReply(
   'ERR Mandatory argument FIELDS is missing or not at the right position',

@@ -1,6 +1,6 @@
 /** Commands for hash fields that expire. Most of them answer with one item for each field. */
 import type { fieldExpiryCommands } from '../../../../base/resp/catalog/field-expiry.js';
-import type { BinaryString, Reply } from '../../../../base/resp/reply.js';
+import type { BinaryString, Reply, Words } from '../../../../base/resp/reply.js';
 import { isDue } from '../../keyspace/key-record.js';
 import type { LongTask } from '../../long-task.js';
 import { ReplyBudget } from '../elements/reply-budget.js';
@@ -11,8 +11,6 @@ import type { TimeUnit } from '../time-arguments.js';
 import { accessArguments, expireArguments, plainFields } from './field-arguments.js';
 import { fieldTime } from './field-times.js';
 import { type EditedFields, editFields, readFields } from './fields.js';
-
-type Words = readonly BinaryString[];
 
 const Outcome = { NoField: -2, NoTime: -1, Unchanged: 0, Changed: 1, Deleted: 2 } as const;
 
