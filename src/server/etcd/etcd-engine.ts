@@ -14,7 +14,7 @@ import { RequestBatcher, Turns } from '../replica/shared/batcher.js';
 import { SharedScripts } from '../replica/shared/shared-scripts.js';
 import { SlowScriptGate } from '../replica/shared/slow-script-gate.js';
 import { scanByType } from '../replica/shared/typed-scan.js';
-import type { ReadCommand, SingleCommand, WriteCommand } from '../store/command.js';
+import type { ClientCommand, ReadCommand, SingleCommand, WriteCommand } from '../store/command.js';
 import { LocalScripts } from '../store/commands/scripts/local-scripts.js';
 import { hasScripts, hasSlowScript } from '../store/commands/scripts/script-entries.js';
 import { isAboutDatabases } from '../store/fetched-keys.js';
@@ -50,7 +50,7 @@ import { RangePages } from './reads/range-pages.js';
 import { probeTransactions } from './reads/transaction-probe.js';
 import { GuardedCalls } from './receipts/guarded-calls.js';
 import type { EtcdSettings } from './settings.js';
-import { type KeyCommand, Trial } from './trial.js';
+import { Trial } from './trial.js';
 import { type MessageParts, WatchedMessages } from './watched-messages.js';
 import { deletedBy } from './writes/delete-ranges.js';
 import { FieldSweeper } from './writes/field-sweeper.js';
@@ -117,7 +117,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     const { access, quotaBytes, requestTimeoutMs: timeoutMs } = settings;
     this.names = new KeyNames(access.prefix);
     this.machine = new LocalScripts(host);
-    const run = (command: KeyCommand, answer: Answer): void => this.enqueue(command, null, answer);
+    const run = (command: ClientCommand, answer: Answer): void => this.enqueue(command, null, answer);
     this.scripts = new SharedScripts(host, { share: (_key, command, answer) => run(command, answer), run });
     this.client = new EtcdClient(access, settings.pin, host, transport);
     this.changes = new ChangeWatch(this.client, this.names, host);
@@ -214,7 +214,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     };
   }
 
-  refusalOf(command: KeyCommand): ErrorReply | null {
+  refusalOf(command: ClientCommand): ErrorReply | null {
     const deletes = deletedBy(command, this.machine, this.names);
     return deletes instanceof ErrorReply ? deletes : null;
   }
@@ -373,7 +373,7 @@ export class EtcdEngine implements EtcdNodeEngine {
 
   /** Writes that start together run at the same time, so keys with the same time to live share a lease. */
   private enqueue(
-    command: KeyCommand,
+    command: ClientCommand,
     deletes: readonly NameRange[] | null,
     answer: Answer,
     isWanted?: () => boolean,

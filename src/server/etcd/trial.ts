@@ -5,7 +5,7 @@
 
 import { createHash } from 'node:crypto';
 import { type ErrorReply, NULL_ARRAY, OK, type Reply } from '../../base/resp/reply.js';
-import type { SingleCommand, TransactionCommand } from '../store/command.js';
+import type { ClientCommand, SingleCommand, TransactionCommand } from '../store/command.js';
 import { countDueFields, hasFieldTimes } from '../store/commands/hashes/field-times.js';
 import { ScriptAborted } from '../store/commands/scripts/interpreter.js';
 import type { LocalScripts } from '../store/commands/scripts/local-scripts.js';
@@ -24,8 +24,6 @@ import { encodeMessage } from './keys/message-list.js';
 import { contentOrHead } from './keys/parted-record.js';
 import { encodeToken } from './locks/claim.js';
 import { LockNames } from './locks/lock-names.js';
-
-export type KeyCommand = SingleCommand | TransactionCommand;
 
 /** The revision of a key that another command of the same call has changed. */
 export const TO_BE_DECIDED = -1;
@@ -48,7 +46,7 @@ export class Trial implements Keys {
 
   /** `find` returns undefined for a key that is not known. */
   constructor(
-    command: KeyCommand,
+    command: ClientCommand,
     readonly nowMs: number,
     machine: Pick<LocalScripts, 'run' | 'runAll'> & Partial<Pick<LocalScripts, 'isRunaway'>>,
     private readonly names: KeyNames,

@@ -69,7 +69,10 @@ interface ClockCommand extends Identified {
   readonly kind: 'clock';
 }
 
-export type WriteCommand = SingleCommand | TransactionCommand | ClockCommand;
+/** What a client can have the replicated machine do. */
+export type ClientCommand = SingleCommand | TransactionCommand;
+
+export type WriteCommand = ClientCommand | ClockCommand;
 
 export type ReadCommand = SingleCommand;
 

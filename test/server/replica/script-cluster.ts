@@ -2,7 +2,7 @@
 
 import { ErrorReply } from '../../../src/base/resp/reply.js';
 import { createInterpreter } from '../../../src/server/scripting/interpreter.js';
-import type { SingleCommand, TransactionCommand } from '../../../src/server/store/command.js';
+import type { ClientCommand, SingleCommand } from '../../../src/server/store/command.js';
 import {
   type CompiledScript,
   type Interpreter,
@@ -61,7 +61,7 @@ export const COUNT =
   "local n = (redis.call('get', KEYS[1]) or 0) + 1; redis.call('set', KEYS[1], n); return n";
 
 /** A text is split into words. */
-export type Sent = string | SingleCommand | TransactionCommand;
+export type Sent = string | ClientCommand;
 
 export function words(...commandArguments: string[]): SingleCommand {
   return { kind: 'single', database: 0, arguments: commandArguments };

@@ -5,7 +5,7 @@ import { upperCase } from '../../../src/base/resp/upper-case.js';
 import { FORMATS } from '../../../src/contracts/versions/formats.js';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
 import { SnapshotLoader } from '../../../src/server/store/codec/snapshot-loader.js';
-import type { SingleCommand, TransactionCommand, WatchedKey } from '../../../src/server/store/command.js';
+import type { ClientCommand, SingleCommand, WatchedKey } from '../../../src/server/store/command.js';
 import { check, commandTable } from '../../../src/server/store/commands/command-table.js';
 import { finish } from '../../../src/server/store/long-task.js';
 import { commandFor } from '../../../src/server/store/revised-commands.js';
@@ -66,7 +66,7 @@ export class Machine {
     return commandFor(this.database, [upperCase(name), ...rest], this.clusterVersion);
   }
 
-  private apply(command: SingleCommand | TransactionCommand): Reply {
+  private apply(command: ClientCommand): Reply {
     return this.append(encodeCommand(command, this.nowMs));
   }
 

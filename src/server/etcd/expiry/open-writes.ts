@@ -9,7 +9,7 @@
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { Answer } from '../../replica/contract/engine.js';
-import type { SingleCommand, TransactionCommand } from '../../store/command.js';
+import type { ClientCommand } from '../../store/command.js';
 import { hasScripts } from '../../store/commands/scripts/script-entries.js';
 import { isDue } from '../../store/keyspace/key-record.js';
 import type { HeldKey, States } from '../keys/held-key.js';
@@ -18,10 +18,8 @@ import { expiryOf } from '../keys/lease-ids.js';
 import { isDueBetween } from './due-between.js';
 import type { ExpiryClock } from './expiry-clock.js';
 
-type Command = SingleCommand | TransactionCommand;
-
 interface OpenWrite {
-  readonly command: Command;
+  readonly command: ClientCommand;
   readonly number: number;
   readonly arrivedMs: number;
   earlier: OpenWrite | null;
@@ -75,7 +73,7 @@ export class OpenWrites {
 
   /** Call the result when the write is answered, with its last trial. */
   add(
-    command: Command,
+    command: ClientCommand,
     arrivedMs: number,
   ): (trial: { readonly looked: States; readonly nowMs: number } | null) => void {
     const { newest: earlier } = this;
@@ -152,7 +150,7 @@ export class OpenWrites {
 }
 
 /** Only a script can change a key that is not among its words. */
-function mayUse(command: Command, keys: ReadonlySet<string | undefined>): boolean {
+function mayUse(command: ClientCommand, keys: ReadonlySet<string | undefined>): boolean {
   const commands = command.kind === 'single' ? [command] : command.commands;
   return hasScripts(command) || commands.some(({ arguments: words }) => words.some((word) => keys.has(word)));
 }

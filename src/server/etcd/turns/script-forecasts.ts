@@ -3,8 +3,9 @@
  * because other gateways change its keys meanwhile. A wrong guess costs some time or an unused lease.
  */
 import { scriptTraits } from '../../../base/resp/catalog/scripts.js';
+import type { ClientCommand } from '../../store/command.js';
 import type { KeyNames } from '../keys/key-names.js';
-import type { KeyCommand, Trial } from '../trial.js';
+import type { Trial } from '../trial.js';
 
 const SCRIPTS_MAX = 64;
 /** A time to live is no longer expected after this many runs without it. */
@@ -24,7 +25,7 @@ export class ScriptForecasts {
   constructor(private readonly names: KeyNames) {}
 
   /** The keys that a script declares; none for any other command. */
-  namesOf(command: KeyCommand): readonly string[] {
+  namesOf(command: ClientCommand): readonly string[] {
     if (command.kind !== 'single' || scriptOf(command) === undefined) return [];
     const words = command.arguments;
     return words
@@ -33,12 +34,12 @@ export class ScriptForecasts {
   }
 
   /** The time to live that the script will probably give to a key, as a queue does to the lock of each job. */
-  ttlMsOf(command: KeyCommand): number | null {
+  ttlMsOf(command: ClientCommand): number | null {
     const known = this.timesToLive.get(scriptOf(command) ?? '');
     return known?.isRepeated && known.misses < MISSES_MAX ? known.ttlMs : null;
   }
 
-  learn(command: KeyCommand, { changes, looked, nowMs }: Trial): void {
+  learn(command: ClientCommand, { changes, looked, nowMs }: Trial): void {
     const script = scriptOf(command);
     if (script === undefined) return;
     const known = this.timesToLive.get(script);
@@ -53,7 +54,7 @@ export class ScriptForecasts {
   }
 }
 
-function scriptOf(command: KeyCommand): string | undefined {
+function scriptOf(command: ClientCommand): string | undefined {
   if (command.kind !== 'single') return undefined;
   const [name = '', text] = command.arguments;
   return scriptTraits(name)?.source === 'text' ? text : undefined;

@@ -2,6 +2,7 @@
 
 import { ErrorReply } from '../../../base/resp/reply.js';
 import { METHODS } from '../../../contracts/etcd/messages.js';
+import type { ClientCommand } from '../../store/command.js';
 import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
 import { isAboutDatabases } from '../../store/fetched-keys.js';
 import { Keyspace } from '../../store/keyspace/keyspace.js';
@@ -11,7 +12,6 @@ import type { EtcdClient } from '../client/etcd-client.js';
 import { notSupported } from '../error-replies.js';
 import type { KeyNames, NameRange } from '../keys/key-names.js';
 import type { GuardedCalls } from '../receipts/guarded-calls.js';
-import type { KeyCommand } from '../trial.js';
 
 /** etcd takes seconds to delete hundreds of thousands of keys, and does nothing else meanwhile. */
 const OPTIONS = { timeoutMs: 60_000 };
@@ -19,7 +19,7 @@ const PARTLY_DONE: CallFailure = { type: 'unknown', text: 'only some databases w
 
 /** The keys that a command deletes whatever they are; null if it is about certain keys. */
 export function deletedBy(
-  command: KeyCommand,
+  command: ClientCommand,
   machine: LocalScripts,
   names: KeyNames,
 ): readonly NameRange[] | ErrorReply | null {

@@ -1,10 +1,11 @@
 /** A write of a client on its way to etcd. */
 
 import type { Answer } from '../../replica/contract/engine.js';
+import type { ClientCommand } from '../../store/command.js';
 import type { HeldKey } from '../keys/held-key.js';
 import type { NameRange } from '../keys/key-names.js';
 import type { Draft } from '../parts/drafts.js';
-import type { KeyCommand, Trial } from '../trial.js';
+import type { Trial } from '../trial.js';
 import type { Contender } from '../turns/turn-taker.js';
 import type { Place } from './script-pipeline.js';
 
@@ -18,7 +19,7 @@ export interface WriteTime {
 }
 
 export interface Write extends Contender {
-  readonly command: KeyCommand;
+  readonly command: ClientCommand;
   /** Not null for a command that deletes every key in these ranges, whatever it is. */
   readonly deletes: readonly NameRange[] | null;
   readonly answer: Answer;

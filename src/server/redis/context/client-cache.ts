@@ -2,9 +2,10 @@
 import { type BinaryString, PushReply, type Reply } from '../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../base/resp/reply-writer.js';
 import type { Answer } from '../../replica/contract/engine.js';
-import { type ClientCommand, keyUseOf } from '../../replica/services/tracking/key-use.js';
+import { keyUseOf } from '../../replica/services/tracking/key-use.js';
 import type { Tracker } from '../../replica/services/tracking/tracker.js';
 import type { Tracking } from '../../replica/services/tracking/tracking.js';
+import type { ClientCommand } from '../../store/command.js';
 import { isAboutDatabases } from '../../store/fetched-keys.js';
 import type { Receiver, Subscriptions } from '../pubsub/subscriptions.js';
 import { isBlocking, type Request } from './request.js';

@@ -3,7 +3,7 @@
 import { type Reply, SimpleString } from '../../../base/resp/reply.js';
 import type { Answer } from '../../replica/contract/engine.js';
 import type { ReadRequest, WriteRequest } from '../../replica/services/dispatch.js';
-import type { SingleCommand, TransactionCommand } from '../../store/command.js';
+import type { ClientCommand, TransactionCommand } from '../../store/command.js';
 
 /** The answer to a request that has sent all it has to say as out-of-band data. */
 export const NO_REPLY: Reply = new SimpleString('');
@@ -31,7 +31,7 @@ export type TransactionWrite = (command: TransactionCommand, answer: Answer) => 
 export interface LoneTask {
   readonly type: 'alone';
   /** What it has the replicated machine do, if anything. */
-  readonly subject?: SingleCommand | TransactionCommand;
+  readonly subject?: ClientCommand;
   /** Whether it may wait for as long as it takes. */
   readonly isBlocking?: boolean;
   run(answer: Answer): void;

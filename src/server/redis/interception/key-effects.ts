@@ -2,8 +2,8 @@
 import { type BinaryString, ErrorReply, isError, type Reply } from '../../../base/resp/reply.js';
 import { OTHER_OWNER } from '../../../contracts/faults/command-rule.js';
 import type { Answer } from '../../replica/contract/engine.js';
-import { dryRun, type KeyWrite } from '../../replica/services/dry-runs/dry-run.js';
-import { type SingleCommand, singleCommand } from '../../store/command.js';
+import { dryRun } from '../../replica/services/dry-runs/dry-run.js';
+import { type ClientCommand, type SingleCommand, singleCommand } from '../../store/command.js';
 import { commandTable } from '../../store/commands/command-table.js';
 import { databaseNumberOf } from '../../store/commands/databases.js';
 import { RECORD_READ, type RecordReply } from '../../store/commands/internal-reads.js';
@@ -110,7 +110,7 @@ export class KeyEffect {
     const forEngine = ({ database, words }: CountedCommand): SingleCommand =>
       commandFor(database, words, client.server.information.clusterVersion());
     const writes = before.filter(({ words: [name = ''] }) => commandTable.get(name)?.kind === 'write');
-    const subject: KeyWrite =
+    const subject: ClientCommand =
       writes.length === 0
         ? forEngine(read)
         : { kind: 'transaction', watched: [], commands: [...writes, read].map(forEngine) };

@@ -4,7 +4,7 @@ import type { Answer } from '../../replica/contract/engine.js';
 import { waitOf } from '../../replica/services/blocking/parse-wait.js';
 import { isNothing } from '../../replica/services/blocking/wait.js';
 import { UNBLOCKED } from '../../replica/services/blocking/waiting-room.js';
-import type { KeyWrite } from '../../replica/services/dry-runs/dry-run.js';
+import type { ClientCommand } from '../../store/command.js';
 import { NO_REPLY, type Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 import { answerWith, asLoneTask, rehearse } from './rehearsal.js';
@@ -18,7 +18,7 @@ export class LosableWrite {
 
   constructor(
     private readonly client: Client,
-    private readonly write: KeyWrite,
+    private readonly write: ClientCommand,
   ) {}
 
   /**

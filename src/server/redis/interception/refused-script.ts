@@ -6,8 +6,7 @@ import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/re
 import { upperCase } from '../../../base/resp/upper-case.js';
 import type { RedisErrorName } from '../../../contracts/faults/command-rule.js';
 import type { Answer } from '../../replica/contract/engine.js';
-import type { KeyWrite } from '../../replica/services/dry-runs/dry-run.js';
-import { type SingleCommand, singleCommand } from '../../store/command.js';
+import { type ClientCommand, type SingleCommand, singleCommand } from '../../store/command.js';
 import { checkArity } from '../../store/commands/arity.js';
 import { commandTable } from '../../store/commands/command-table.js';
 import type { CompiledScript, Interpreter, Invocation } from '../../store/commands/scripts/interpreter.js';
@@ -76,7 +75,7 @@ function wasCounted(client: Client, state: string, script: SentCommand): boolean
 function runRefused(
   client: Client,
   task: LoneTask,
-  write: KeyWrite,
+  write: ClientCommand,
   refusals: Refusals,
   answer: Answer,
 ): void {

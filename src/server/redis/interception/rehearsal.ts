@@ -8,10 +8,10 @@ import {
   type DryRun,
   type DryRunContext,
   dryRun,
-  type KeyWrite,
   withoutChange,
 } from '../../replica/services/dry-runs/dry-run.js';
 import { slotOfCommand } from '../../replica/shared/command-shard.js';
+import type { ClientCommand } from '../../store/command.js';
 import { commandTable } from '../../store/commands/command-table.js';
 import type { Interpreter } from '../../store/commands/scripts/interpreter.js';
 import type { ScriptShard } from '../../store/commands/scripts/script-slots.js';
@@ -22,7 +22,7 @@ import { withReceivers } from '../pubsub/publishing.js';
 import { coveredShards } from '../shards/shard-scope.js';
 
 /** What a request has the engine write; null for a read, a transaction of reads, or a command of the node. */
-export function writeOf(request: Request): KeyWrite | null {
+export function writeOf(request: Request): ClientCommand | null {
   const subject =
     request.type === 'alone' ? request.subject : request.type === 'write' ? request.command : null;
   if (subject === undefined || subject === null) return null;
@@ -32,7 +32,7 @@ export function writeOf(request: Request): KeyWrite | null {
 }
 
 /** The request of a write in a form that waits for earlier requests, as a dry run before it must. */
-export function asLoneTask(client: Client, request: Request, write: KeyWrite): LoneTask {
+export function asLoneTask(client: Client, request: Request, write: ClientCommand): LoneTask {
   if (request.type === 'alone') return request;
   return {
     type: 'alone',
@@ -59,7 +59,7 @@ export function answerWith(
 /** Never rejects. Call it once the earlier requests of the client are answered. */
 export async function rehearse(
   client: Client,
-  write: KeyWrite,
+  write: ClientCommand,
   interpreter: Interpreter = client.server.interpreter,
 ): Promise<DryRun> {
   try {
@@ -70,7 +70,7 @@ export async function rehearse(
   }
 }
 
-export function dryRunContext(client: Client, write: KeyWrite): DryRunContext {
+export function dryRunContext(client: Client, write: ClientCommand): DryRunContext {
   const { engine, information, interpreter } = client.server;
   return {
     engine,
@@ -82,7 +82,7 @@ export function dryRunContext(client: Client, write: KeyWrite): DryRunContext {
   };
 }
 
-function shardFor(client: Client, write: KeyWrite): ScriptShard | undefined {
+function shardFor(client: Client, write: ClientCommand): ScriptShard | undefined {
   const { configuration, engine } = client.server;
   const all = engine.shards?.all;
   if (all === undefined) return undefined;

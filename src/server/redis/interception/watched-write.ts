@@ -7,7 +7,8 @@ import { scriptTraits } from '../../../base/resp/catalog/scripts.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { Sending } from '../../../contracts/faults/repeats.js';
 import { isNothing } from '../../replica/services/blocking/wait.js';
-import type { DryRun, KeyWrite } from '../../replica/services/dry-runs/dry-run.js';
+import type { DryRun } from '../../replica/services/dry-runs/dry-run.js';
+import type { ClientCommand } from '../../store/command.js';
 import { hasScripts } from '../../store/commands/scripts/script-entries.js';
 import type { Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
@@ -23,7 +24,7 @@ export class WatchedWrite {
 
   private constructor(
     private readonly client: Client,
-    private readonly write: KeyWrite,
+    private readonly write: ClientCommand,
     private readonly digest: string,
     private readonly faults: readonly CommandFault[],
   ) {}
@@ -106,7 +107,7 @@ function isShownByReply(name: string): boolean {
   return proof === 'always-changes' || proof === 'counts-changes' || proof === 'empty-if-unchanged';
 }
 
-function showsChange(write: KeyWrite, reply: Reply): boolean {
+function showsChange(write: ClientCommand, reply: Reply): boolean {
   const words = write.kind === 'single' ? write.arguments : [];
   // Without this ID, it reads what the consumer already has.
   if (words[0] === 'XREADGROUP' && !words.includes('>')) return false;
@@ -114,7 +115,7 @@ function showsChange(write: KeyWrite, reply: Reply): boolean {
 }
 
 /** Another client may write between the dry run and the real one. Then SET NX, say, finds its key taken, or free after all. */
-function cameTrue(write: KeyWrite, foreseen: DryRun, reply: Reply): boolean {
+function cameTrue(write: ClientCommand, foreseen: DryRun, reply: Reply): boolean {
   const isConditional = write.kind === 'single' && write.arguments[0] === 'SET';
   if (!isConditional || isEmpty(reply) === isEmpty(foreseen.reply)) return foreseen.changesData;
   return !isEmpty(reply);
@@ -125,7 +126,7 @@ function isEmpty(reply: Reply): boolean {
   return isNothing(reply) || reply === 0 || reply instanceof ErrorReply;
 }
 
-function digestOf(write: KeyWrite): string {
+function digestOf(write: ClientCommand): string {
   const commands = write.kind === 'single' ? [write] : write.commands;
   return hashOf([write.kind, commands.map(({ arguments: words, database }) => [database, byName(words)])]);
 }

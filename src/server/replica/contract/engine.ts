@@ -17,7 +17,7 @@ import type { Configuration, LogEntry, LogIndex, NodeId, Term } from '../../../p
 import type { Ballot } from '../../../protocols/paxos/ballot.js';
 import type { Acceptance } from '../../../protocols/paxos/register.js';
 import type { ChangeFeed } from '../../store/changes/change.js';
-import type { ReadCommand, SingleCommand, TransactionCommand, WriteCommand } from '../../store/command.js';
+import type { ClientCommand, ReadCommand, SingleCommand, WriteCommand } from '../../store/command.js';
 import { VERSION_READ } from '../../store/commands/internal-reads.js';
 import type { Audience } from '../../store/publication.js';
 import type { ReceiptUsage } from '../../store/receipts/receipt-budget.js';
@@ -76,7 +76,7 @@ interface ReplicatedMachine {
   /** With shards, commands without a key cover all of them; the status and the log are those of the metadata group. */
   readonly shards: Shards | null;
   /** The error for a kind of write that the engine does not support, or null. Null itself if it supports all. */
-  readonly refusalOf: ((command: SingleCommand | TransactionCommand) => ErrorReply | null) | null;
+  readonly refusalOf: ((command: ClientCommand) => ErrorReply | null) | null;
   /**
    * The committed changes of all keys, through whichever node; with shards, those that this node has appended as a leader.
    * Null under Paxos, where no node learns of every change.

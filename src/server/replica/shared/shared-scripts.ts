@@ -9,8 +9,7 @@
 import { scriptTraits } from '../../../base/resp/catalog/scripts.js';
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
-import type { SingleCommand, TransactionCommand } from '../../store/command.js';
-import { singleCommand } from '../../store/command.js';
+import { type ClientCommand, type SingleCommand, singleCommand } from '../../store/command.js';
 import { ScriptAborted } from '../../store/commands/scripts/interpreter.js';
 import type { ScriptHost } from '../../store/commands/scripts/local-scripts.js';
 import {
@@ -33,13 +32,11 @@ const RECENT_BYTES_MAX = 16 * 1024 * 1024;
 /** The approximate memory of a recent script besides its text. */
 const ENTRY_BYTES = 256;
 
-type Request = SingleCommand | TransactionCommand;
-
 export interface ScriptPorts {
   /** Runs an internal command on one key of the internal database. */
   share(key: BinaryString, command: SingleCommand, answer: Answer): void;
   /** Runs a request whose scripts have their texts. */
-  readonly run: (request: Request, answer: Answer) => void;
+  readonly run: (request: ClientCommand, answer: Answer) => void;
 }
 
 /** A script that is in the cache, or that the cache is being asked for. */
@@ -59,7 +56,7 @@ export class SharedScripts {
   ) {}
 
   /** Handles a request with scripts. It may reach the engine after later requests. */
-  write(request: Request, answer: Answer, run: ScriptPorts['run'] = this.ports.run): void {
+  write(request: ClientCommand, answer: Answer, run: ScriptPorts['run'] = this.ports.run): void {
     if (request.kind === 'single' && request.arguments[0] === 'SCRIPT') {
       this.manage(request, answer);
       return;

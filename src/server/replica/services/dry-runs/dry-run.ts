@@ -8,8 +8,7 @@
 import { isScriptCommand, scriptTraits } from '../../../../base/resp/catalog/scripts.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import type { SingleCommand, TransactionCommand } from '../../../store/command.js';
-import { singleCommand } from '../../../store/command.js';
+import { type ClientCommand, type SingleCommand, singleCommand } from '../../../store/command.js';
 import { RECORD_READ, type RecordReply } from '../../../store/commands/internal-reads.js';
 import { NO_MESSAGES } from '../../../store/commands/publish.js';
 import { Effects, limitOverlay } from '../../../store/commands/scripts/effects.js';
@@ -39,8 +38,6 @@ const TOO_MANY_ROUNDS = new ErrorReply(
   `TRYAGAIN the request still needed further keys after ${ROUNDS_MAX} rounds of reads; nothing was done`,
 );
 
-export type KeyWrite = SingleCommand | TransactionCommand;
-
 export interface DryRunContext {
   readonly engine: Engine;
   readonly interpreter: Interpreter;
@@ -62,7 +59,7 @@ export interface DryRun {
   readonly keysWritten: number;
 }
 
-export async function dryRun(write: KeyWrite, context: DryRunContext): Promise<DryRun> {
+export async function dryRun(write: ClientCommand, context: DryRunContext): Promise<DryRun> {
   const { engine } = context;
   const refusal = engine.refusalOf?.(write) ?? null;
   if (refusal !== null) return withoutChange(refusal);
@@ -81,7 +78,7 @@ export function withoutChange(reply: Reply): DryRun {
   return { reply, changesData: false, keysWritten: 0 };
 }
 
-async function runOnSample(write: KeyWrite, context: DryRunContext): Promise<DryRun> {
+async function runOnSample(write: ClientCommand, context: DryRunContext): Promise<DryRun> {
   const read: Read = (command) => {
     const [name, key = ''] = command.arguments;
     const assumed = name === RECORD_READ ? context.assumed?.(command.database, key) : undefined;
@@ -102,7 +99,7 @@ async function runOnSample(write: KeyWrite, context: DryRunContext): Promise<Dry
 
 /** The commands that put those scripts into an empty cache which the write names and the engine has. */
 async function scriptLoadsFor(
-  write: KeyWrite,
+  write: ClientCommand,
   read: Read,
   shard: ScriptShard | undefined,
 ): Promise<readonly SingleCommand[] | ErrorReply> {
@@ -121,7 +118,7 @@ function scriptNamesIn({ arguments: [verb = '', first = '', ...rest] }: SingleCo
 }
 
 function attempt(
-  write: KeyWrite,
+  write: ClientCommand,
   loads: readonly SingleCommand[],
   sample: KeySample,
   context: DryRunContext,
@@ -159,7 +156,7 @@ function attempt(
 }
 
 /** The sample, with the limits that the engine puts on scripts. */
-function keysFor(write: KeyWrite, sample: KeySample, engine: Engine): Keys {
+function keysFor(write: ClientCommand, sample: KeySample, engine: Engine): Keys {
   const isScript = write.kind === 'single' && isScriptCommand(write.arguments[0] ?? '');
   const isScripted = hasScripts(write);
   const checkKey = (database: number, key: BinaryString): void => {

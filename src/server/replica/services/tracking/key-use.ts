@@ -3,12 +3,10 @@
 import { describedWrite } from '../../../../base/resp/catalog/catalog.js';
 import { keysOf } from '../../../../base/resp/catalog/command-keys.js';
 import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../../../base/resp/reply.js';
-import type { SingleCommand, TransactionCommand } from '../../../store/command.js';
+import type { ClientCommand, SingleCommand } from '../../../store/command.js';
 import { commandTable } from '../../../store/commands/command-table.js';
 import { hasScripts } from '../../../store/commands/scripts/script-entries.js';
 import { isAboutDatabases } from '../../../store/fetched-keys.js';
-
-export type ClientCommand = SingleCommand | TransactionCommand;
 
 export interface KeyUse {
   /** What a script does is known only where it runs, so it counts as reading and writing all keys that it declares. */

@@ -15,13 +15,14 @@ import {
   NULL_ARRAY,
   type Reply,
 } from '../../../../base/resp/reply.js';
+import type { ClientCommand } from '../../../store/command.js';
 import { hasScripts } from '../../../store/commands/scripts/script-entries.js';
 import { isLongRead } from '../../../store/long-commands.js';
 import { isRead } from '../../../store/reply-room.js';
 import type { Answer } from '../../contract/engine.js';
 import type { Host } from '../../contract/host.js';
 import { KeyFeeds, TICK_MS, type TrackedEngine } from './key-feeds.js';
-import { type ClientCommand, certainlyChanged, type KeyUse, keyUseOf } from './key-use.js';
+import { certainlyChanged, type KeyUse, keyUseOf } from './key-use.js';
 import { OwnWrites } from './own-writes.js';
 import { TrackedKeys } from './tracked-keys.js';
 import { type Invalidate, Tracker } from './tracker.js';

@@ -2,13 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { Random } from '../../../../../src/base/random/random.js';
 import { ErrorReply, NULL_ARRAY, OK, type Reply } from '../../../../../src/base/resp/reply.js';
 import { FORMATS } from '../../../../../src/contracts/versions/formats.js';
-import {
-  type DryRun,
-  dryRun,
-  type KeyWrite,
-} from '../../../../../src/server/replica/services/dry-runs/dry-run.js';
+import { type DryRun, dryRun } from '../../../../../src/server/replica/services/dry-runs/dry-run.js';
 import { createInterpreter } from '../../../../../src/server/scripting/interpreter.js';
-import type { SingleCommand } from '../../../../../src/server/store/command.js';
+import type { ClientCommand, SingleCommand } from '../../../../../src/server/store/command.js';
 import { TEST_SEED } from '../../../../seed.js';
 import { LocalEngine } from '../../../redis/local-engine.js';
 
@@ -20,7 +16,7 @@ function single(words: string | readonly string[]): SingleCommand {
 
 const script = (text: string): SingleCommand => single(['EVAL', text, '0']);
 
-function write(engine: LocalEngine, command: KeyWrite): Promise<Reply> {
+function write(engine: LocalEngine, command: ClientCommand): Promise<Reply> {
   return new Promise((answer) => engine.write(command, answer));
 }
 
@@ -32,7 +28,7 @@ async function filledEngine(): Promise<LocalEngine> {
   return engine;
 }
 
-function rehearse(engine: LocalEngine, command: KeyWrite): Promise<DryRun> {
+function rehearse(engine: LocalEngine, command: ClientCommand): Promise<DryRun> {
   const clusterVersion = FORMATS.clusterVersion.version;
   const context = { engine, interpreter, clusterVersion, shard: undefined };
   return dryRun(command, { ...context, wallMs: Date.now, random: new Random(TEST_SEED, 'dry run').next });
