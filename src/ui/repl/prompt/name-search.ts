@@ -1,5 +1,6 @@
 /** Searches all keys, or all fields of a hash, for completion. A long search goes on while the user types. */
 import type { BinaryString } from '../../../base/resp/reply.js';
+import { waitAtMost } from '../../../base/system/poll.js';
 import { formatNumber } from '../../../base/text/count.js';
 import { entryName, KeyBranch, KeyIndex } from '../../../cluster/api/key-index.js';
 import { commonPrefix } from './candidates.js';
@@ -43,14 +44,7 @@ export class NameSearch {
   /** Never rejects. Has no names unless it has seen all of them. */
   async find(query: NameQuery): Promise<FoundNames> {
     const search = this.search !== null && covers(this.search, query) ? this.search : this.start(query);
-    let timer: NodeJS.Timeout | undefined;
-    await Promise.race([
-      search.ended,
-      new Promise((resolve) => {
-        timer = setTimeout(resolve, WAIT_MS);
-      }),
-    ]);
-    clearTimeout(timer);
+    await waitAtMost(WAIT_MS, search.ended);
     const { index, hasEnded } = search;
     if (index.isComplete) return namesIn(index, query.prefix);
     const notice = hasEnded
