@@ -28,6 +28,15 @@ export type ClientErrorCode =
   | 'TOO_LARGE'
   | 'PROTOCOL';
 
+/** After these, another node or a later attempt may succeed. */
+export const TEMPORARY_CODES: readonly string[] = [
+  'UNREACHABLE',
+  'TIMEOUT',
+  'NO_QUORUM',
+  'UNKNOWN_OUTCOME',
+  'OVERLOADED',
+] satisfies ClientErrorCode[];
+
 export class ClientError extends Error {
   override readonly name = 'ClientError';
   /** The shard that the command needed; null without shards, or if it is not known. */

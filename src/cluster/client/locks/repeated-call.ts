@@ -8,20 +8,12 @@ import type { Cancel } from '../../../base/host/scheduler.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { WAIT_MS_MAX } from '../../../base/text/duration.js';
 import type { NodeAddress } from '../../api/backend.js';
-import { ClientError, type ClientErrorCode } from '../../api/client-error.js';
+import { ClientError, TEMPORARY_CODES } from '../../api/client-error.js';
 import { moreInformative } from '../failover.js';
 import type { NodeConnection } from '../node-connection.js';
 import { clusterError } from '../translate-errors.js';
 import type { ConnectionPool } from './connection-pool.js';
 
-/** After these, another node or a later attempt may succeed. */
-const PASSING: readonly ClientErrorCode[] = [
-  'UNREACHABLE',
-  'TIMEOUT',
-  'NO_QUORUM',
-  'UNKNOWN_OUTCOME',
-  'OVERLOADED',
-];
 /** After a failure. It doubles with each round through the nodes. */
 const PAUSE_MS = 10;
 /** A connection that is silent for so long may be dead, and is replaced. */
@@ -90,7 +82,7 @@ class RepeatedCall {
   private askNext(): void {
     this.askIn(this.times.blockingMs + this.times.hedgeMs);
     this.ask().catch((error: unknown) => {
-      if (!(error instanceof ClientError) || !PASSING.includes(error.code)) return this.reject(error);
+      if (!(error instanceof ClientError) || !TEMPORARY_CODES.includes(error.code)) return this.reject(error);
       this.failure = moreInformative(this.failure, error);
       const { awaitingReply, timeouts } = this.pool.host;
       // The time for blocking counts only while a node has the call.

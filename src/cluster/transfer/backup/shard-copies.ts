@@ -13,21 +13,13 @@ import { BACKUP_FIELDS, type BackupReport } from '../../../contracts/report/back
 import { listOf, readFields, text } from '../../../contracts/report/fields.js';
 import { type ShardId, shardIds } from '../../../contracts/shards/slots.js';
 import type { Backend } from '../../api/backend.js';
-import { ClientError, type ClientErrorCode } from '../../api/client-error.js';
+import { ClientError, TEMPORARY_CODES } from '../../api/client-error.js';
 import type { Keys, KeysOptions } from '../../api/keys.js';
 import { type CopiedKeys, type KeyCopies, readPieces, type ShardMoment, wholeCopies } from './copied-keys.js';
 
 /** So much of a shard is read before any of it is passed on. Until then, another replica can begin again. */
 const HELD_BYTES_MAX = 32 * 1024 * 1024;
 const RETRY_MS = 50;
-/** The replica has failed or moved. */
-const TEMPORARY: readonly ClientErrorCode[] = [
-  'UNREACHABLE',
-  'TIMEOUT',
-  'NO_QUORUM',
-  'UNKNOWN_OUTCOME',
-  'OVERLOADED',
-];
 const BOUND = { isBound: true };
 
 interface ShardCopyOptions extends Pick<KeysOptions, 'nodes' | 'timeoutMs'> {
@@ -130,7 +122,8 @@ export class ShardCopies implements KeyCopies {
         close();
         const nowMs = performance.now();
         const hasTime = remainingMsOf(processHost, sinceMs, timeoutMs) > nowMs - startedMs + RETRY_MS;
-        if (!(error instanceof ClientError && TEMPORARY.includes(error.code) && hasTime))
+        // A temporary error means that the replica has failed or moved.
+        if (!(error instanceof ClientError && TEMPORARY_CODES.includes(error.code) && hasTime))
           throw ofShard(error, shard);
         for (const each of node === null ? nodes : [node]) failed.add(each);
       }

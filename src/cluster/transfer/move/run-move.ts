@@ -9,7 +9,7 @@ import type { Progress } from '../../../base/system/progress.js';
 import { formatCount, formatNumber } from '../../../base/text/count.js';
 import { sizeText } from '../../../base/text/figures.js';
 import { toPrintable } from '../../../base/text/printable.js';
-import { explainClientError, isOperatingError } from '../../api/client-error.js';
+import { explainClientError, isOperatingError, TEMPORARY_CODES } from '../../api/client-error.js';
 import type { Keys } from '../../api/keys.js';
 import type { Operation } from '../../api/operation.js';
 import { moveCommand } from '../../api/operation-commands.js';
@@ -32,14 +32,7 @@ const FAILURES_MAX = 10;
 /** The fingerprints of so many keys take 64 MiB. */
 const SLICE_KEYS_MAX = 2 ** 21;
 /** A node was lost, but its cluster may still work; or a key of Redis was replaced while it was read. */
-const TEMPORARY: readonly string[] = [
-  'UNREACHABLE',
-  'TIMEOUT',
-  'NO_QUORUM',
-  'UNKNOWN_OUTCOME',
-  'OVERLOADED',
-  'KEY_CHANGED',
-];
+const TEMPORARY = [...TEMPORARY_CODES, 'KEY_CHANGED'];
 const CONTINUE = 'To continue, run the same command again.';
 
 export interface Moved extends LoadCounts, Compared {
