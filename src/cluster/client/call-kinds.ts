@@ -1,7 +1,7 @@
 /** What a command means for the order of a client's calls. */
 import { blockingMsOf } from '../../base/resp/blocking-time.js';
 import { describedCommand } from '../../base/resp/catalog/catalog.js';
-import { keysOf } from '../../base/resp/catalog/command-keys.js';
+import { keysIn } from '../../base/resp/catalog/command-keys.js';
 import type { BinaryString, Words } from '../../base/resp/reply.js';
 import { type Sharding, shardOfKey } from '../../contracts/shards/slots.js';
 import { leavesState } from '../api/connection-commands.js';
@@ -30,9 +30,4 @@ function scopesOf(command: Words, ordering: Ordering): Scopes {
   const keys = keysIn(command);
   if (ordering === 'one log' || keys.length === 0) return null;
   return ordering === 'by key' ? keys : keys.map((key) => shardOfKey(key, ordering.shards));
-}
-
-function keysIn(command: Words): readonly BinaryString[] {
-  const description = describedCommand(command[0] ?? '');
-  return description === undefined ? [] : keysOf(description, command);
 }

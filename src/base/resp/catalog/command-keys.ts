@@ -1,6 +1,7 @@
 /** Which arguments of a command are keys. */
-import type { BinaryString } from '../reply.js';
+import type { BinaryString, Words } from '../reply.js';
 import { upperCase } from '../upper-case.js';
+import { describedCommand } from './catalog.js';
 import type { CommandDescription } from './description.js';
 import { findKeys, type KeySpecification } from './key-specification.js';
 import { specifySubcommand } from './specification.js';
@@ -32,6 +33,12 @@ export function keysOf(
     keys = keys.length === 0 ? found : keys.concat(found);
   }
   return keys;
+}
+
+/** Empty for an unknown command. */
+export function keysIn(words: Words): Words {
+  const description = describedCommand(words[0] ?? '');
+  return description === undefined ? [] : keysOf(description, words);
 }
 
 function keySpecificationsOf(

@@ -1,7 +1,7 @@
 /** Which commands `monitor` shows. A script or transaction counts with the keys, names and databases of its calls. */
 import { usageError } from '../../../base/errors/user-error.js';
 import { describedCommand } from '../../../base/resp/catalog/catalog.js';
-import { keysOf } from '../../../base/resp/catalog/command-keys.js';
+import { keysIn } from '../../../base/resp/catalog/command-keys.js';
 import { compileGlob } from '../../../base/resp/glob.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { toPrintableText } from '../../../base/text/printable.js';
@@ -51,15 +51,12 @@ export function compileFilter({
     if (db !== undefined && !calls.some(({ database }) => database === db)) return false;
     if (commands !== undefined && !calls.some(({ words }) => commands.includes(upperCase(words[0] ?? ''))))
       return false;
-    return isKey === null || seen.keys.some(isKey) || calls.slice(1).some((call) => keysIn(call).some(isKey));
+    return (
+      isKey === null || seen.keys.some(isKey) || calls.slice(1).some((call) => keysIn(call.words).some(isKey))
+    );
   };
 }
 
 function allCalls(call: SeenCall): readonly SeenCall[] {
   return [call, ...(call.calls ?? []).flatMap(allCalls)];
-}
-
-function keysIn({ words }: SeenCall): readonly string[] {
-  const description = describedCommand(words[0] ?? '');
-  return description === undefined ? [] : keysOf(description, words);
 }

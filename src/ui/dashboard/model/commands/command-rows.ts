@@ -1,7 +1,5 @@
 /** The newest commands as rows of a list, with a row for each call of a script or a transaction. */
-import { describedCommand } from '../../../../base/resp/catalog/catalog.js';
-import { keysOf } from '../../../../base/resp/catalog/command-keys.js';
-import { upperCase } from '../../../../base/resp/upper-case.js';
+import { keysIn } from '../../../../base/resp/catalog/command-keys.js';
 import { formatCount } from '../../../../base/text/count.js';
 import { toPrintable } from '../../../../base/text/printable.js';
 import type { SeenCall, SeenCommand } from '../../../../contracts/trace/seen-commands.js';
@@ -82,16 +80,11 @@ export function rowText({ call }: CommandRow): string {
 
 export function keyOfRow({ call, command, depth }: CommandRow): KeyPlace | null {
   if (typeof call === 'number') return null;
-  const [key] = depth === 0 ? command.keys : keysOfCall(call);
+  const [key] = depth === 0 ? command.keys : keysIn(call.words);
   // A script that declares no keys may still use some.
-  const inner = depth === 0 ? call.calls?.find((one) => keysOfCall(one).length > 0) : undefined;
+  const inner = depth === 0 ? call.calls?.find((one) => keysIn(one.words).length > 0) : undefined;
   if (key !== undefined) return { database: call.database, key };
   return inner === undefined ? null : keyOfRow({ call: inner, command, depth: 1 });
-}
-
-function keysOfCall({ words }: SeenCall): readonly string[] {
-  const description = describedCommand(upperCase(words[0] ?? ''));
-  return description === undefined ? [] : keysOf(description, words);
 }
 
 function rowsOf(command: SeenCommand, call: SeenCall, depth: number): readonly CommandRow[] {
