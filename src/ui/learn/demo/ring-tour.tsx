@@ -5,10 +5,11 @@ import { BLANK, type Line, spread } from '../../../base/text/span.js';
 import { wrapWords } from '../../../base/text/text-width.js';
 import { withTextJoined } from '../../dashboard/control/key-names.js';
 import { type EditedLine, EMPTY_LINE, edit } from '../../dashboard/control/line-editor.js';
-import { FullScreen } from '../../dashboard/terminal/full-screen.js';
+import { openScreen } from '../../dashboard/open-screen.js';
+import type { FullScreen } from '../../dashboard/terminal/full-screen.js';
 import { Lines } from '../../dashboard/view/lines.js';
 import { editedLine } from '../../dashboard/view/panels/console-lines.js';
-import { ThemeContext, themeFor, useTheme } from '../../dashboard/view/theme.js';
+import { useTheme } from '../../dashboard/view/theme.js';
 import { useKeys } from '../../dashboard/view/use-keys.js';
 import { useTerminalSize } from '../../dashboard/view/use-terminal-size.js';
 import { hintsOf, sceneLines, WHAT_IF_HINTS } from '../../ring/scene-lines.js';
@@ -17,19 +18,8 @@ import { pastedBy } from '../../terminal/key-input.js';
 import { LESSON, LESSON_MEMBERS } from './stories/ring.js';
 
 /** Resolves once the terminal is restored, with the signal that ended the tour or null if the user quit. */
-export async function openRingTour(signal: AbortSignal): Promise<NodeJS.Signals | null> {
-  signal.throwIfAborted();
-  const screen = new FullScreen();
-  try {
-    return await screen.show(
-      <ThemeContext.Provider value={themeFor(process.env)}>
-        <RingTour leave={screen.leave} suspend={screen.suspend} />
-      </ThemeContext.Provider>,
-      signal,
-    );
-  } finally {
-    screen.close();
-  }
+export function openRingTour(signal: AbortSignal): Promise<NodeJS.Signals | null> {
+  return openScreen(signal, (screen) => <RingTour leave={screen.leave} suspend={screen.suspend} />);
 }
 
 interface TourState {

@@ -2,9 +2,10 @@
 
 import { type ReactElement, useReducer, useRef } from 'react';
 import { withTextJoined } from '../../dashboard/control/key-names.js';
-import { FullScreen } from '../../dashboard/terminal/full-screen.js';
+import { openScreen } from '../../dashboard/open-screen.js';
+import type { FullScreen } from '../../dashboard/terminal/full-screen.js';
 import { Lines } from '../../dashboard/view/lines.js';
-import { ThemeContext, themeFor, useTheme } from '../../dashboard/view/theme.js';
+import { useTheme } from '../../dashboard/view/theme.js';
 import { useKeys } from '../../dashboard/view/use-keys.js';
 import { useTerminalSize } from '../../dashboard/view/use-terminal-size.js';
 import { PlayKeys } from './play-keys.js';
@@ -12,22 +13,10 @@ import type { PlaySession } from './play-session.js';
 import { screenLines } from './screen-lines.js';
 
 /** Resolves once the terminal is restored, with the signal that ended the screen or null if the user quit. */
-export async function openPlayScreen(
-  session: PlaySession,
-  signal: AbortSignal,
-): Promise<NodeJS.Signals | null> {
-  signal.throwIfAborted();
-  const screen = new FullScreen();
-  try {
-    return await screen.show(
-      <ThemeContext.Provider value={themeFor(process.env)}>
-        <PlayScreen keys={new PlayKeys(session, screen.leave)} screen={screen} />
-      </ThemeContext.Provider>,
-      signal,
-    );
-  } finally {
-    screen.close();
-  }
+export function openPlayScreen(session: PlaySession, signal: AbortSignal): Promise<NodeJS.Signals | null> {
+  return openScreen(signal, (screen) => (
+    <PlayScreen keys={new PlayKeys(session, screen.leave)} screen={screen} />
+  ));
 }
 
 function PlayScreen({
