@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Log } from '../../base/host/log.js';
+import { SerialQueue } from '../../base/host/serial-queue.js';
 import type { ListeningPort } from '../redis/connections/client-server.js';
 
 const BACKLOG = 1024;
@@ -15,7 +16,7 @@ export class ClientPort implements ListeningPort {
   private isRetrying = false;
   private retryTimer: NodeJS.Timeout | null = null;
   /** Attempts to open the port follow each other. */
-  private lastAttempt: Promise<void> = Promise.resolve();
+  private readonly attempts = new SerialQueue();
 
   constructor(
     private readonly address: { readonly host: string; readonly port: number },
@@ -26,9 +27,7 @@ export class ClientPort implements ListeningPort {
   /** Does nothing if the port is open. Rejects with the error of `listen`, such as EADDRINUSE. */
   open(): Promise<void> {
     this.isWanted = true;
-    const attempt = this.lastAttempt.then(() => this.listen());
-    this.lastAttempt = attempt.catch(() => undefined);
-    return attempt;
+    return this.attempts.run(() => this.listen());
   }
 
   /** Opens the port after it was closed. If another program has taken it, tries again until it is free. */

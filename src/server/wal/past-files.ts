@@ -6,6 +6,7 @@ import { rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { errorMessage, systemErrorCode } from '../../base/errors/user-error.js';
 import type { Log } from '../../base/host/log.js';
+import { SerialQueue } from '../../base/host/serial-queue.js';
 import { PAST_FOLDER } from '../../contracts/past/past.js';
 import { isRoomCode } from './errors.js';
 import type { DiskFile, Done, FileSystem } from './files/file-system.js';
@@ -62,7 +63,7 @@ export async function keepingPast(disk: FileSystem, options: PastOptions): Promi
 class PastFiles {
   private readonly folder: string;
   /** Snapshots and segments arrive independently, and each change depends on what the folder has. */
-  private turn: Promise<unknown> = Promise.resolve();
+  private readonly queue = new SerialQueue();
 
   constructor(
     private readonly disk: FileSystem,
@@ -73,12 +74,12 @@ class PastFiles {
 
   /** A crash or an earlier release may have left files that are of no use. */
   tidy(): Promise<void> {
-    return this.inTurn(() => this.prune().catch((error: unknown) => this.abandon(error)));
+    return this.queue.run(() => this.prune().catch((error: unknown) => this.abandon(error)));
   }
 
   /** Afterwards, nothing is at `path`. Throws only what its removal would. */
   async receive(path: string): Promise<void> {
-    await this.inTurn(async () => {
+    await this.queue.run(async () => {
       let isMoved = false;
       try {
         // This creates the folder.
@@ -105,7 +106,7 @@ class PastFiles {
   /** Never throws. The disks of the neighbours are measured without the faults of this node. */
   giveUp(): Promise<void> {
     const { dataFolder, log, neighbours } = this.options;
-    return this.inTurn(async () => {
+    return this.queue.run(async () => {
       const folders = (await deletePast(dataFolder)) ? [dataFolder] : [];
       for (const folder of neighbours) {
         const bytes = await nodeFileSystem.freeBytes(folder).catch(() => FREE_BYTES_MIN);
@@ -133,12 +134,6 @@ class PastFiles {
   private async abandon(error: unknown): Promise<void> {
     this.options.log.warn({ reason: errorMessage(error) }, 'could not keep the history');
     await deletePast(this.options.dataFolder);
-  }
-
-  private inTurn(action: () => Promise<void>): Promise<void> {
-    const result = this.turn.then(action);
-    this.turn = result.catch(() => {});
-    return result;
   }
 }
 

@@ -5,6 +5,7 @@
  */
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { SerialQueue } from '../../../base/host/serial-queue.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { LogIndex, SnapshotMetadata } from '../../../protocols/consensus/types.js';
 import { DamagedSnapshotError } from '../errors.js';
@@ -34,7 +35,7 @@ export class SnapshotFiles {
   readonly receiver: SnapshotReceiver;
   private temporaryCount = 0;
   /** Serializes the operations that replace, read or close the newest file. */
-  private turn: Promise<unknown> = Promise.resolve();
+  private readonly queue = new SerialQueue();
   /** Settles once no snapshot is being written. */
   private writing: Promise<unknown> = Promise.resolve();
   private isClosing = false;
@@ -117,7 +118,7 @@ export class SnapshotFiles {
    * of `take`, which gets no more pieces after it has thrown.
    */
   read(take: (piece: Uint8Array) => void): Promise<number> {
-    return this.inTurn(async () => {
+    return this.queue.run(async () => {
       if (this.newest === null) throw new Error('There is no snapshot to read.');
       const { file, path, shape } = this.newest;
       let failure: { readonly error: unknown } | null = null;
@@ -162,7 +163,7 @@ export class SnapshotFiles {
     this.isClosing = true;
     await this.writing;
     await this.receiver.abort();
-    await this.inTurn(async () => {
+    await this.queue.run(async () => {
       const closing = this.newest;
       this.newest = null;
       if (closing !== null) await attempt(closing.path, 'close', () => closing.file.close());
@@ -176,7 +177,7 @@ export class SnapshotFiles {
   }
 
   private install(file: DiskFile, temporary: string, metadata: SnapshotMetadata): Promise<boolean> {
-    return this.inTurn(async () => {
+    return this.queue.run(async () => {
       const older = this.newest;
       if (older !== null && !this.isReplacedBy(older, metadata)) {
         await this.discard(file, temporary);
@@ -206,12 +207,6 @@ export class SnapshotFiles {
   private async discard(file: DiskFile, path: string): Promise<void> {
     await attempt(path, 'close', () => file.close());
     await attempt(path, 'remove', () => this.fileSystem.remove(path));
-  }
-
-  private inTurn<Result>(action: () => Promise<Result>): Promise<Result> {
-    const result = this.turn.then(action);
-    this.turn = result.catch(() => {});
-    return result;
   }
 }
 

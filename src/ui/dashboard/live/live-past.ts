@@ -1,5 +1,6 @@
 /** The past of the cluster that has the name at the moment. Its process starts with the first question. */
 import { UserError } from '../../../base/errors/user-error.js';
+import { SerialQueue } from '../../../base/host/serial-queue.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import type { Past, PastOptions } from '../../../cluster/api/past.js';
 import type { PastSource } from '../source.js';
@@ -19,7 +20,7 @@ interface Opened {
 
 export class LivePast implements PastSource {
   private opened: Opened | null = null;
-  private queue: Promise<unknown> = Promise.resolve();
+  private readonly queue = new SerialQueue();
   private isNeeded = false;
   private running: { readonly onProgress: OnProgress } | null = null;
   private lingering: NodeJS.Timeout | undefined;
@@ -38,9 +39,7 @@ export class LivePast implements PastSource {
   }
 
   use<Answer>(work: (past: Past) => Promise<Answer>, onProgress?: OnProgress): Promise<Answer> {
-    const answer = this.queue.then(() => this.run(work, onProgress));
-    this.queue = answer.catch(() => undefined);
-    return answer;
+    return this.queue.run(() => this.run(work, onProgress));
   }
 
   close(): void {

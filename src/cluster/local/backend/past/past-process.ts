@@ -1,5 +1,6 @@
 /** Starts the process that computes the past, and passes calls to it one after the other. */
 import { UserError } from '../../../../base/errors/user-error.js';
+import { SerialQueue } from '../../../../base/host/serial-queue.js';
 import { type OwnProcess, startOwnProcess } from '../../../../base/process/own-process.js';
 import { builtFile } from '../../../../base/system/built-file.js';
 import { visible } from '../../../../base/text/printable.js';
@@ -9,7 +10,7 @@ const OUTPUT_LENGTH_MAX = 4000;
 
 export class PastProcess {
   private readonly child: OwnProcess['child'];
-  private queue: Promise<unknown> = Promise.resolve();
+  private readonly queue = new SerialQueue();
   private pending: { resolve(result: unknown): void; reject(error: unknown): void } | null = null;
   private ending: { readonly reason: unknown } | null = null;
   private output = '';
@@ -41,9 +42,7 @@ export class PastProcess {
   method<Name extends keyof PastService>(method: Name): PastService[Name] {
     const call = (...values: readonly unknown[]): Promise<unknown> => {
       this.onCall?.(method, values);
-      const answer = this.queue.then(() => this.send(method, values));
-      this.queue = answer.catch(() => undefined);
-      return answer;
+      return this.queue.run(() => this.send(method, values));
     };
     return call as PastService[Name];
   }
