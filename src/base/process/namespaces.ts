@@ -1,14 +1,12 @@
 /** The namespaces of Linux, by which containers and sandboxes have processes and networks of their own. See namespaces(7). */
 import { readFileSync, readlinkSync } from 'node:fs';
+import { attempt } from '../errors/user-error.js';
 
 /** Undefined on other systems, and if the process has ended or this user may not inspect it. */
 export function namespaceOf(pid: number | 'self', kind: 'pid' | 'net'): number | undefined {
   if (process.platform !== 'linux') return undefined;
-  try {
-    return Number(/\d+/.exec(readlinkSync(`/proc/${pid}/ns/${kind}`))?.[0]) || undefined;
-  } catch {
-    return undefined;
-  }
+  const link = attempt(() => readlinkSync(`/proc/${pid}/ns/${kind}`)) ?? '';
+  return Number(/\d+/.exec(link)?.[0]) || undefined;
 }
 
 let known: number | undefined;
@@ -31,11 +29,6 @@ export function isContained(pid: number): boolean {
 
 /** Unlike the namespace itself, the list of a process's pids can be read by every user. */
 function depthOf(pid: number | 'self'): number {
-  try {
-    return (
-      /^NSpid:\s*(.*)$/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1]?.split('\t').length ?? 0
-    );
-  } catch {
-    return 0;
-  }
+  const status = attempt(() => readFileSync(`/proc/${pid}/status`, 'latin1')) ?? '';
+  return /^NSpid:\s*(.*)$/m.exec(status)?.[1]?.split('\t').length ?? 0;
 }

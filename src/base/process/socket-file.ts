@@ -69,11 +69,8 @@ export function listenIn(folder: string, name: string): SocketFile | null {
 
 /** Never fails, because a file on which nobody listens does no harm. */
 export function removeSocketFile(folder: string, name: string): void {
-  try {
-    unlinkSync(join(folder, name));
-  } catch {
-    // It is gone already, or the folder is read-only.
-  }
+  // It may be gone already, or the folder may be read-only.
+  attempt(() => unlinkSync(join(folder, name)));
 }
 
 /** Removes the sockets of killed processes at any depth, because many programs refuse to copy a folder that has one. Never fails. */

@@ -1,4 +1,5 @@
 import { readdirSync } from 'node:fs';
+import { attempt } from '../errors/user-error.js';
 import {
   isListening,
   listenerOf,
@@ -37,9 +38,5 @@ export async function holdsSocketLock(folder: string, pid: number): Promise<bool
 
 /** Whoever goes on to use a folder that cannot be listed gets the error then. */
 function locksIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder).filter((name) => LOCK_NAME.test(name));
-  } catch {
-    return [];
-  }
+  return (attempt(() => readdirSync(folder)) ?? []).filter((name) => LOCK_NAME.test(name));
 }

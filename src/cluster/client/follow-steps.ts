@@ -1,5 +1,6 @@
 /** The individual steps of commands, reported for a short while by all reachable nodes of a cluster. */
 
+import { systemErrorCode } from '../../base/errors/user-error.js';
 import { ErrorReply, type Reply } from '../../base/resp/reply.js';
 import type { NodeReport } from '../../contracts/report/node-report.js';
 import type { NodePresence } from '../../contracts/trace/command/command-trace.js';
@@ -87,7 +88,7 @@ export class StepStream {
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
       this.dismiss(member);
-      if (isRefused(error.cause)) this.refused.add(member.id);
+      if (systemErrorCode(error.cause) === 'ECONNREFUSED') this.refused.add(member.id);
     }
   }
 
@@ -102,9 +103,4 @@ export class StepStream {
 
 function addressesIn({ members }: NodeReport): readonly NodeAddress[] {
   return members.map(({ id, host, port }) => ({ id, host, clientPort: port }));
-}
-
-/** Nothing listens at that port. */
-function isRefused(cause: unknown): boolean {
-  return cause instanceof Error && 'code' in cause && cause.code === 'ECONNREFUSED';
 }

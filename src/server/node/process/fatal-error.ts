@@ -1,6 +1,6 @@
 /** Why a node could not start or keep running, worded for the person who has to repair it. */
 
-import { errorMessage } from '../../../base/errors/user-error.js';
+import { errorMessage, systemErrorCode } from '../../../base/errors/user-error.js';
 import { NewerFormatError } from '../../../contracts/versions/newer-format.js';
 import { UnknownEntryError } from '../../../contracts/versions/unknown-entry.js';
 import { NameTooLongError } from '../../peers/peer-transport.js';
@@ -72,7 +72,7 @@ export async function openPort(port: number, listen: () => Promise<void>): Promi
   try {
     await listen();
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? error.code : null;
+    const code = systemErrorCode(error);
     if (code !== 'EADDRINUSE' && code !== 'EACCES') throw error;
     const reason = code === 'EACCES' ? 'cannot be opened by this user' : 'is in use by another process';
     throw new FatalError('PORT_TAKEN', `Port ${port} ${reason}.`);
