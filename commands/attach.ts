@@ -1,7 +1,6 @@
 /** `conclave attach`. */
 import { boolean, custom, string } from '@oclif/core/flags';
-import type { AttachResult } from '../src/cluster/api/clusters.js';
-import { clusterOption } from '../src/cluster/api/clusters.js';
+import { type AttachResult, clusterOption } from '../src/cluster/api/clusters.js';
 import { PORT_MAX, PORT_MIN } from '../src/contracts/settings/cluster-settings.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { attachRequest, formatAttachResult, parseEndpoints } from '../src/ui/cli/clusters/attach-text.js';

@@ -3,8 +3,7 @@
  * right node, under one deadline.
  */
 
-import type { ClientHost } from '../../base/host/client-host.js';
-import { awaitingNode, remainingMsOf } from '../../base/host/client-host.js';
+import { awaitingNode, type ClientHost, remainingMsOf } from '../../base/host/client-host.js';
 import { type BinaryString, ErrorReply } from '../../base/resp/reply.js';
 import { toReadable } from '../../base/text/printable.js';
 import { TOOL_NAME } from '../../contracts/faults/tool-commands.js';

@@ -2,8 +2,7 @@
  * All registers of an acceptor: those of the keys, and the one of the configurations, which is no key and so not stored
  * among them. Everything that acceptors and proposers do with a register works with both.
  */
-import type { Ballot } from './ballot.js';
-import { isSameBallot } from './ballot.js';
+import { type Ballot, isSameBallot } from './ballot.js';
 import { MEMBERS_KEY } from './membership/membership.js';
 import { Register } from './register.js';
 import type { RegisterBallots, RegisterPage, Registers } from './registers.js';

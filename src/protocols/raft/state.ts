@@ -5,16 +5,16 @@ import { EntryList } from '../consensus/entry-list.js';
 import type { RaftEvent, Role } from '../consensus/events.js';
 import { invariant } from '../consensus/invariant.js';
 import { isVoter } from '../consensus/quorum.js';
-import type {
-  Configuration,
-  HardState,
-  LogEntry,
-  LogIndex,
-  NodeId,
-  SnapshotMetadata,
-  Term,
+import {
+  type Configuration,
+  EntryKind,
+  type HardState,
+  type LogEntry,
+  type LogIndex,
+  type NodeId,
+  type SnapshotMetadata,
+  type Term,
 } from '../consensus/types.js';
-import { EntryKind } from '../consensus/types.js';
 import { AdaptiveState } from './adaptive/adaptive-state.js';
 import { Durability } from './log/durability.js';
 import { RaftLog } from './log/log.js';

@@ -1,7 +1,6 @@
 /** Finds the value of each setting: from the environment, the configuration, or the built-in default. */
 import { isAddressList } from '../../api/environment.js';
-import type { SettingState } from '../../api/settings.js';
-import { environmentNameOf, SETTING_NAMES } from '../../api/settings.js';
+import { environmentNameOf, SETTING_NAMES, type SettingState } from '../../api/settings.js';
 import type { Home } from '../registry/home.js';
 import { checkSettingName, parseSetting, readSettings, SETTINGS } from './settings.js';
 

@@ -1,7 +1,6 @@
 /** The heartbeat, the election timeout and the message delay of a cluster. */
 import { usageError } from '../../../base/errors/user-error.js';
-import type { Tempo } from '../../../contracts/settings/cluster-settings.js';
-import { TIMING_MS_MAX } from '../../../contracts/settings/cluster-settings.js';
+import { type Tempo, TIMING_MS_MAX } from '../../../contracts/settings/cluster-settings.js';
 
 export interface Timing {
   readonly heartbeatMs: number;

@@ -1,8 +1,7 @@
 /** When an entry is committed (section 3.6.2; Figure 2, last rule for leaders; Figure 8). */
 import { invariant } from '../../consensus/invariant.js';
 import { quorumValue } from '../../consensus/quorum.js';
-import type { LogEntry, LogIndex } from '../../consensus/types.js';
-import { EntryKind } from '../../consensus/types.js';
+import { EntryKind, type LogEntry, type LogIndex } from '../../consensus/types.js';
 import { stepDownIfRemoved } from '../membership/leaving.js';
 import type { RaftState } from '../state.js';
 

@@ -3,8 +3,7 @@ import { countItems, ITEM_LENGTH_BYTES, readItemLength } from '../../../base/byt
 import type { RefusalReason } from '../../consensus/effects.js';
 import { invariant } from '../../consensus/invariant.js';
 import { isVoter } from '../../consensus/quorum.js';
-import type { LogIndex, Term } from '../../consensus/types.js';
-import { EntryKind, LogEntry } from '../../consensus/types.js';
+import { EntryKind, LogEntry, type LogIndex, type Term } from '../../consensus/types.js';
 import { adoptConfiguration } from '../roles.js';
 import type { RaftState } from '../state.js';
 import { uncommittedSize } from './commit.js';

@@ -4,8 +4,7 @@ import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../ba
 import type { MemberAddress } from '../../../protocols/consensus/types.js';
 import { echoed } from '../../store/commands/arity.js';
 import type { Viewer } from '../context/server-context.js';
-import type { SlotGroup } from './masters.js';
-import { isReachable, nodeHash, visibleMembers } from './masters.js';
+import { isReachable, nodeHash, type SlotGroup, visibleMembers } from './masters.js';
 
 export function describeSlots(client: Viewer, groups: readonly SlotGroup[]): Reply {
   return groups.map(({ master, replicas, slots }) => [

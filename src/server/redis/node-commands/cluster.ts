@@ -23,8 +23,7 @@ import {
   describeSlots,
   describeState,
 } from '../cluster/describe-groups.js';
-import type { SlotGroup } from '../cluster/masters.js';
-import { canServe, epochOf, masterFirst, nodeHash } from '../cluster/masters.js';
+import { canServe, epochOf, masterFirst, nodeHash, type SlotGroup } from '../cluster/masters.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Uses, Viewer } from '../context/server-context.js';
 import { isRemote } from '../endpoint/identity.js';

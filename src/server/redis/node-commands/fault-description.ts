@@ -4,8 +4,12 @@ import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import type { ClientRule } from '../../../contracts/faults/client-rule.js';
 import { RATE_MAX, RATE_MIN } from '../../../contracts/faults/clock-rule.js';
 import type { LinkRule } from '../../../contracts/faults/link-rule.js';
-import type { LinkDirection, NodeFault } from '../../../contracts/faults/node-fault.js';
-import { ALL_PEERS, type Peers } from '../../../contracts/faults/node-fault.js';
+import {
+  ALL_PEERS,
+  type LinkDirection,
+  type NodeFault,
+  type Peers,
+} from '../../../contracts/faults/node-fault.js';
 import type { NewFault } from '../../../contracts/faults/saved-fault.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import { SYNTAX_ERROR } from '../../store/errors.js';

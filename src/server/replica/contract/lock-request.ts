@@ -8,8 +8,7 @@ import {
   LOCK_WAIT_MS_MAX,
   TOKEN_FLOOR_MAX,
 } from '../../../base/resp/lock-limits.js';
-import type { Reply } from '../../../base/resp/reply.js';
-import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import type { Requester } from '../../store/command.js';
 import { parseInteger } from '../../store/commands/integers.js';

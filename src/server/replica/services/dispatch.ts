@@ -15,8 +15,7 @@ import { concernsConsumers } from '../../store/commands/streams/polls.js';
 import { FENCE_CHECK } from '../../store/locks/handlers.js';
 import { commandFor } from '../../store/revised-commands.js';
 import type { Answer, Engine } from '../contract/engine.js';
-import type { Locks } from '../contract/lock-request.js';
-import { parseLockRequest } from '../contract/lock-request.js';
+import { type Locks, parseLockRequest } from '../contract/lock-request.js';
 import { mayBlock, waitOf } from './blocking/parse-wait.js';
 import type { Wait } from './blocking/wait.js';
 

@@ -1,8 +1,7 @@
 /** The keys of a frozen machine, as a backup stores them: read piece by piece while entries are applied. */
 
 import type { ErrorReply } from '../../../base/resp/reply.js';
-import type { ArchivedPiece } from '../../../contracts/archive/record.js';
-import { beginRecord } from '../../../contracts/archive/record.js';
+import { type ArchivedPiece, beginRecord } from '../../../contracts/archive/record.js';
 import { isCollection, isDue } from '../keyspace/key-record.js';
 import type { RecordMemory } from '../keyspace/record-memory.js';
 import { SingleRecord } from '../keyspace/single-record.js';

@@ -2,11 +2,11 @@
 import { listed } from '../../../base/text/count.js';
 import { visible } from '../../../base/text/printable.js';
 import { fittingStart, textWidth, wrapText, wrapWords } from '../../../base/text/text-width.js';
-import type { Frame } from '../../../verify/explore/exploration.js';
 import {
   type Behaviour,
   type ClientFinding,
   type Finding,
+  type Frame,
   type HalfDone,
   type NamedTest,
   type OverlapEvidence,

@@ -8,8 +8,7 @@
 
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { shardOfKey } from '../../../../contracts/shards/slots.js';
-import type { Change, Commit } from '../../../store/changes/change.js';
-import { isExpiry } from '../../../store/changes/change.js';
+import { type Change, type Commit, isExpiry } from '../../../store/changes/change.js';
 import { DATABASE_COUNT } from '../../../store/keyspace/keyspace.js';
 import { CATCH_UP_READ, type Engine, type Shard } from '../../contract/engine.js';
 import type { Host } from '../../contract/host.js';

@@ -5,8 +5,7 @@
 
 import { formatNumber } from '../../../../base/text/count.js';
 import type { Colour } from '../../../../base/text/paint.js';
-import type { Span } from '../../../../base/text/span.js';
-import { BLANK, type Line, merged, spread } from '../../../../base/text/span.js';
+import { BLANK, type Line, merged, type Span, spread } from '../../../../base/text/span.js';
 import type { ClusterState } from '../../model/cluster-state.js';
 import { type Cell, entryIn, type Lane, lacksEntry, logLanes, type OwnEntry } from '../../model/log-lanes.js';
 import type { Theme } from '../theme.js';
