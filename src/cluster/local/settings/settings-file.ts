@@ -5,6 +5,7 @@ import type Conf from 'conf';
 import { hasCode, withFileErrors } from '../../../base/errors/user-error.js';
 import { readBounded } from '../../../base/input/read-failure.js';
 import { decodeText } from '../../../base/input/text-encoding.js';
+import { ENDING_SIGNALS } from '../../../base/system/interruption.js';
 import { setUserDefaults } from '../../../base/system/unknown-user.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
@@ -117,14 +118,12 @@ function open(Store: typeof Conf, home: Home, read: typeof readStored): Conf {
   });
 }
 
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-
 /**
  * A dependency of `conf` ends the process at the first signal, even if there are other listeners, so an
  * interrupted command could not finish cleaning up. This removes its handlers.
  */
 async function loadConf(): Promise<typeof Conf> {
-  const before = new Map(SIGNALS.map((signal) => [signal, process.rawListeners(signal)]));
+  const before = new Map(ENDING_SIGNALS.map((signal) => [signal, process.rawListeners(signal)]));
   const removeDefaults = setUserDefaults(process.env);
   const module = await import('conf').finally(removeDefaults);
   for (const [signal, known] of before) {
