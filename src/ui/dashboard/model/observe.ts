@@ -81,17 +81,11 @@ function take(state: ClusterState, observation: Observation): ClusterState {
       return { ...state, opened: openShard(state, observation.shard) };
     case 'ofShard':
       return { ...state, opened: state.opened && takeOfShard(state.opened, observation.observation) };
-    case 'attempt': {
-      const account = noted('attempt', null, observation.timeMs, 'action', observation.text);
-      return {
-        ...state,
-        timeline: addAccount(state.timeline, account),
-        opened: state.opened && observe(state.opened, observation),
-      };
-    }
+    case 'attempt':
     case 'action':
     case 'command': {
-      const { timeMs, text, failed, type } = observation;
+      const { timeMs, text, type } = observation;
+      const failed = type !== 'attempt' && observation.failed;
       const account = noted(type, null, timeMs, failed ? 'trouble' : 'action', text);
       return {
         ...state,
