@@ -1,3 +1,128 @@
+/** The format of a node's status. Tools of other versions read it, so it must not change. */
+import { expect, it } from 'vitest';
+import { MapReply, type Reply, VerbatimReply } from '../../../../src/base/resp/reply.js';
+import type { PaxosStatus } from '../../../../src/contracts/report/paxos-report.js';
+import type { RaftStatus } from '../../../../src/contracts/report/raft-report.js';
+import type { Client } from '../../../../src/server/node/clients/context/server-context.js';
+import { info } from '../../../../src/server/node/clients/node-commands/info.js';
+import { paxos } from '../../../../src/server/node/clients/node-commands/paxos.js';
+import { raft } from '../../../../src/server/node/clients/node-commands/raft.js';
+import type { Engine } from '../../../../src/server/replica/contract/engine.js';
+
+const RAFT: RaftStatus = {
+  engine: 'raft',
+  id: 'n1',
+  role: 'leader',
+  term: 3,
+  votedFor: 'n1',
+  leader: 'n1',
+  commitIndex: 17,
+  lastApplied: 16,
+  lastLogIndex: 18,
+  lastLogTerm: 3,
+  snapshotIndex: 10,
+  voters: ['n1', 'n2', 'n3'],
+  learners: ['n4'],
+  votersOutgoing: [],
+  snapshotsSent: [],
+  sharding: null,
+  recovering: null,
+  uncommittedBytes: 120,
+  usesLeases: true,
+  usesAdaptiveHeartbeat: true,
+  idleHeartbeatMs: 1000,
+  firstLogIndex: 11,
+  termRuns: [
+    { term: 2, firstIndex: 11 },
+    { term: 3, firstIndex: 17 },
+  ],
+  heartbeatMs: 50,
+  electionElapsedMs: 20,
+  electionTimeoutMs: 400,
+  votesGranted: ['n2'],
+  isPreCandidate: null,
+  votesRefused: ['n3'],
+  followers: [
+    {
+      id: 'n2',
+      state: 'replicate',
+      matchIndex: 17,
+      nextIndex: 18,
+      inflightMessages: 1,
+      recentlyActive: true,
+    },
+  ],
+};
+
+const PAXOS: PaxosStatus = {
+  engine: 'paxos',
+  id: 'n1',
+  leader: null,
+  nodes: ['n1', 'n2', 'n3', 'n4'],
+  voters: ['n1', 'n2', 'n3'],
+  votersOutgoing: ['n1', 'n2'],
+  configurationVersion: 2,
+  scanned: 30,
+  toScan: 40,
+  recovering: 'its log was cut off',
+  ballotCounter: 9,
+  age: 1,
+  registers: 4,
+  keys: 3,
+  tombstones: 2,
+  requests: 5,
+  prepared: 6,
+  lastLogIndex: 70,
+  chosen: 100,
+  unanswered: 8,
+  rounds: 104,
+  roundsWithoutPrepare: 90,
+  conflicts: 7,
+  promises: 220,
+  acceptances: 210,
+  rejections: 11,
+  learned: 12,
+  collected: 13,
+};
+
+const member = { id: 'n1', host: '127.0.0.1', clientPort: 7401, peerPort: 7501 };
+
+function clientOf(status: RaftStatus | PaxosStatus): Client {
+  const engine = {
+    kind: status.engine,
+    shards: null,
+    transferLeadership: status.engine === 'paxos' ? null : () => undefined,
+    status: () => status,
+    digest: (answer: (digest: string, state: typeof status) => void) => answer('9f86d0', status),
+  } as unknown as Engine;
+  const configuration = {
+    clusterName: 'default',
+    clusterId: 'c0ffee',
+    nodeId: 'n1',
+    heartbeatMs: 50,
+  };
+  const information = {
+    startedMs: performance.now(),
+    address: member,
+    members: () => [member],
+    peers: () => [{ id: 'n2', connected: true }],
+    version: '0.2.0',
+    clusterVersion: () => 2,
+    longestPauseMs: () => 320,
+  };
+  const server = { engine, configuration, information, faults: { names: ['isolated'] } };
+  return { server } as unknown as Client;
+}
+
+function ask(behaviour: typeof raft, status: RaftStatus | PaxosStatus, ...words: string[]): Reply {
+  let reply: Reply = null;
+  behaviour.run(clientOf(status), words, (answer) => {
+    reply = answer;
+  });
+  return reply;
+}
+
+/** Maps become lists of pairs, since their order matters. Values that vary between runs become their type. */
 import { expect, it } from 'vitest';
 import { MapReply, type Reply, VerbatimReply } from '../../../src/base/resp/reply.js';
 import { processScheduler } from '../../../src/base/system/process-timeouts.js';
