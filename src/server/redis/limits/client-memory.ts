@@ -5,6 +5,7 @@
  * The size of a reply shows only once it is built, so requests start by a forecast (`reply-forecast.ts`). If replies take too much all the
  * same, they wait unencoded until others were read, reads are put off (`requests/put-off-reads.ts`), and of the clients that do not read, the one
  * with the most unread bytes is disconnected. A write cannot run again, so its reply may exceed the limit, up to a ceiling.
+ * So may the next reply of a client that has read all earlier ones, which therefore does not wait for those that read nothing.
  *
  * The spools (`replies/reply-spool.ts`) have a separate allowance, so a long pipeline does not delay the replies of other clients.
  */
@@ -16,6 +17,8 @@ const UNREAD_MS_MAX = 3000;
 const ENCODED_SHARE = 1 / 8;
 /** The running requests of all connections may be expected to add this part of the limit. */
 const EXPECTED_SHARE = 1 / 8;
+/** Beyond the limit, this part of it is open only to clients that have read all their replies. */
+const RESERVE_SHARE = 1 / 4;
 /** The ceiling is above the limit by this part of it. */
 const CEILING_SHARE = 1 / 2;
 
@@ -40,6 +43,8 @@ export interface OutputHolder {
   /** The memory of the replies that are not encoded yet. */
   readonly builtBytes: number;
   readonly spool: { readonly bytes: number; readonly isOpen: boolean; readonly hasSlowReader: boolean };
+  /** Whether the client has taken all replies that are encoded. */
+  readonly isCaughtUp: boolean;
   /** `hurry` was called, and the client has not read everything since. */
   readonly isHurried: boolean;
   /** Ends the connection unless the client reads something every `unreadMs`, until it has read everything. */
@@ -135,6 +140,7 @@ export class ClientMemory {
   hasRoom(holder: OutputHolder, bytes: number): boolean {
     const encodedBytes = this.outputBytes - this.builtBytes;
     if (this.fits(bytes) || encodedBytes <= ENCODED_SHARE * this.limits.outputBytesTotalMax) return true;
+    if (holder.isCaughtUp && this.fits(bytes - RESERVE_SHARE * this.limits.outputBytesTotalMax)) return true;
     this.waiting.add(holder);
     return false;
   }
@@ -150,6 +156,10 @@ export class ClientMemory {
     wake(this.patient);
     if (this.waiting.size === 0) return;
     this.largest(({ output }) => (output.isHurried ? 0 : output.bytes))?.output.hurry(UNREAD_MS_MAX);
+    // Even the reserve is used up. Closing one connection after another could take minutes, since the others take its room.
+    if ([...this.waiting].some(({ isCaughtUp }) => isCaughtUp))
+      for (const { output } of this.holders())
+        if (!output.isHurried && output.bytes > OWN_BYTES) output.hurry(UNREAD_MS_MAX);
   }
 
   /** Call this when the connection has ended. */

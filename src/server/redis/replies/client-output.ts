@@ -140,6 +140,10 @@ export class ClientOutput implements OutputHolder {
     return this.link.writableNeedDrain;
   }
 
+  get isCaughtUp(): boolean {
+    return this.bytes === this.replies.heldBytes && this.spool.bytes === 0;
+  }
+
   /** Whether requests must wait. */
   get isBackedUp(): boolean {
     const { pendingBytes } = this;
@@ -251,6 +255,8 @@ export class ClientOutput implements OutputHolder {
   private flush(): void {
     this.isHeld = !this.isLost && this.owner.holdsReplies;
     while (!this.isHeld && this.link.writableLength <= UNREAD_BYTES_PAUSE) {
+      // What leaves the spool counts against the limit, and would use up the reserve.
+      if (this.spool.bytes > 0 && this.awaitsReader && this.server.memory.isFull) break;
       const piece = this.spool.take() ?? this.nextPiece();
       if (piece.length === 0) break;
       if (this.isLost) continue;

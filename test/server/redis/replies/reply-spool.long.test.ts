@@ -143,6 +143,7 @@ it('replies that wait for room do not wait for each other', () => {
     bytes: 60,
     spool,
     builtBytes: 0,
+    isCaughtUp: false,
     isHurried: false,
     hurry() {},
     evict() {},
