@@ -219,6 +219,7 @@ export const FOUNDATIONS = {
     'violation.ts',
     'world',
     'workload',
+    'connections',
     'faults',
     'checkers',
     'driver',

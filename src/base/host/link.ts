@@ -1,7 +1,7 @@
 /**
  * A stream of bytes in both directions, with backpressure, a half-close and a reset. It is the part of a TCP socket of Node that conclave's
  * connections use, under the same names, so a socket is a link without an adapter and without a cost. The simulator has the other kind.
- * `test/base/host/link-contract.ts` states how both behave.
+ * `test/verify/sim/connections/link.test.ts` states how both behave.
  */
 
 export interface LinkEvents {

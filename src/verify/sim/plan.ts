@@ -11,7 +11,7 @@ import type { NodeId } from '../../protocols/consensus/types.js';
 import type { PaxosReplicaSettings } from '../../server/replica/engines/paxos/paxos-parts.js';
 import { WORKLOAD_NAMES, type Workload } from '../workload/workload.js';
 
-/** `locks`: strings, and clients that compete for locks. `watch`: all types, and clients that watch keys. `cache`: strings, and clients with caches. `order`: strings, and clients that do not wait for replies. `expiry`: strings, and hash fields that expire. `failover`: all types, and clients that ask another node about a lost write. */
+/** `locks`: strings, and clients that compete for locks. `watch`: all types, and clients that watch keys. `cache`: strings, and clients with caches. `order`: strings, and clients that do not wait for replies. `expiry`: strings, and hash fields that expire. `failover`: all types, and clients that ask another node about a lost write. `connections`: the real front end, endpoint and own client, over simulated links. */
 export const SIMULATED_WORKLOADS = [
   ...WORKLOAD_NAMES,
   'locks',
@@ -20,6 +20,7 @@ export const SIMULATED_WORKLOADS = [
   'order',
   'expiry',
   'failover',
+  'connections',
 ] as const;
 export type SimulatedWorkload = (typeof SIMULATED_WORKLOADS)[number];
 
@@ -78,6 +79,8 @@ export interface Plan {
   readonly keepsMajority?: true | undefined;
   /** The most writes that a pipelining client of each node sends in a row. */
   readonly burstMax?: number | undefined;
+  /** Without it, clients call the engines directly. */
+  readonly connections?: ConnectionPlan | undefined;
   readonly faults: readonly PlannedFault[];
   /** Only for Raft: faults that begin after all other checks, and never end. */
   readonly lasting?: LastingFaults | undefined;
@@ -170,6 +173,55 @@ export interface LockPlan {
   readonly contenders: number;
   readonly locks: number;
   readonly ttlMs: number;
+}
+
+/** How an application uses its connection: see `connections/clients/applications.ts`. */
+export const HABITS = [
+  'pipelines',
+  'streams',
+  'computes',
+  'writes first',
+  'half-closes',
+  'leaves',
+  'waits',
+] as const;
+export type Habit = (typeof HABITS)[number];
+
+export interface ApplicationPlan {
+  readonly habit: Habit;
+  readonly usesEndpoint: boolean;
+}
+
+/** A program with conclave's own client. */
+export interface ToolPlan {
+  /** How wrong its wall clock is. */
+  readonly clockAheadMs: number;
+  /** Whether it leaves large receipts behind. */
+  readonly hasLongReplies: boolean;
+}
+
+export interface LinkPlan {
+  /** How much the system holds in each direction. */
+  readonly bufferBytes: number;
+  /** The chances that a write arrives in two parts, and that it is held up. */
+  readonly splitChance: number;
+  readonly stallChance: number;
+}
+
+export interface ConnectionPlan {
+  readonly applications: readonly ApplicationPlan[];
+  readonly tools: readonly ToolPlan[];
+  /** The number of clients that ask for long replies and read nothing. */
+  readonly deafClients: number;
+  /** A new endpoint starts once the old one has ended. */
+  readonly endpointStops: readonly { readonly atMs: number; readonly isKill: boolean }[];
+  readonly links: LinkPlan;
+  /** The time that passes whenever a node looks at how much of its turn is left. */
+  readonly workMs: number;
+  /** The limits of each node. The memory is that for requests, and again that for replies. */
+  readonly pipelineDepthMax: number;
+  readonly memoryBytesMax: number;
+  readonly dataBytesMax: number;
 }
 
 export function hasWrongClocks({ faults }: Plan): boolean {

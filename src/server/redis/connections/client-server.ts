@@ -184,6 +184,10 @@ export class ClientServer {
     return presentStatus({ server: this.context });
   }
 
+  get memory(): Readonly<ClientMemory> {
+    return this.context.memory;
+  }
+
   get connections(): number {
     return this.sessions.size;
   }

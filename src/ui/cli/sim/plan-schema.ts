@@ -5,8 +5,8 @@ import { fields } from '../../../base/input/schema.js';
 import { LOCK_TTL_MS_MAX, LOCK_TTL_MS_MIN } from '../../../base/resp/lock-limits.js';
 import { canShard, OWN_ENGINE_NAMES } from '../../../contracts/report/engines.js';
 import { SHARDS_MAX } from '../../../contracts/shards/slots.js';
-import { VARIANT_NAMES } from '../../../verify/sim/faults/variants.js';
-import { PLAN_NODES_MAX, type Plan } from '../../../verify/sim/plan.js';
+import { DRAWN_NAMES } from '../../../verify/sim/faults/variants.js';
+import { HABITS, PLAN_NODES_MAX, type Plan } from '../../../verify/sim/plan.js';
 import { OPERATION_KINDS } from '../../../verify/workload/workload.js';
 
 const MS_MAX = 1e12;
@@ -32,8 +32,26 @@ const faultFields = {
   amount: number(-MS_MAX, MS_MAX),
 };
 const word = v.pipe(v.string(), v.regex(/^[!-~]+$/, 'expected a word of a schedule'));
-const drawnFault = fields({ name: v.picklist(VARIANT_NAMES), ...faultFields });
+const drawnFault = fields({ name: v.picklist(DRAWN_NAMES), ...faultFields });
 const scheduledFault = fields({ name: word, ...faultFields, words: v.array(word) });
+
+const few = <Item>(item: v.GenericSchema<unknown, Item>): v.GenericSchema<unknown, Item[]> =>
+  v.pipe(v.array(item), v.maxLength(100));
+const connections = fields({
+  applications: few(fields({ habit: v.picklist(HABITS), usesEndpoint: v.boolean() })),
+  tools: few(fields({ clockAheadMs: number(-MS_MAX, MS_MAX), hasLongReplies: v.boolean() })),
+  deafClients: whole(0, 1000),
+  endpointStops: few(fields({ atMs: moment, isKill: v.boolean() })),
+  links: fields({
+    bufferBytes: whole(1024, COUNT_MAX),
+    splitChance: number(0, 1),
+    stallChance: number(0, 1),
+  }),
+  workMs: number(0, 10),
+  pipelineDepthMax: count,
+  memoryBytesMax: count,
+  dataBytesMax: count,
+});
 
 const anyPlan: v.GenericSchema<unknown, Plan> = fields({
   engine: v.picklist(OWN_ENGINE_NAMES),
@@ -97,6 +115,7 @@ const anyPlan: v.GenericSchema<unknown, Plan> = fields({
   keepsMajority: v.optional(v.literal(true)),
   lacksReceipts: v.optional(v.literal(true)),
   lacksEvenPlacement: v.optional(v.literal(true)),
+  connections: v.optional(connections),
   caches: v.optional(whole(1, 1000)),
   faults: v.array(v.lazy((fault) => ('words' in Object(fault) ? scheduledFault : drawnFault))),
   lasting: v.optional(fields({ delayMs: number(0, LASTING_MS_MAX), diskMs: number(0, LASTING_MS_MAX) })),

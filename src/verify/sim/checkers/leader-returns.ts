@@ -2,11 +2,13 @@
  * Checks that a cluster with the adaptive heartbeat gets a leader by itself: soon after each fault has healed, a majority follows one
  * node, even if no request wakes any of them.
  */
+
 import { isQuorum } from '../../../protocols/consensus/quorum.js';
 import type { Plan } from '../plan.js';
 import { ViolationError } from '../violation.js';
 import type { EventQueue } from '../world/event-queue.js';
-import { leaderAmong, type SimulatedNode } from '../world/simulated-node.js';
+import { leaderAmong } from '../world/replicas.js';
+import type { SimulatedNode } from '../world/simulated-node.js';
 
 /** The time allowed after the idle interval and the lease, in steps of one round trip and one longest election timeout. */
 const STEPS_MAX = 12;

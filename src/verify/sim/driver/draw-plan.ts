@@ -24,6 +24,7 @@ import {
   type PlannedSchedule,
   type PlannedSharding,
 } from '../plan.js';
+import { withConnections } from './draw-connections.js';
 
 const FOUNDERS: readonly number[] = [1, 2, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];
 /** The share of runs in which the members of the cluster change. */
@@ -73,7 +74,7 @@ export function drawPlan(seed: number, choices: PlanChoices = {}): Plan {
   const plan = withBursts(withWorkload(ofEngine, choices), choices);
   if (choices.schedule !== undefined) return withSchedule(plan, choices.schedule, choices.durationMs);
   const lasting = drawLastingFaults(new Random(seed, 'lasting faults'), choices.faults);
-  return lasting === undefined || plan.keepsMajority || !ENGINES[plan.engine].hasLeader
+  return lasting === undefined || plan.keepsMajority || plan.connections || !ENGINES[plan.engine].hasLeader
     ? plan
     : { ...plan, lasting };
 }
@@ -155,6 +156,7 @@ function withWorkload(plan: Plan, choices: PlanChoices): Plan {
   if (name === 'strings' || name === 'order') return plan;
   const traits = ENGINES[plan.engine];
   if (name === 'cache') return traits.hasSharedLog ? { ...plan, caches: CACHES_PER_NODE } : plan;
+  if (name === 'connections') return withConnections(plan, choices);
   if (name === 'expiry') return { ...plan, expiryClients: EXPIRY_CLIENTS };
   if (name === 'locks') return { ...plan, locks: drawLockPlan(new Random(plan.seed, 'locks')) };
   const workload = withApplications(plan.workload, traits, new Random(plan.seed, 'applications'));

@@ -20,6 +20,7 @@ import { runFinalChecks } from '../checkers/final/final-checks.js';
 import { LeaderReturns } from '../checkers/leader-returns.js';
 import { NoRequestFails } from '../checkers/no-request-fails.js';
 import type { ShardCounts } from '../checkers/shard-counts.js';
+import { Connections } from '../connections/connections.js';
 import { Nemesis } from '../faults/nemesis.js';
 import { Operator } from '../faults/operator.js';
 import { hasRecoveredShards } from '../faults/survival.js';
@@ -39,7 +40,7 @@ import { Network, type SimulatedLink } from '../world/network.js';
 import { RandomStreams } from '../world/random-streams.js';
 import type { OpenReplica, Sabotage } from '../world/replicas.js';
 import { withoutReceipts } from '../world/simulated-host.js';
-import { SimulatedNode } from '../world/simulated-node.js';
+import { type NodePorts, SimulatedNode } from '../world/simulated-node.js';
 import { digestStep, TraceDigest } from './digest.js';
 import type { SimulatedEngine } from './engines/engine.js';
 import { paxosEngine } from './engines/paxos.js';
@@ -53,6 +54,15 @@ export interface RunOptions {
   readonly onStep?: (step: Step) => void;
   /** Called whenever a node or its connections may have changed. */
   readonly onLook?: (timeMs: number, node: SimulatedNode, linkTo: (peer: NodeId) => SimulatedLink) => void;
+}
+
+/** What a pure module cannot do by itself. None of it may affect a run. */
+export interface Runtime {
+  /** `random` is for `math.random`. */
+  interpreterOf(random: () => number): Interpreter;
+  /** Resolves once every chain of promises has run as far as it can. */
+  settle(): Promise<void>;
+  allowManyListeners(signal: AbortSignal): void;
 }
 
 export interface RunResult {
@@ -104,6 +114,7 @@ export class Simulation {
   private readonly pipeliningClients: PipeliningClients;
   private readonly expiryClients: ExpiryClients;
   private readonly inquiringClients: InquiringClients;
+  private readonly connections: Connections | null;
   private readonly nemesis: Nemesis;
   private readonly leaderReturns: LeaderReturns | null;
   private readonly noRequestFails: NoRequestFails;
@@ -115,8 +126,7 @@ export class Simulation {
   constructor(
     private readonly plan: Plan,
     private readonly options: RunOptions,
-    /** `random` is for `math.random`. */
-    private readonly interpreterOf: (random: () => number) => Interpreter,
+    private readonly runtime: Runtime,
   ) {
     const streams = (name: string): RandomStreams => new RandomStreams(plan, name);
     this.engine = plan.sharding === undefined ? ENGINES[plan.engine] : shardedEngine(plan.sharding);
@@ -143,6 +153,9 @@ export class Simulation {
     this.pipeliningClients = new PipeliningClients(plan, ports('pipelining clients'));
     this.expiryClients = new ExpiryClients(plan, ports('expiry clients'));
     this.inquiringClients = new InquiringClients(plan, ports('inquiring clients'));
+    this.connections = plan.connections
+      ? new Connections(plan, plan.connections, ports('connections'), runtime.allowManyListeners)
+      : null;
     this.nemesis = this.createNemesis(streams('faults'));
     this.noRequestFails = new NoRequestFails(plan, this.queue, (error) => this.violated(error));
     this.leaderReturns =
@@ -188,6 +201,7 @@ export class Simulation {
       // Each turn resolves one link of a chain of promises. Longer chains continue with the next events,
       // always in the same order.
       await this.nemesis.planning;
+      if (this.connections !== null) await this.runtime.settle();
       for (; this.linksDue > 0; this.linksDue -= 1) await null;
     }
   }
@@ -195,16 +209,17 @@ export class Simulation {
   private createNode(id: NodeId, random: RandomStreams): SimulatedNode {
     const { plan } = this;
     const { sharding } = plan;
-    const ports = {
+    const ports: NodePorts = {
       sharding,
       hasRecoveredShards: (node: SimulatedNode) =>
         sharding === undefined || hasRecoveredShards(node, this.nodes, sharding),
       queue: this.queue,
       random,
-      interpreter: this.interpreterOf(random.of('Lua').next),
+      interpreter: this.runtime.interpreterOf(random.of('Lua').next),
       witness: this.witnessOf(id),
       recoversFrom: this.engine.recoversFrom,
       openFrontEnd: (engine: Engine, host: Host) => this.openFrontEnd(id, engine, host),
+      openServer: (...given) => this.connections?.openServer(...given),
       send: (from: NodeId, to: NodeId, message: ReplicaMessage) => this.send(from, to, message),
       record: (id: NodeId, event: Extract<Step, { type: 'event' }>['event']) => {
         this.step({ type: 'event', timeMs: this.nowMs, node: id, event });
@@ -324,7 +339,7 @@ export class Simulation {
   /** Connected peers detect when a process stops and when it is back. */
   private notifyPeers(node: SimulatedNode, change: string): void {
     const isUp = change === 'started';
-    if (!isUp && change !== 'killed' && change !== 'lost power' && change !== 'failed') return;
+    if (!isUp && !['stopped', 'killed', 'lost power', 'failed'].includes(change)) return;
     if (!isUp) this.checker.forget(node.id);
     const { proofMsMax } = this.plan;
     for (const peer of this.nodes) {
@@ -372,6 +387,7 @@ export class Simulation {
     this.pipeliningClients.stop();
     this.expiryClients.stop();
     this.inquiringClients.stop();
+    this.connections?.stop();
     for (const node of this.nodes) {
       node.resume();
       node.start();
@@ -390,6 +406,7 @@ export class Simulation {
     return {
       clientObserver,
       clients,
+      connections: this.connections,
       engine,
       lockClients,
       network: this.network,

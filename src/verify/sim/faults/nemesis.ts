@@ -11,11 +11,11 @@ import type { PlannedFault } from '../plan.js';
 import type { EventQueue } from '../world/event-queue.js';
 import type { Network } from '../world/network.js';
 import type { RandomStreams } from '../world/random-streams.js';
-import { newestLogOf, replicaOf } from '../world/replicas.js';
-import { leaderAmong, type SimulatedNode } from '../world/simulated-node.js';
+import { leaderAmong, newestLogOf, replicaOf } from '../world/replicas.js';
+import type { SimulatedNode } from '../world/simulated-node.js';
 import type { Operator } from './operator.js';
 import { beginRules, EXECUTORS, type Executor } from './simulated-executor.js';
-import { VARIANTS } from './variants.js';
+import { executorOf } from './variants.js';
 
 /**
  * A fault that targets a new leader strikes at once or within this time: before, while or after followers
@@ -100,10 +100,10 @@ export class Nemesis {
   }
 
   private strike(fault: PlannedFault, struck: readonly SimulatedNode[]): void {
-    const variant = VARIANTS[fault.name];
+    const execute = executorOf(fault.name);
     const isInTime = this.ports.queue.nowMs < this.ports.durationMs;
     if (isInTime && struck.some(({ isDeployed }) => isDeployed)) this.struck.add(fault);
-    if (variant !== undefined && struck.length > 0) this.begin(fault, struck, variant.begin);
+    if (execute !== undefined && struck.length > 0) this.begin(fault, struck, execute);
   }
 
   /** As on a real cluster, a step that is not possible is reported and skipped. */

@@ -8,7 +8,8 @@ import type { Loss } from '../../../server/wal/loss.js';
 import type { EventQueue } from '../world/event-queue.js';
 import type { Network } from '../world/network.js';
 import type { RandomStreams } from '../world/random-streams.js';
-import { leaderAmong, type SimulatedNode } from '../world/simulated-node.js';
+import { leaderAmong } from '../world/replicas.js';
+import type { SimulatedNode } from '../world/simulated-node.js';
 import type { Operator } from './operator.js';
 import { shardsSurviveLossOf } from './survival.js';
 
@@ -36,12 +37,12 @@ const resume = (node: SimulatedNode): void => node.resume();
 
 export const EXECUTORS: Readonly<Record<ActionName, Executor>> = {
   kill: onEach(kill, start),
-  stop: onEach(kill, start),
+  stop: onEach((node) => node.stop(), start),
   pause: onEach((node) => node.pause(), resume),
   start: onEach(start),
   resume: onEach(resume),
   restart: onEach((node) => {
-    node.kill();
+    node.stop();
     node.start();
   }),
   heal: once(({ heal }) => heal()),

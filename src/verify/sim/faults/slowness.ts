@@ -32,12 +32,15 @@ export function withSlowness(plan: Plan, chosen: readonly string[] = []): Plan {
   if (chosen.length === 0 || !chosen.every(isSlowness)) return plan;
   const random = new Random(plan.seed, 'slowness');
   const faults = plan.faults.map((fault) => ({ ...fault, amount: fault.amount * random.pick(FACTORS) }));
+  return { ...withRealTimes(plan), faults };
+}
+
+export function withRealTimes(plan: Plan): Plan {
   return {
     ...plan,
     ...REAL_TIMES,
     snapshotLogBytes: SNAPSHOT_LOG_BYTES,
     paxos: { ...plan.paxos, ...PAXOS_SETTINGS },
-    faults,
   };
 }
 

@@ -106,6 +106,21 @@ export const VARIANTS: Readonly<Record<string, Variant>> = {
 
 export const VARIANT_NAMES: readonly string[] = Object.keys(VARIANTS);
 
+/** Only runs with connections draw it, since it is a crash without them. It is left out while another node is away. */
+const stopIfAllServe: Executor = (context, amount) => {
+  const isCalm = context.nodes.every(
+    ({ isDeployed, isLeaving, replica }) => !isDeployed || (replica !== null && !isLeaving),
+  );
+  return isCalm ? EXECUTORS.stop(context, amount) : () => {};
+};
+
+/** The names that a drawn fault of a plan may have. */
+export const DRAWN_NAMES: readonly string[] = [...VARIANT_NAMES, 'stop'];
+
+export function executorOf(name: string): Executor | undefined {
+  return name === 'stop' ? stopIfAllServe : VARIANTS[name]?.begin;
+}
+
 function drawing(target: typeof drawTarget, amounts?: readonly number[]): Variant['draw'] {
   return (random, nodes) => ({ target: target(random, nodes), amount: amounts ? random.pick(amounts) : 0 });
 }

@@ -23,6 +23,7 @@ type Clause = (target: Target, amount: number) => string;
 
 const clauses: Readonly<Record<string, Clause>> = {
   crash: ({ name }) => `crash of ${name}`,
+  stop: ({ name }) => `planned stop of ${name}`,
   'power-loss': ({ name }) => `power loss at ${name}`,
   pause: ({ name }) => `pause of ${name}`,
   partition: ({ name, nodes, struck }) => {

@@ -36,6 +36,7 @@ type StepOf<Type extends Step['type']> = Extract<Step, { readonly type: Type }>;
 
 const PROCESS_TONES: Readonly<Record<StepOf<'process'>['change'], Tone>> = {
   started: 'plain',
+  stopped: 'change',
   killed: 'bad',
   'lost power': 'bad',
   damaged: 'bad',

@@ -34,6 +34,7 @@ export function processPredicate({ change, why }: { change: keyof typeof PREDICA
 
 const PREDICATES = {
   started: 'started',
+  stopped: 'has stopped',
   killed: 'was killed',
   'lost power': 'lost power',
   damaged: 'lost data',

@@ -105,6 +105,7 @@ const PROCESSES: Readonly<Record<ProcessChange, Process>> = {
   started: 'running',
   resumed: 'running',
   paused: 'paused',
+  stopped: 'stopped',
   killed: 'crashed',
   failed: 'crashed',
   'lost power': 'crashed',

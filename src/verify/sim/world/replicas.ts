@@ -61,3 +61,13 @@ export function currentConfigurations(cores: readonly RaftCore[]): readonly Conf
   const furthest = cores.reduce((best, core) => (core.commitIndex > best.commitIndex ? core : best));
   return [newest.configuration, furthest.committedConfiguration];
 }
+
+/** The leader of the highest term, in a shard or in the metadata group. */
+export function leaderAmong<Node extends { readonly replica: SimulatedReplica | null }>(
+  nodes: readonly Node[],
+  shard: ShardId | null = null,
+): Node | undefined {
+  const termOf = ({ replica }: Node): number => replicaOf(replica, shard)?.term ?? 0;
+  const leaders = nodes.filter(({ replica }) => replicaOf(replica, shard)?.core.role === 'leader');
+  return leaders.sort((a, b) => termOf(b) - termOf(a))[0];
+}

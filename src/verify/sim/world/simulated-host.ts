@@ -22,7 +22,7 @@ const LOG: Host['log'] = {
 };
 
 /** Runs `action` in the process, unless that has ended by then. */
-type PlanAction = (delayMs: number, action: () => void) => void;
+export type PlanAction = (delayMs: number, action: () => void) => void;
 
 interface SimulatedProcess extends Pick<Host, 'failed' | 'fileSystem' | 'record' | 'send'> {
   readonly id: NodeId;
@@ -51,7 +51,7 @@ export function simulatedHost({
   random,
   witness,
   ...ports
-}: SimulatedProcess): Host {
+}: SimulatedProcess): Host & { readonly timeouts: Timeouts | undefined } {
   const time: Pick<Host, 'after' | 'nowMs'> = {
     nowMs: clock.nowMs,
     after: (delayMs, action) => after(plan, delayMs, action),
@@ -75,7 +75,7 @@ export function simulatedHost({
   };
 }
 
-function after(plan: PlanAction, delayMs: number, action: () => void): () => void {
+export function after(plan: PlanAction, delayMs: number, action: () => void): () => void {
   let isCancelled = false;
   plan(delayMs, () => {
     if (!isCancelled) action();

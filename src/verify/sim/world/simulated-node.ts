@@ -25,13 +25,15 @@ import type { DiskOperation } from './disk/simulated-file.js';
 import type { EventQueue } from './event-queue.js';
 import type { FrontEnd } from './front-end.js';
 import { NodeFaults } from './node-faults.js';
+import type { NodeProcess, Server } from './node-process.js';
 import type { RandomStreams } from './random-streams.js';
 import { groupsOf, type OpenReplica, replicaOf, type Sabotage, type SimulatedReplica } from './replicas.js';
 import { simulatedHost } from './simulated-host.js';
 
 const PROOF_CHANCE = 0.8;
 
-export type ProcessChange = 'started' | 'killed' | 'lost power' | 'damaged' | 'paused' | 'resumed' | 'failed';
+export type ProcessChange =
+  'started' | 'stopped' | 'killed' | 'lost power' | 'damaged' | 'paused' | 'resumed' | 'failed';
 
 /** What a node needs from the simulation. */
 export interface NodePorts {
@@ -49,6 +51,12 @@ export interface NodePorts {
   record(node: NodeId, event: ReplicaEvent): void;
   /** Called when a process is ready for clients. */
   openFrontEnd?(engine: Engine, host: Host): FrontEnd;
+  /** Without it, the node has no connections. */
+  openServer?(
+    node: SimulatedNode,
+    process: NodeProcess,
+    host: ReturnType<typeof simulatedHost>,
+  ): Server | undefined;
   /** Called when an operation of the disk has ended, which continues a chain of promises. */
   diskAnswered?(): void;
   /** Called after each step of the node. */
@@ -61,6 +69,9 @@ export interface NodePorts {
 interface Incarnation {
   replica: SimulatedReplica | null;
   frontEnd: FrontEnd | null;
+  server: Server | undefined;
+  /** Null unless it was told to stop. */
+  afterExit: 'stays down' | 'starts again' | null;
   /** Actions that wait until the process is resumed. */
   readonly backlog: (() => void)[];
 }
@@ -137,6 +148,10 @@ export class SimulatedNode {
     return this.incarnation !== null;
   }
 
+  get isLeaving(): boolean {
+    return Boolean(this.incarnation?.afterExit);
+  }
+
   get isPaused(): boolean {
     return this.paused;
   }
@@ -160,10 +175,17 @@ export class SimulatedNode {
     this.kill();
   }
 
-  /** Does nothing if the process is running, or if the node is not deployed. */
+  /** Does nothing if the process is running, or if the node is not deployed. A process that is leaving ends first. */
   start(): void {
+    if (this.incarnation?.afterExit) this.incarnation.afterExit = 'starts again';
     if (this.incarnation !== null || !this.isDeployed) return;
-    const incarnation: Incarnation = { replica: null, frontEnd: null, backlog: [] };
+    const incarnation: Incarnation = {
+      replica: null,
+      frontEnd: null,
+      server: undefined,
+      afterExit: null,
+      backlog: [],
+    };
     this.incarnation = incarnation;
     this.ledTerm = 0;
     this.ports.changed(this, 'started', '');
@@ -174,7 +196,9 @@ export class SimulatedNode {
       perform: (operation, path) => this.perform(incarnation, operation, path),
       broken: (error) => this.failed(incarnation, error),
     });
-    const host = this.host(incarnation, wrapDisk?.(disk) ?? disk);
+    const plain = this.host(incarnation, wrapDisk?.(disk) ?? disk);
+    incarnation.server = this.ports.openServer?.(this, this.processOf(incarnation), plain);
+    const host = incarnation.server?.host ?? plain;
     this.openReplica(host, this.clock)
       .then((replica) => {
         if (this.incarnation !== incarnation) return;
@@ -183,9 +207,20 @@ export class SimulatedNode {
         this.run(incarnation, () => {
           replica.start();
           incarnation.frontEnd = this.ports.openFrontEnd?.(replica.engine, host) ?? null;
+          incarnation.server?.serve(replica);
         });
       })
       .catch((error: unknown) => this.failed(incarnation, error));
+  }
+
+  /** Drains first, if the node has connections. */
+  stop(): void {
+    const { incarnation } = this;
+    if (!incarnation?.server || incarnation.frontEnd === null) this.kill();
+    else if (incarnation.afterExit === null) {
+      incarnation.afterExit = 'stays down';
+      this.plan(0, () => incarnation.server?.stop());
+    }
   }
 
   kill(): void {
@@ -326,13 +361,32 @@ export class SimulatedNode {
     }
   }
 
-  private end(change: ProcessChange, why: string): void {
-    if (this.incarnation === null) return;
+  private processOf(incarnation: Incarnation): NodeProcess {
+    return {
+      plan: (delayMs, action) => this.planIn(incarnation, delayMs, action),
+      run: (action) => this.run(incarnation, action),
+      leave: () => {
+        incarnation.replica = null;
+        incarnation.frontEnd = null;
+        if (this.incarnation === incarnation) this.ports.changed(this, 'stopped', '');
+      },
+      exit: () => {
+        if (this.incarnation === incarnation) this.end(null, '');
+      },
+    };
+  }
+
+  /** `change` is null if the node has reported its stop. */
+  private end(change: ProcessChange | null, why: string): void {
+    const { incarnation } = this;
+    if (incarnation === null) return;
     // Data torn by a later power loss does not count as damage.
     this.damaged = this.isDamaged;
     this.incarnation = null;
     this.paused = false;
-    this.ports.changed(this, change, why);
+    incarnation.server?.ended();
+    if (change !== null) this.ports.changed(this, change, why);
+    else if (incarnation.afterExit === 'starts again') this.start();
   }
 
   /** A failing disk ends the process, as on a real node. Any other error is a violation. */
@@ -368,7 +422,7 @@ export class SimulatedNode {
     });
   }
 
-  private host(incarnation: Incarnation, fileSystem: FileSystem): Host {
+  private host(incarnation: Incarnation, fileSystem: FileSystem): ReturnType<typeof simulatedHost> {
     const { clock, id, ports } = this;
     return simulatedHost({
       id,
@@ -388,14 +442,4 @@ export class SimulatedNode {
       failed: (error) => this.failed(incarnation, error),
     });
   }
-}
-
-/** The leader of the highest term, in a shard or in the metadata group. */
-export function leaderAmong(
-  nodes: readonly SimulatedNode[],
-  shard: ShardId | null = null,
-): SimulatedNode | undefined {
-  const termOf = ({ replica }: SimulatedNode): number => replicaOf(replica, shard)?.term ?? 0;
-  const leaders = nodes.filter(({ replica }) => replicaOf(replica, shard)?.core.role === 'leader');
-  return leaders.sort((a, b) => termOf(b) - termOf(a))[0];
 }

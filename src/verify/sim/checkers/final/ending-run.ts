@@ -1,6 +1,7 @@
 /** What the final checks need of a run. */
 
 import type { Subscription } from '../../../workload/judge-messages.js';
+import type { Connections } from '../../connections/connections.js';
 import type { Plan } from '../../plan.js';
 import type { ViolationError } from '../../violation.js';
 import type { ClientObserver, Clients } from '../../workload/clients.js';
@@ -29,6 +30,7 @@ export interface EndingRun {
   readonly network: Network;
   readonly clients: Clients;
   readonly clientObserver: ClientObserver;
+  readonly connections: Connections | null;
   readonly lockClients: LockClients | null;
   readonly subscriptions: readonly Subscription[];
   readonly hasViolation: () => boolean;

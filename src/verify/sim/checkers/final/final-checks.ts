@@ -21,6 +21,7 @@ export async function runFinalChecks(run: EndingRun): Promise<CheckResult['verdi
   const liveness = new Liveness(nodes, queue, clients, engine, recoveryMs, violated, everyPrefixOf(plan));
   await run.runUntil(() => liveness.isOver);
   const verdict = run.hasViolation() ? null : checkReplies(run);
+  await checkConnections(run);
   await checkLeasesEnd(run);
   await checkTime(run);
   await checkLastingFaults(run);
@@ -39,6 +40,14 @@ function checkReplies({ clients, plan, subscriptions, violated }: EndingRun): Ch
   const problem = judgeMessages(clients.history, subscriptions, plan.sharding === undefined);
   if (problem !== null) violated(new ViolationError('messages are right', problem));
   return result.verdict;
+}
+
+async function checkConnections({ connections, hasViolation, runUntil, violated }: EndingRun): Promise<void> {
+  if (hasViolation()) return;
+  await connections?.finish(runUntil).catch((error: unknown) => {
+    if (!(error instanceof ViolationError)) throw error;
+    violated(error);
+  });
 }
 
 async function checkLeasesEnd(run: EndingRun): Promise<void> {

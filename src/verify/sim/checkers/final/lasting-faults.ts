@@ -6,8 +6,8 @@
 import type { ShardId } from '../../../../contracts/shards/slots.js';
 import type { LastingFaults } from '../../plan.js';
 import { ViolationError } from '../../violation.js';
-import { replicaOf } from '../../world/replicas.js';
-import { leaderAmong, type SimulatedNode } from '../../world/simulated-node.js';
+import { leaderAmong, replicaOf } from '../../world/replicas.js';
+import type { SimulatedNode } from '../../world/simulated-node.js';
 import type { EndingRun } from './ending-run.js';
 
 /** The time allowed, in steps of one round trip and one election timeout. An election and its first commit take three. */

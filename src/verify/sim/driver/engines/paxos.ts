@@ -52,6 +52,7 @@ function settingsOf(plan: Plan, id: NodeId): PaxosReplicaSettings {
     dataFolder: `/${id}`,
     tickMs,
     requestTimeoutMs,
+    ...(plan.connections && { dataBytesMax: plan.connections.dataBytesMax }),
     snapshotLogBytes,
     segmentBytes: SEGMENT_BYTES,
     paxos: { ...paxos, requestTicks: Math.ceil(requestTimeoutMs / tickMs) },

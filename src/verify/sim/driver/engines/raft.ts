@@ -62,6 +62,7 @@ export function raftSettingsOf(plan: Plan, id: NodeId): RaftReplicaSettings {
     requestTimeoutMs: plan.requestTimeoutMs,
     snapshotLogBytes: plan.snapshotLogBytes,
     segmentBytes: SEGMENT_BYTES,
+    ...(plan.connections && { dataBytesMax: plan.connections.dataBytesMax }),
     raft: {
       electionTimeoutTicksMin: plan.electionTimeoutTicks,
       electionTimeoutTicksMax: 2 * plan.electionTimeoutTicks,

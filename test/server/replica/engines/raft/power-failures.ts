@@ -1,10 +1,11 @@
 /** Clusters that sync in the background, under faults, whose nodes all lose power at once. */
+
 import { expect } from 'vitest';
 import { Random } from '../../../../../src/base/random/random.js';
 import { ErrorReply } from '../../../../../src/base/resp/reply.js';
 import type { ReplicaEvent } from '../../../../../src/contracts/trace/events.js';
 import { NO_CHANGE } from '../../../../../src/protocols/consensus/member-change.js';
-import { leaderAmong } from '../../../../../src/verify/sim/world/simulated-node.js';
+import { leaderAmong } from '../../../../../src/verify/sim/world/replicas.js';
 import { single, VirtualCluster } from '../../virtual-cluster.js';
 
 export class BackgroundCluster extends VirtualCluster {

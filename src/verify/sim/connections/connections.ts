@@ -1,0 +1,156 @@
+/**
+ * The part of a run above the replicas: the real front end of each node, the real endpoint and conclave's own client, with simulated
+ * applications, all over simulated links. `ledger.ts` and `limits.ts` have most of what is checked.
+ */
+
+import { ErrorReply } from '../../../base/resp/reply.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
+import { plainReply } from '../../workload/plain-reply.js';
+import type { ConnectionPlan, Plan } from '../plan.js';
+import { ViolationError } from '../violation.js';
+import type { ClientPorts } from '../workload/clients.js';
+import { keyPrefixesOf } from '../workload/key-prefixes.js';
+import type { NodePorts } from '../world/simulated-node.js';
+import { startApplication } from './clients/applications.js';
+import type { Client, ClientWorld } from './clients/client.js';
+import { startDeafClients } from './clients/deaf-clients.js';
+import { Tool } from './clients/tools.js';
+import { EndpointProcess } from './endpoint-process.js';
+import { Ledger } from './ledger.js';
+import { checkLimits, leftoverOf } from './limits.js';
+import { Loopback } from './links/loopback.js';
+import type { Machine } from './machine.js';
+import { NodeServer } from './node-server.js';
+import { promisesOf } from './promises.js';
+
+const START_MS = 100;
+const LOOK_MS = 20;
+/** For each step at the end of a run. It is longer than any timeout of a client. */
+const ENDING_MS_MAX = 30_000;
+
+type RunUntil = (isOver: () => boolean) => Promise<void>;
+
+export class Connections {
+  private readonly machine: Machine;
+  private readonly servers = new Map<NodeId, NodeServer>();
+  private readonly ledgers: Ledger[] = [];
+  private readonly endpoint: EndpointProcess;
+  private clients: readonly Client[] = [];
+  private isEnding = false;
+  /** When a node or the endpoint was last seen not to serve. */
+  private stoppedMs = 0;
+
+  constructor(
+    plan: Plan,
+    connections: ConnectionPlan,
+    ports: ClientPorts,
+    allowManyListeners: Machine['allowManyListeners'],
+  ) {
+    const { queue, random } = ports;
+    const loopback = new Loopback(queue, random.of('links'), connections.links);
+    this.machine = { ...ports, plan, connections, loopback, generations: new Map(), allowManyListeners };
+    const promises = promisesOf(plan);
+    this.endpoint = new EndpointProcess(this.machine, () => promises.losesNoReply && !this.areNodesServing);
+    const world: ClientWorld = {
+      ...this.machine,
+      ...promises,
+      isEnding: () => this.isEnding,
+      hasStoppedSince: (sinceMs) => !this.isAllServing || this.stoppedMs + LOOK_MS >= sinceMs,
+      ledgerOf: (client) => {
+        const ledger = new Ledger(`${random.of('keys').pick(keyPrefixesOf(plan))}ledger:${client}`);
+        this.ledgers.push(ledger);
+        return ledger;
+      },
+    };
+    // Before that, the nodes are still reading their disks.
+    queue.after(START_MS, () => this.startClients(world));
+    this.look();
+  }
+
+  private startClients(world: ClientWorld): void {
+    const { connections } = world;
+    this.clients = [
+      ...connections.applications.map((each, at) => startApplication(world, `a${at + 1}`, each)),
+      ...connections.tools.map((each, at) => new Tool(world, `t${at + 1}`, each)),
+      ...(connections.deafClients > 0 ? startDeafClients(world, connections.deafClients) : []),
+    ];
+  }
+
+  openServer(...[node, process, host]: Parameters<NonNullable<NodePorts['openServer']>>): NodeServer {
+    const server = new NodeServer(this.machine, this.servers, node, process, host);
+    this.servers.set(node.id, server);
+    return server;
+  }
+
+  /** The clients finish what they have begun. */
+  stop(): void {
+    this.isEnding = true;
+  }
+
+  /** Call it once the cluster has recovered. Throws `ViolationError`. */
+  async finish(runUntil: RunUntil): Promise<void> {
+    const { clients, ledgers } = this;
+    await this.expect(runUntil, 'liveness', () => {
+      const waiting = clients.find(({ isIdle }) => !isIdle);
+      return waiting === undefined ? null : `${waiting.name} still waited for a reply`;
+    });
+    for (const client of clients) client.end();
+    this.endpoint.retire();
+    const running = (): NodeServer[] => [...this.servers.values()].filter(({ stage }) => stage !== 'ended');
+    await this.expect(runUntil, 'limits hold', () => running().map(leftoverOf).find(Boolean) ?? null);
+    const values = new Map<Ledger, string>();
+    for (const ledger of ledgers) this.readFinal(ledger, (value) => values.set(ledger, value));
+    await this.expect(runUntil, 'liveness', () =>
+      values.size < ledgers.length ? 'a key could not be read' : null,
+    );
+    for (const [ledger, value] of values) ledger.judge(value);
+  }
+
+  private get areNodesServing(): boolean {
+    return this.machine.nodes.every(
+      ({ id, isDeployed }) => !isDeployed || this.servers.get(id)?.stage === 'serving',
+    );
+  }
+
+  private get isAllServing(): boolean {
+    return this.endpoint.isServing && this.areNodesServing;
+  }
+
+  private look(): void {
+    const { connections, queue, violated } = this.machine;
+    queue.after(LOOK_MS, () => this.look());
+    if (!this.isAllServing) this.stoppedMs = queue.nowMs;
+    try {
+      for (const server of this.servers.values())
+        if (server.stage !== 'ended') checkLimits(server, connections.memoryBytesMax);
+    } catch (error) {
+      if (!(error instanceof ViolationError)) throw error;
+      violated(error);
+    }
+  }
+
+  /** Runs until `problem` returns null. */
+  private async expect(runUntil: RunUntil, invariant: string, problem: () => string | null): Promise<void> {
+    const { queue } = this.machine;
+    const deadlineMs = queue.nowMs + ENDING_MS_MAX;
+    await runUntil(() => problem() === null || queue.nowMs > deadlineMs);
+    const left = problem();
+    if (left !== null) throw new ViolationError(invariant, `${left}, ${ENDING_MS_MAX} ms after all was over`);
+  }
+
+  /** Asks one node after another, directly at its engine. */
+  private readFinal(ledger: Ledger, found: (value: string) => void): void {
+    const { nodes, queue, random } = this.machine;
+    const node = random.of('final reads').pick(nodes);
+    const again = (): void => queue.after(LOOK_MS, () => this.readFinal(ledger, found));
+    if (node.frontEnd === null) again();
+    else
+      node.plan(0, () =>
+        node.frontEnd?.run({ kind: 'single', words: ['GET', ledger.key] }, (reply) => {
+          const value = plainReply(reply);
+          if (value instanceof ErrorReply) again();
+          else found(typeof value === 'string' ? value : '');
+        }),
+      );
+  }
+}

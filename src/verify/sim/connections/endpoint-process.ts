@@ -1,0 +1,84 @@
+/** The real endpoint in a simulated process, which is stopped or killed from time to time. */
+
+import { Endpoint } from '../../../cluster/endpoint/endpoint.js';
+import type { ServedCluster } from '../../../cluster/endpoint/node-check.js';
+import { CLUSTER_ID, deployedAddressesOf, ENDPOINT_PORT, type Machine, Program } from './machine.js';
+
+const RESTART_MS = 100;
+
+export class EndpointProcess {
+  /** Null from the moment at which it is told to stop until the next one starts. */
+  private running: { readonly program: Program; readonly endpoint: Endpoint } | null = null;
+  private isRetired = false;
+
+  /** `isRestarting`: whether a node is stopping, or has been stopped, on purpose. */
+  constructor(
+    private readonly machine: Machine,
+    private readonly isRestarting: () => boolean,
+  ) {
+    this.start();
+    for (const { atMs, isKill } of machine.connections.endpointStops)
+      if (atMs < machine.plan.durationMs) machine.queue.at(atMs, () => this.stop(isKill));
+  }
+
+  get isServing(): boolean {
+    return this.running !== null;
+  }
+
+  retire(): void {
+    this.isRetired = true;
+    this.stop(true);
+  }
+
+  private start(): void {
+    if (this.isRetired) return;
+    const program = new Program(this.machine, 'the endpoint');
+    const endpoint = new Endpoint(program.host, this.cluster, {
+      port: ENDPOINT_PORT,
+      standalone: false,
+      isLoopback: () => true,
+      incidents: { report: () => {}, wakeReader: () => {} },
+      log: () => {},
+      refresh: () => endpoint.update(this.cluster),
+      killScripts: async () => false,
+    });
+    this.machine.loopback.listen(ENDPOINT_PORT, program.process, (link) => {
+      endpoint.accept(link).catch(program.failed);
+    });
+    endpoint.start();
+    this.running = { program, endpoint };
+  }
+
+  private stop(isKill: boolean): void {
+    if (this.running === null) return;
+    const { endpoint, program } = this.running;
+    const exit = (): void => {
+      program.end();
+      this.machine.queue.after(RESTART_MS, () => this.start());
+    };
+    this.running = null;
+    this.machine.loopback.close(ENDPOINT_PORT, program.process);
+    if (isKill) exit();
+    else endpoint.stop().then(exit, program.failed);
+  }
+
+  private get cluster(): ServedCluster {
+    const { generations, plan } = this.machine;
+    return {
+      clusterId: CLUSTER_ID,
+      engine: plan.engine,
+      sharding: plan.sharding && { ...plan.sharding, redirects: false },
+      nodes: deployedAddressesOf(this.machine),
+      password: null,
+      electionTimeoutMs: plan.electionTimeoutTicks * plan.tickMs,
+      requestTimeoutMs: plan.requestTimeoutMs,
+      progressedAtMs: () => 0,
+      isRestarting: this.isRestarting,
+      beginGeneration: (id) => {
+        const generation = (generations.get(id) ?? 0) + 1;
+        generations.set(id, generation);
+        return generation;
+      },
+    };
+  }
+}

@@ -1,0 +1,30 @@
+/** What a cluster promises its clients in a run. That follows from the faults, so it stays right when a plan is shrunk or scheduled. */
+
+import type { Plan, PlannedFault } from '../plan.js';
+
+/** A node that is slower than this is more than starved: its requests may time out. */
+export const STARVED_MS_MAX = 8;
+/** The amount of a `stop` that strikes all nodes together, as `conclave down` does. */
+export const TOGETHER = 1;
+/** A long reply for each of this many clients fits into the reserve of a simulated node. */
+export const FEW_DEAF_CLIENTS = 6;
+
+export interface Promises {
+  /** Nothing but a planned stop ends a connection, and each command is then answered or has done nothing. */
+  readonly losesNoReply: boolean;
+  /** A majority always serves, too. So no request fails, and every reply comes soon. */
+  readonly failsNoRequest: boolean;
+}
+
+export function promisesOf({ connections, faults, founders, sharding }: Plan): Promises {
+  const hasSpare = Math.min(founders, sharding?.replicas ?? founders) >= 3;
+  const losesNoReply =
+    hasSpare && faults.every(isGentle) && !connections?.endpointStops.some(({ isKill }) => isKill);
+  const stopsAll = faults.some(({ amount, name }) => name === 'stop' && amount === TOGETHER);
+  return { losesNoReply, failsNoRequest: losesNoReply && !stopsAll };
+}
+
+function isGentle({ amount, name, words }: PlannedFault): boolean {
+  if (words !== undefined) return false;
+  return name === 'slow-node' ? amount <= STARVED_MS_MAX : ['stop', 'transfer', 'clock-jump'].includes(name);
+}
