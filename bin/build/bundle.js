@@ -20,7 +20,7 @@ import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
 import { LIBRARIES } from './libraries.js';
 import { licensesOf } from './licenses.js';
-import { HELPERS, SERVERS, SOURCES_BY_FOLDER, WORKERS } from './programs.js';
+import { HELPERS, SERVERS, SIMULATOR, SOURCES_BY_FOLDER, WORKERS } from './programs.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const commands = readdirSync(join(root, 'commands'), { recursive: true })
@@ -124,17 +124,32 @@ const cli = {
   execute: 'src/ui/cli/execute.ts',
   help: 'src/ui/cli/help.ts',
   'command-not-found': 'src/ui/cli/command-not-found.ts',
+  ...SIMULATOR,
   ...Object.fromEntries(PLUGINS.flatMap(commandsOfPlugin)),
   ...Object.fromEntries(commands.map((name) => [`commands/${name}`, `commands/${name}.ts`])),
 };
-/** One file for what `get` imports, like most commands, since opening many files takes longer than parsing them. */
+const COMMON = /\/(base-command|error-report|cluster-keys|cluster-access|key-flags|key-operations)\.ts$/;
+const IN_SIMULATOR = /\/sim\/campaigns\/worker\.ts$/;
+
+/** Whether a module matches `pattern`, or one that does imports it, directly or not. */
+function isNeededBy(pattern, id, graph) {
+  const found = new Set([id]);
+  for (const each of found) for (const importer of graph.getModuleInfo(each).importers) found.add(importer);
+  return [...found].some((each) => pattern.test(each));
+}
+
+/**
+ * Two files for what `get` imports, like most commands, since opening many files takes longer than parsing them. The first has what the
+ * simulator needs too.
+ */
 const FEWER_FILES = {
   codeSplitting: {
     groups: [
       {
-        name: 'common',
-        test: /\/(base-command|error-report|cluster-keys|cluster-access|key-flags|key-operations)\.ts$/,
+        name: (id, graph) =>
+          isNeededBy(IN_SIMULATOR, id, graph) && isNeededBy(COMMON, id, graph) ? 'basics' : null,
       },
+      { name: 'common', test: COMMON },
     ],
   },
 };

@@ -6,11 +6,13 @@ export const WORKERS = {
   'remove-ephemeral': 'src/cluster/local/programs/remove-temporary.ts',
   'leave-cluster': 'src/cluster/local/programs/leave-cluster.ts',
   'library-worker': 'src/cluster/library/worker.ts',
-  'simulation-worker': 'src/verify/sim/campaigns/worker.ts',
   'bench-worker': 'src/verify/bench/load/worker.ts',
   'bench-answering-server': 'src/verify/bench/answering/server.ts',
   complete: 'src/ui/cli/completion/main.ts',
 };
+
+/** It has most of a node, as the commands that play scenarios do. So it shares their files, but none that loads oclif. */
+export const SIMULATOR = { 'simulation-worker': 'src/verify/sim/campaigns/worker.ts' };
 
 export const HELPERS = {
   'program-thread': 'src/base/process/program-thread.ts',
@@ -24,7 +26,7 @@ export const SERVERS = {
 };
 
 /** By the name of the built file, without its ending. */
-export const PROGRAMS = { ...WORKERS, ...HELPERS, ...SERVERS };
+export const PROGRAMS = { ...WORKERS, ...SIMULATOR, ...HELPERS, ...SERVERS };
 
 /** By the name of a folder in dist that is used as a whole. */
 export const SOURCES_BY_FOLDER = {
