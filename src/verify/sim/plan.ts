@@ -164,6 +164,11 @@ export function foundersOf({ nodes, founders }: Plan): readonly NodeId[] {
   return nodes.slice(0, founders);
 }
 
+export function clientCountOf({ connections, workload }: Plan): number {
+  const { applications = [], deafClients = 0, tools = [] } = connections ?? {};
+  return workload.sessions + applications.length + tools.length + deafClients;
+}
+
 export function numberedNodes(count: number): readonly NodeId[] {
   return Array.from({ length: count }, (_, place) => `n${place + 1}`);
 }

@@ -7,6 +7,7 @@ import { ENGINES, type OwnEngineName } from '../../../contracts/report/engines.j
 import type { RunOutcome } from '../../../verify/sim/campaigns/worker-protocol.js';
 import { lastingText } from '../../../verify/sim/checkers/final/lasting-faults.js';
 import type { Plan, PlannedFault } from '../../../verify/sim/plan.js';
+import { clientCountOf } from '../../../verify/sim/plan.js';
 import { countText, nodesText } from './figures.js';
 
 const WIDTH = 80;
@@ -28,8 +29,8 @@ export function formatPlan(plan: Plan, bug: string | null, paint: Paint): string
 
 /** For example `Seed 42: 5 nodes, 3 clients, 20.000 s`. */
 export function planTitle(plan: Plan): string {
-  const { seed, workload, durationMs } = plan;
-  return `Seed ${seed}: ${nodesText(plan)}, ${countText(workload.sessions, 'client')}, ${seconds(durationMs, 3)}`;
+  const { seed, durationMs } = plan;
+  return `Seed ${seed}: ${nodesText(plan)}, ${countText(clientCountOf(plan), 'client')}, ${seconds(durationMs, 3)}`;
 }
 
 function timingText({

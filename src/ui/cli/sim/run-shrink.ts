@@ -13,6 +13,7 @@ import { shellWord } from '../../../base/text/shell-word.js';
 import { withWorkers } from '../../../verify/sim/campaigns/simulation-worker.js';
 import { type Shrunk, shrink, type TryPlan } from '../../../verify/sim/driver/shrink.js';
 import type { Plan } from '../../../verify/sim/plan.js';
+import { clientCountOf } from '../../../verify/sim/plan.js';
 import { faultSentence } from '../../../verify/sim/transcript/fault-text.js';
 import type { CommandContext } from '../command-context.js';
 import { countText, nodesText } from './figures.js';
@@ -91,10 +92,10 @@ export function formatShrunk(
   paint: Paint,
 ): string {
   const { plan, violation, runs, isSmallest } = shrunk;
-  const { faults, nodes, workload } = plan;
+  const { faults, nodes } = plan;
   const { seed, output } = request;
-  const before = `${countText(original.faults.length, 'fault')}, ${countText(original.workload.sessions, 'client')}, ${seconds(original.durationMs, 3)}`;
-  const after = `${countText(faults.length, 'fault')}, ${countText(workload.sessions, 'client')}, ${seconds(plan.durationMs, 3)}`;
+  const before = `${countText(original.faults.length, 'fault')}, ${countText(clientCountOf(original), 'client')}, ${seconds(original.durationMs, 3)}`;
+  const after = `${countText(faults.length, 'fault')}, ${countText(clientCountOf(plan), 'client')}, ${seconds(plan.durationMs, 3)}`;
   const next =
     output === null
       ? `Save it: ${paint('cyan', `conclave sim shrink ${seed}${flagWords(request.plan)} --output plan.json`)}`

@@ -6,7 +6,7 @@
  * another set of nodes would be a different run.
  */
 
-import type { Plan, PlannedFault } from '../plan.js';
+import type { ConnectionPlan, Plan, PlannedFault } from '../plan.js';
 import type { Violation } from '../violation.js';
 import { reduceList } from './reduce-list.js';
 
@@ -63,6 +63,7 @@ class Shrinker {
       await reduceList(this.plan.faults, (faults) => this.accept({ ...this.plan, faults }));
       await this.shortenFaults();
       await this.removeSessions();
+      await this.removeConnections();
     } while (this.plan !== before && !this.isExhausted);
     await this.removeIdleFaults();
     const { plan, violation, runs } = this;
@@ -120,6 +121,17 @@ class Shrinker {
     if (fault === undefined || fault.untilMs - fault.atMs <= FAULT_MS_MIN) return false;
     const untilMs = fault.atMs + Math.max(FAULT_MS_MIN, (fault.untilMs - fault.atMs) / 2);
     return this.accept({ ...this.plan, faults: this.plan.faults.with(place, { ...fault, untilMs }) });
+  }
+
+  private async removeConnections(): Promise<void> {
+    const { connections } = this.plan;
+    if (connections === undefined) return;
+    const accept = (change: Partial<ConnectionPlan>): Promise<boolean> =>
+      this.accept({ ...this.plan, connections: { ...(this.plan.connections ?? connections), ...change } });
+    if (connections.deafClients > 0) await accept({ deafClients: 0 });
+    await reduceList(connections.endpointStops, (endpointStops) => accept({ endpointStops }));
+    await reduceList(connections.tools, (tools) => accept({ tools }));
+    await reduceList(connections.applications, (applications) => accept({ applications }));
   }
 
   private async removeSessions(): Promise<void> {

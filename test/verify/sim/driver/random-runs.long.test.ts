@@ -19,6 +19,9 @@ it.for<[name: string, choices: PlanChoices, runs: number, runsInCampaign: number
   ['Raft with read leases and pipelining clients', { leaseReads: true, workload: 'order' }, 1, 20],
   ['Paxos with pipelining clients', { engine: 'paxos', workload: 'order' }, 1, 10],
   ['Raft with shards and pipelining clients', { ...SHARDED, workload: 'order' }, 1, 25],
+  ['Raft with connections', { workload: 'connections' }, 1, 60],
+  ['Paxos with connections', { engine: 'paxos', workload: 'connections' }, 1, 20],
+  ['Raft with shards and connections', { ...SHARDED, workload: 'connections' }, 1, 40],
 ])('%s violates no invariant', { timeout: 600_000 }, async ([, choices, runs, runsInCampaign]) => {
   const count = IS_CAMPAIGN ? runsInCampaign : runs;
   const unchecked: number[] = [];
