@@ -189,6 +189,7 @@ export const HABITS = [
   'half-closes',
   'leaves',
   'waits',
+  'pauses',
 ] as const;
 export type Habit = (typeof HABITS)[number];
 

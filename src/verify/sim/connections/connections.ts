@@ -95,6 +95,7 @@ export class Connections {
       return waiting === undefined ? null : `${waiting.name} still waited for a reply`;
     });
     for (const client of clients) client.end();
+    await this.expect(runUntil, 'limits hold', () => this.endpoint.leftover);
     this.endpoint.retire();
     const running = (): NodeServer[] => [...this.servers.values()].filter(({ stage }) => stage !== 'ended');
     await this.expect(runUntil, 'limits hold', () => running().map(leftoverOf).find(Boolean) ?? null);

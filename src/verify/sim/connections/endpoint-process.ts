@@ -25,6 +25,12 @@ export class EndpointProcess {
     return this.running !== null;
   }
 
+  /** What it still holds although all its clients are gone, as a clause; null if nothing. It keeps one link to each node for its checks. */
+  get leftover(): string | null {
+    const links = this.running?.program.process.links.size ?? 0;
+    return links > this.machine.nodes.length ? `the endpoint still had ${links} connections` : null;
+  }
+
   retire(): void {
     this.isRetired = true;
     this.stop(true);

@@ -6,6 +6,8 @@ import type { Plan, PlannedFault } from '../plan.js';
 export const STARVED_MS_MAX = 8;
 /** The amount of a `stop` that strikes all nodes together, as `conclave down` does. */
 export const TOGETHER = 1;
+/** The time that a node gets to catch up before the next one fails. */
+export const RECOVERY_MS = 1000;
 /** A long reply for each of this many clients fits into the reserve of a simulated node. */
 export const FEW_DEAF_CLIENTS = 6;
 
@@ -14,14 +16,26 @@ export interface Promises {
   readonly losesNoReply: boolean;
   /** A majority always serves, too. So no request fails, and every reply comes soon. */
   readonly failsNoRequest: boolean;
+  /** Under Raft, one node at a time crashes or is paused. conclave's own client then learns the outcome of each write. */
+  readonly knowsOutcomes: boolean;
 }
 
-export function promisesOf({ connections, faults, founders, sharding }: Plan): Promises {
+export function promisesOf({ connections, engine, faults, founders, sharding }: Plan): Promises {
   const hasSpare = Math.min(founders, sharding?.replicas ?? founders) >= 3;
   const losesNoReply =
     hasSpare && faults.every(isGentle) && !connections?.endpointStops.some(({ isKill }) => isKill);
   const stopsAll = faults.some(({ amount, name }) => name === 'stop' && amount === TOGETHER);
-  return { losesNoReply, failsNoRequest: losesNoReply && !stopsAll };
+  const knowsOutcomes = hasSpare && engine === 'raft' && faults.every(isSingleFailure);
+  return { losesNoReply, failsNoRequest: losesNoReply && !stopsAll, knowsOutcomes };
+}
+
+function isSingleFailure(
+  { atMs, name, target }: PlannedFault,
+  at: number,
+  all: readonly PlannedFault[],
+): boolean {
+  const isOfOne = target === 'leader' || (target !== 'new leader' && target.length === 1);
+  return ['crash', 'pause'].includes(name) && isOfOne && atMs >= (all[at - 1]?.untilMs ?? 0) + RECOVERY_MS;
 }
 
 function isGentle({ amount, name, words }: PlannedFault): boolean {

@@ -2,7 +2,7 @@
 
 import { Random } from '../../../base/random/random.js';
 import { RECEIPT_MS } from '../../../server/store/receipts/receipt-table.js';
-import { FEW_DEAF_CLIENTS, STARVED_MS_MAX, TOGETHER } from '../connections/promises.js';
+import { FEW_DEAF_CLIENTS, RECOVERY_MS, STARVED_MS_MAX, TOGETHER } from '../connections/promises.js';
 import { withRealTimes } from '../faults/slowness.js';
 import { VARIANTS } from '../faults/variants.js';
 import {
@@ -18,6 +18,8 @@ const MEBIBYTE = 1024 * 1024;
 const DAY_MS = 86_400_000;
 /** The share of runs whose faults are all gentle, so that the cluster promises the most: see `promises.ts`. */
 const GENTLE_RUNS = 0.5;
+/** The share of the others in which one node fails at a time. */
+const SINGLE_FAILURE_RUNS = 0.3;
 const HARSH_KINDS = [
   'pause',
   'pause',
@@ -43,7 +45,8 @@ export function withConnections(drawn: Plan, { faults, nodeCount, schedule }: Pl
   const founders = nodeCount ?? Math.max(drawn.sharding?.replicas ?? 0, random.pick([3, 3, 3, 4]));
   const own = { ...drawn, founders, nodes: numberedNodes(founders) };
   const isFree = faults === undefined && schedule === undefined;
-  const drawFaults = isGentle ? drawGentleFaults : drawHarshFaults;
+  const drawOthers = random.chance(SINGLE_FAILURE_RUNS) ? drawSingleFailures : drawHarshFaults;
+  const drawFaults = isGentle ? drawGentleFaults : drawOthers;
   const plan = isFree ? { ...own, faults: drawFaults(random.stream('faults'), own) } : drawn;
   const connections = drawConnections(random.stream('clients'), plan, isGentle);
   return {
@@ -59,7 +62,7 @@ export function withConnections(drawn: Plan, { faults, nodeCount, schedule }: Pl
 function drawConnections(random: Random, { durationMs, engine }: Plan, isGentle: boolean): ConnectionPlan {
   // Under Paxos each read of the long value is a round that writes it again, which makes a run slow.
   const manyDeafClients = engine === 'paxos' ? 0 : 40;
-  const deafClients = random.chance(0.15) ? random.pick([FEW_DEAF_CLIENTS, manyDeafClients]) : 0;
+  const deafClients = random.chance(0.2) ? random.pick([2, FEW_DEAF_CLIENTS, manyDeafClients]) : 0;
   // A client that writes first reads nothing for a while, so it may be closed together with the deaf ones.
   const habits = HABITS.filter(
     (habit) => habit !== 'writes first' || (deafClients === 0 && random.chance(0.3)),
@@ -129,6 +132,17 @@ function drawGentleFaults(random: Random, { durationMs, engine, nodes }: Plan): 
     else add('stop', atMs, random.between(0, CALM_MS), target, 0);
   }
   return faults.sort((one, other) => one.atMs - other.atMs);
+}
+
+function drawSingleFailures(random: Random, { durationMs, engine, nodes }: Plan): readonly PlannedFault[] {
+  const faults: PlannedFault[] = [];
+  for (let atMs = RECOVERY_MS + random.between(0, CALM_MS); atMs < durationMs; ) {
+    const untilMs = Math.min(durationMs, atMs + random.pick(HARSH_MS.slice(0, 3)));
+    const target = engine === 'raft' && random.chance(0.5) ? 'leader' : [random.pick(nodes)];
+    faults.push({ name: random.pick(['crash', 'pause']), atMs, untilMs, target, amount: 0 });
+    atMs = untilMs + RECOVERY_MS + random.between(0, CALM_MS / 2);
+  }
+  return faults;
 }
 
 function drawHarshFaults(random: Random, { durationMs, engine, nodes }: Plan): readonly PlannedFault[] {

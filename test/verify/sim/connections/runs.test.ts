@@ -13,6 +13,7 @@ const SHARDS = { sharding: { shards: 2, replicas: 3 } };
 const PAXOS = { engine: 'paxos' } as const;
 
 const gentle: Trait = (plan) => promisesOf(plan).failsNoRequest;
+const singleFailures: Trait = (plan) => promisesOf(plan).knowsOutcomes && plan.faults.length > 2;
 const fault =
   (name: string, msMin = 0): Trait =>
   ({ faults }) =>
@@ -55,7 +56,12 @@ const SITUATIONS: [title: string, runs: number, choices: PlanChoices, traits: Tr
     [fault('clogged-link', 2200), application('streams', true)],
   ],
   ['own clients lose their node', 4, {}, [tools, leaderFault('partition', 1500)]],
-  ['own clients meet crashes', 2, {}, [tools, fault('crash'), application('pipelines')]],
+  [
+    'one node fails at a time',
+    3,
+    {},
+    [tools, singleFailures, application('pauses'), application('leaves', true)],
+  ],
   ['an own client has a clock that is ahead', 2, {}, [gentle, tools, clockAhead, fault('clock-jump', 4000)]],
   ['own clients leave long receipts', 1, {}, [gentle, tools, longReplies]],
   ['a starved node drains', 2, {}, [gentle, starved, leaderFault('stop'), application('streams', true)]],
@@ -73,6 +79,7 @@ const SITUATIONS: [title: string, runs: number, choices: PlanChoices, traits: Tr
   ],
   ['all nodes stop together', 1, {}, [stopsAll, application('streams', false)]],
   ['a client writes all before it reads', 1, {}, [gentle, application('writes first', true)]],
+  ['two clients read nothing, and fill the spools', 1, { faults: [] }, [deaf(2)]],
   ['a few clients read nothing', 1, { faults: [] }, [deaf(FEW_DEAF_CLIENTS)]],
   ['many clients read nothing, with shards', 1, { ...SHARDS, faults: [] }, [deaf(40)]],
   ['nodes with shards drain', 1, SHARDS, [gentle, tools, application('streams')]],
@@ -89,7 +96,9 @@ function* plansWith(choices: PlanChoices, traits: readonly Trait[]): Generator<P
       durationMs: DURATION_MS,
       nodeCount: 3,
     });
-    if (traits.every((has) => has(plan))) yield plan;
+    // Their long replies would take most of the time.
+    const hasDeafClients = plan.connections!.deafClients > 0;
+    if (hasDeafClients === (choices.faults !== undefined) && traits.every((has) => has(plan))) yield plan;
   }
 }
 

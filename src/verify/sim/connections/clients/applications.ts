@@ -7,7 +7,7 @@ import { ViolationError } from '../../violation.js';
 import type { Ledger } from '../ledger.js';
 import type { ClientWorld } from './client.js';
 import { RedisClient } from './redis-client.js';
-import { anyRequest, echoing, type Request, writing } from './requests.js';
+import { anyRequest, echoing, expecting, type Request, writing } from './requests.js';
 
 const PAUSE_MS_MAX = 600;
 const PIPELINE_MAX = 8;
@@ -16,7 +16,8 @@ const STREAM_PENDING_MAX = 32;
 /** Less than the time that a client is given to read. */
 const BUSY_MS_MAX = 2500;
 /** More than a node lets a client leave unread before it needs a spool. */
-const BULK = { requests: 32, bytes: 50_000, pauseMsMax: 6000 };
+const BULK = { requests: 32, bytes: 50_000, readAfterMs: 100, pauseMsMax: 6000 };
+const CLIENT_PAUSE_MS_MAX = 400;
 const WAIT_MS = 3000;
 /** A timer may fire this early. */
 const EARLY_MS_MAX = 2;
@@ -47,8 +48,11 @@ const ROUNDS: Readonly<Record<Habit, Round>> = {
     });
   },
   'writes first'({ client, ledger }, done) {
+    const halfCloses = client.random.chance(0.5);
     client.afterSending = (link) => {
-      if (link.writableNeedDrain) link.pause().once('drain', () => link.resume());
+      const read = (): void => void client.program.host.after(BULK.readAfterMs, () => link.resume());
+      if (halfCloses) link.pause().end(read);
+      else link.pause().once('drain', read);
     };
     const echo = echoing(client.random, BULK.bytes);
     const requests = Array.from({ length: BULK.requests }, (_, at) =>
@@ -60,15 +64,22 @@ const ROUNDS: Readonly<Record<Habit, Round>> = {
     client.afterSending = (link) => link.end();
     client.send(draw(PIPELINE_MAX), done);
   },
-  leaves({ client, draw }, done) {
+  leaves({ client, draw, ledger, world }, done) {
     const { program, random } = client;
-    client.send(draw(PIPELINE_MAX));
+    // Only the end of its connection ends this command.
+    const endless: Request = () => [{ words: ['BLPOP', `${ledger.key}:awaited`, '0'], answered: () => {} }];
+    const blocks = ENGINES[world.plan.engine].hasLeader && random.chance(0.3);
+    client.send([...draw(PIPELINE_MAX), ...(blocks ? [endless] : [])]);
     program.host.after(random.pick([1, 5, 200]), () => {
       client.leave(random.chance(0.5));
       done();
     });
   },
   waits: (application, done) => application.client.send(waitsOf(application), done),
+  pauses({ client }, done) {
+    const words = ['CLIENT', 'PAUSE', String(client.random.integer(1, CLIENT_PAUSE_MS_MAX)), 'WRITE'];
+    client.send([(way) => [expecting(way, words, 'OK')]], () => done(4 * CLIENT_PAUSE_MS_MAX));
+  },
 };
 
 export function startApplication(

@@ -8,7 +8,7 @@ import { RedisClient } from './redis-client.js';
 import { type Command, expecting, type Request } from './requests.js';
 
 export const LONG_VALUE_BYTES = 100_000;
-const REQUESTS = 50;
+const REQUESTS = 1000;
 const START_MS = 1000;
 const LOOK_MS = 300;
 

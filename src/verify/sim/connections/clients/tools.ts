@@ -7,6 +7,7 @@ import type { CallOptions } from '../../../../cluster/api/keys.js';
 import { ClusterClient } from '../../../../cluster/client/cluster-client.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import type { ToolPlan } from '../../plan.js';
+import { ViolationError } from '../../violation.js';
 import type { Ledger, Way } from '../ledger.js';
 import { CLUSTER_ID, deployedAddressesOf, Program } from '../machine.js';
 import { type Client, type ClientWorld, noteSent, takeReply } from './client.js';
@@ -114,6 +115,8 @@ export class Tool implements Client {
     noteSent(this.world, way.name, client.connectedTo?.id ?? 'any node', command);
     const reply: Reply = await client.call(command.words, options).catch((error: unknown) => {
       if (!(error instanceof ClientError)) throw error;
+      if (error.code === 'UNKNOWN_OUTCOME' && this.world.knowsOutcomes)
+        throw new ViolationError('own clients learn outcomes', `${way.name} was told: ${error.message}`);
       // A transaction cannot move to another node by itself. The REPL queues it again after these.
       isExcused = options?.isBound === true && ['UNREACHABLE', 'NO_QUORUM'].includes(error.code);
       return new ErrorReply(
