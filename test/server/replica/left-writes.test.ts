@@ -48,6 +48,18 @@ describe.each([
     },
   );
 
+  it('and drops all fenced writes of a pipeline', async () => {
+    const cluster = await start(engine);
+    const writes = ['SET order paid', 'INCR visits'].map((line) => ({
+      ...single(line),
+      requester: THROUGH_ENDPOINT,
+    }));
+    expect(await cutOff(cluster, node, writes, () => cluster.generations.set(node, 2))).toEqual([
+      [NOTHING_DONE, NOTHING_DONE],
+      ['shipped', null],
+    ]);
+  });
+
   it('and carries out a write whose connection the endpoint has kept', async () => {
     const cluster = await start(engine);
     const writes = [{ ...single('INCR visits'), requester: THROUGH_ENDPOINT }];

@@ -76,6 +76,18 @@ test('a read that runs again shows no newer state than the reads after it', asyn
   expect([...new Set(replies)].map((reply) => String(reply).slice(0, 5))).toEqual(['xxxxx', 'newer', '0']);
 });
 
+test('a client that has closed its side gets all of a reply that leaves in many pieces', async () => {
+  const bytes = 15 * 1024 * KIBIBYTE;
+  const host = await startHost({ limits: { requestBytesMax: 2 * bytes } });
+  const client = await host.connect();
+  client.socket.pause();
+  client.send(['ECHO', 'x'.repeat(bytes)]);
+  client.socket.end();
+  await until(() => host.server.memory.outputBytes > 0);
+  client.socket.resume();
+  expect(((await client.next(1))[0] as string | undefined)?.length).toBe(bytes);
+});
+
 test('writes cannot run again, so at the ceiling the clients with the most replies are closed', async () => {
   const { answerAll, engine, host, peak } = await start();
   await surprise(host, 'LMOVE none l LEFT LEFT', 'LMOVE l l LEFT LEFT', 60);

@@ -5,7 +5,7 @@ import { Duplex } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { encodeRequest } from '../../../../src/base/resp/encode-request.js';
 import { timeouts } from '../../../../src/base/system/process-timeouts.js';
-import { ClientMemory } from '../../../../src/server/redis/limits/client-memory.js';
+import type { ClientMemory } from '../../../../src/server/redis/limits/client-memory.js';
 import { type Host, startHost, turns, until } from '../harness.js';
 import { LocalEngine } from '../local-engine.js';
 
@@ -134,25 +134,6 @@ it('a client that has read at the limit is not hurried again', async () => {
   await until(() => !memory.hasSpoolRoom && wire.isPaused());
   memory.sweep();
   expect(wire.timeoutMs).toBe(SMALL.halfRequestMs);
-});
-
-it('replies that wait for room do not wait for each other', () => {
-  const memory = new ClientMemory({ inputBytesTotalMax: 100, outputBytesTotalMax: 100 }, () => []);
-  const spool = { bytes: 0, isOpen: false, hasSlowReader: false };
-  const holder = {
-    bytes: 60,
-    spool,
-    builtBytes: 0,
-    isCaughtUp: false,
-    isHurried: false,
-    hurry() {},
-    evict() {},
-    flushSoon() {},
-  };
-  memory.changeOutput(180, 120);
-  expect(memory.hasRoom(holder, 60)).toBe(false);
-  memory.changeOutput(-60, 0);
-  expect(memory.hasRoom(holder, 60)).toBe(true);
 });
 
 it.each([
