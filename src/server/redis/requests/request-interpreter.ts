@@ -188,9 +188,12 @@ export class RequestInterpreter {
 
   private machineRequest(route: Route, commandArguments: readonly BinaryString[], id?: WriteId): Request {
     const { cache, database, interceptor, stale } = this.client;
-    const plain = this.dispatcher.commandOf(database, commandArguments);
-    const shown = interceptor?.failures.forEngine(plain) ?? plain;
-    const command = route.isWrite ? { ...shown, requester: this.client } : shown;
+    const plain = this.dispatcher.commandOf(
+      database,
+      commandArguments,
+      route.isWrite ? this.client : undefined,
+    );
+    const command = interceptor?.failures.forEngine(plain) ?? plain;
     const scoped = this.sharded?.scopedRequest(route, command) ?? null;
     if (scoped !== null) return scoped;
     // The change that a stale read misses may have been reported already, so the client would cache the old value for good.
@@ -251,7 +254,7 @@ export class RequestInterpreter {
       return answered(new ErrorReply('EXECABORT Transaction discarded because of previous errors.'));
     }
     if (transaction.isLong) client.server.expectLongWork();
-    const plain = { ...transaction.toCommand(this.dispatcher, client, watched), requester: client };
+    const plain = { requester: client, ...transaction.toCommand(this.dispatcher, client, watched) };
     const id = record.identity?.id;
     const command = id && mayHaveId(client, plain) ? { ...plain, id } : plain;
     const refusal = this.sharded?.refusalOfTransaction(command, transaction.writes) ?? null;

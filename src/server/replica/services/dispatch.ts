@@ -1,7 +1,3 @@
-/**
- * Decides what the engine does with the words of a client: a read, a write, a blocking command, a lock or a transaction. The sessions of a
- * node and the simulator both use it. Words have their name in upper case and have passed the checks of the catalog.
- */
 import { asReadIfPossible } from '../../../base/resp/catalog/catalog.js';
 import { choosesKeys, coversDatabases } from '../../../base/resp/catalog/command-keys.js';
 import { isScriptCommand } from '../../../base/resp/catalog/scripts.js';
@@ -86,10 +82,14 @@ export class Dispatcher {
     this.hasOwnData = engine.memory !== null;
   }
 
-  commandOf(database: number, words: Words): SingleCommand {
+  commandOf(database: number, words: Words, requester?: Requester): SingleCommand {
     // Without a leader, a read costs as much as a write.
     const cheapest = this.hasLeader ? asReadIfPossible(words) : words;
-    return commandFor(database, cheapest, this.versions.clusterVersion());
+    const command = commandFor(database, cheapest, this.versions.clusterVersion());
+    if (requester === undefined) return command;
+    // A field that follows a spread gives each command a shape of its own, which makes a pipeline of writes a third slower.
+    if (command.isRevised) return { requester, ...command };
+    return { kind: 'single', database, arguments: cheapest, requester };
   }
 
   /** `sent` is the route of the name that the client has sent, which `commandOf` may have replaced. */

@@ -186,7 +186,7 @@ export class ReplicatedLocks implements Locks {
 /** The records of a Raft group. */
 export function recordsIn(group: Pick<Engine, 'read' | 'write'>): LockRecords {
   return {
-    write: (words, answer, requester) => group.write({ ...singleCommand(words), requester }, answer),
+    write: (words, answer, requester) => group.write({ requester, ...singleCommand(words) }, answer),
     read: (words, answer) => group.read(singleCommand(words), 'linearizable', answer),
   };
 }
