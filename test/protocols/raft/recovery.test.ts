@@ -305,3 +305,17 @@ describe('if too many nodes are recovering for a quorum of the others', () => {
     expect(core.commitIndex).toBe(1);
   });
 });
+
+it.each([
+  ['repeats its acknowledgement', 2, 2],
+  ['only seems so, by a late answer from before its loss', 1, 1],
+])('a follower that is no longer recovering %s', (_, matchIndex, commitIndex) => {
+  const core = start({ configuration: three });
+  makeLeader(core);
+  ask(core, appended('n3', 1, 1));
+  ask(core, appended('n2', 1, 1, 0, PROCESS));
+  ask(core, appended('n2', 1, 2, 0, PROCESS));
+  expect([core.lastLogIndex, core.commitIndex]).toEqual([2, 1]);
+  ask(core, appended('n2', 1, matchIndex));
+  expect(core.commitIndex).toBe(commitIndex);
+});

@@ -36,12 +36,18 @@ export function noteActive(state: RaftState, progress: Progress, readRound: numb
 export function handleAppendEntriesResponse(state: RaftState, message: AppendEntriesResponse): void {
   const progress = state.progress.get(message.from);
   if (progress === undefined) return;
+  const counted = progress.countsInQuorum;
   noteRecovery(state, progress, message.recovering);
   notePromise(state, progress, message);
   progress.adapts = message.adapts === true;
   noteActive(state, progress, message.readRound);
   if (message.success) advanceMatch(state, progress, message.matchIndex);
   else backUp(state, progress, message);
+  // A follower that has recovered repeats what it has acknowledged meanwhile, which only now counts. A late answer from before its loss
+  // cannot cover that.
+  const confirmsAll = message.success && message.matchIndex === progress.matchIndex;
+  if (!counted && progress.countsInQuorum && confirmsAll && state.role === 'leader')
+    advanceLeaderCommit(state);
 }
 
 /** The follower has everything up to `matchIndex` on disk. Late answers have no effect. */
