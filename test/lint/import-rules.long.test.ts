@@ -70,6 +70,9 @@ describe('the rules that matter most are in the table', () => {
     ['verify/check', 'protocols/consensus'],
     ['verify/sim', 'server/node'],
     ['server/replica', 'server/node'],
+    ['server/redis', 'server/peers'],
+    ['server/redis', 'server/replica/engines'],
+    ['server/peers', 'server/redis'],
     ['cluster/local', 'server/node'],
     ['server/node', 'cluster/local'],
     ['commands', 'protocols/raft'],
@@ -143,6 +146,8 @@ describe('pure modules', () => {
     ['a timer', 'setTimeout(String, 1);\n', 'noRestrictedGlobals'],
     ['the process', 'export const planted = process.pid;\n', 'noRestrictedGlobals'],
     ['a monotonic clock', 'export const planted = performance.now();\n', 'noRestrictedGlobals'],
+    ['a socket', "export { connect } from 'node:net';\n", 'noRestrictedImports'],
+    ['random bytes', "export { randomBytes } from 'node:crypto';\n", 'noRestrictedImports'],
     ['chance', 'export const planted = Math.random();\n', 'plugin'],
   ];
 
@@ -209,9 +214,9 @@ test.each([
       'doctor',
     ],
   ],
-  ['server/node', ['process', 'loop', 'feeds', 'faults', 'etcd', 'peers', 'clients']],
-  // The order within `clients` and the one around it both hold.
-  ['server/node', ['peers', 'clients/replies', 'clients/requests']],
+  ['server/node', ['process', 'loop', 'faults', 'etcd', 'cluster']],
+  // The order within `scenario` and the one around it both hold.
+  ['verify/sim', ['world', 'scenario/language', 'scenario/cluster']],
   ['server/redis', ['replies', 'context', 'node-commands', 'requests', 'connections']],
 ])('in %s, the folders %j import only downward', (parent, folders) => {
   const importable = (from: string): string[] =>

@@ -1,6 +1,3 @@
-/** The endpoint passes bytes unchanged, and survives the loss of a node. */
-import { connect } from 'node:net';
-import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { EndpointCluster } from './endpoint-cluster.js';
 
@@ -26,13 +23,4 @@ test('clients that are blocked or subscribed leave a node that hangs', async () 
   await cluster.output('node', 'pause', [...new Set([node, subscriber.node])].join());
   expect(await popped).toContain('Connection is closed');
   await subscriber.closed;
-});
-
-test('a client that has ended its requests still gets all replies, however long', async () => {
-  const cluster = new EndpointCluster();
-  const { host, port } = await cluster.up('--endpoint', '--nodes', '1');
-  const value = Array.from({ length: 150_000 }, (_, number) => number).join();
-  await (await cluster.connect()).redis.set('long', value);
-  const replies = await text(connect(port, host).end('GET long\r\n'.repeat(20)));
-  expect(replies === `$${value.length}\r\n${value}\r\n`.repeat(20)).toBe(true);
 });

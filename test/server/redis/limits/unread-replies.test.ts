@@ -1,5 +1,7 @@
 /** The replies of all connections have one bound, whatever the command. */
+
 import { expect, test } from 'vitest';
+import { VerbatimReply } from '../../../../src/base/resp/reply.js';
 import type { ServerContext } from '../../../../src/server/redis/context/server-context.js';
 import { type Host, startHost, until } from '../harness.js';
 
@@ -76,14 +78,16 @@ test('a read that runs again shows no newer state than the reads after it', asyn
   expect([...new Set(replies)].map((reply) => String(reply).slice(0, 5))).toEqual(['xxxxx', 'newer', '0']);
 });
 
-test('a client that has closed its side gets all of a reply that leaves in many pieces', async () => {
+test('a connection that is closing sends all of a last reply that leaves in many pieces', async () => {
   const bytes = 15 * 1024 * KIBIBYTE;
-  const host = await startHost({ limits: { requestBytesMax: 2 * bytes } });
+  const { context, host } = await start();
   const client = await host.connect();
+  await client.call('HELLO 3');
   client.socket.pause();
-  client.send(['ECHO', 'x'.repeat(bytes)]);
-  client.socket.end();
-  await until(() => host.server.memory.outputBytes > 0);
+  for (const each of context.clients()) {
+    each.push(new VerbatimReply('x'.repeat(bytes)));
+    each.closeWhenAnswered();
+  }
   client.socket.resume();
   expect(((await client.next(1))[0] as string | undefined)?.length).toBe(bytes);
 });

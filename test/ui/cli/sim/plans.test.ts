@@ -192,6 +192,7 @@ describe('a plan file', () => {
     { workload: 'expiry' },
     { workload: 'order' },
     { workload: 'failover' },
+    { workload: 'connections' },
     { leaseReads: true },
     { adaptiveHeartbeat: true },
     { sharding: { shards: 4, replicas: 2 } },
