@@ -82,7 +82,7 @@ function forbidden(path, targets, packages) {
       target,
       name === moduleOf(target)
         ? objectionWithin(path, target)
-        : (objection(name, moduleOf(target)) ?? objectionToInside(target)),
+        : (objection(name, moduleOf(target), target) ?? objectionToInside(target)),
     ]),
     ...unlisted.map((one) => [one, `lint/layers.js does not list it for ${name}`]),
   ].flatMap(([target, reason]) => (reason === null ? [] : `${path} imports ${target}, but ${reason}`));
@@ -111,13 +111,13 @@ function objectionToInside(imported) {
   return `the face of ${name} is only ${face.join(' and ')}`;
 }
 
-/** Why one module may not import another, or null if it may. */
-function objection(importer, imported) {
+/** Why one module may not import `file` of another, or null if it may. */
+function objection(importer, imported, file) {
   const [own, other] = [MODULES.get(importer), MODULES.get(imported)];
   if (other === undefined) return 'that is in no module';
   if (other.level > own.level) return 'that is in a higher layer';
   if (own.isPure && !other.isPure && !INJECTED_IO.includes(imported)) return `${importer} must stay pure`;
-  return barrier(importer, imported);
+  return barrier(importer, file.replace('src/', ''));
 }
 
 /** The reason of the barrier between two paths within `src`, or null if there is none. */

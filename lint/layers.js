@@ -127,8 +127,8 @@ export const BARRIERS = [
   },
   {
     from: ['server/peers'],
-    to: ['server/redis', 'server/replica/engines'],
-    reason: 'the transport carries messages, and knows neither clients nor engines',
+    to: ['server/redis'],
+    reason: 'the transport carries messages, and knows no clients',
   },
   { from: ['verify/check'], to: CONSENSUS, reason: 'the checker must not share a bug with a protocol' },
   {

@@ -2,7 +2,7 @@
 import type { Scheduler } from '../../../base/host/scheduler.js';
 import { ErrorReply } from '../../../base/resp/reply.js';
 import type { Engine, ReplicaCount, ReplicaCounter } from '../../replica/contract/engine.js';
-import { BARRIER } from '../../replica/engines/raft/background-sync.js';
+import { BARRIER } from '../../store/locks/handlers.js';
 
 /** This is the count for as long as no majority is known to have synced. */
 export const NOT_SYNCED = -1;

@@ -3,7 +3,6 @@
 import type { Reply } from '../../../base/resp/reply.js';
 import { shardOfSlot } from '../../../contracts/shards/slots.js';
 import type { Answer } from '../../replica/contract/engine.js';
-import { nearestOf } from '../../replica/engines/shards/command-router.js';
 import {
   type DryRun,
   type DryRunContext,
@@ -11,6 +10,7 @@ import {
   withoutChange,
 } from '../../replica/services/dry-runs/dry-run.js';
 import { slotOfCommand } from '../../replica/shared/command-shard.js';
+import { nearestOf } from '../../replica/shared/shard-choices.js';
 import type { ClientCommand } from '../../store/command.js';
 import { commandTable } from '../../store/commands/command-table.js';
 import type { Interpreter } from '../../store/commands/scripts/interpreter.js';

@@ -8,8 +8,8 @@ import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/re
 import { majorityOf } from '../../../protocols/consensus/quorum.js';
 import type { Configuration } from '../../../protocols/consensus/types.js';
 import type { Answer, ReplicaCount, ReplicaCounter } from '../../replica/contract/engine.js';
-import { leastCounts } from '../../replica/engines/shards/keyless/least-counts.js';
 import { UNBLOCKED } from '../../replica/services/blocking/waiting-room.js';
+import { leastCounts } from '../../replica/shared/shard-choices.js';
 import { type Integer, parseInteger } from '../../store/commands/integers.js';
 import { NOT_AN_INTEGER } from '../../store/errors.js';
 import type { WritingClient } from '../context/catch-up.js';

@@ -4,6 +4,7 @@
  */
 import { LOCK_WAITERS_MAX, LOCKS_LISTED_MAX } from '../../../base/resp/lock-limits.js';
 import { type BinaryString, OK, type Reply } from '../../../base/resp/reply.js';
+import { type SingleCommand, singleCommand } from '../command.js';
 import type { Handler } from '../commands/execution.js';
 import { isHeldWith, type Lease, type Lock, tokenOf } from './lock.js';
 import { GROUP_KEYS, groupKeyOf, LockGroup } from './lock-group.js';
@@ -35,6 +36,9 @@ export const GroupCommand = {
   /** Raises the highest token to the next argument, if any, and answers it. */
   Floor: '#LOCKFLOOR',
 } as const;
+
+/** Without a token, this command changes nothing. */
+export const BARRIER: SingleCommand = singleCommand([GroupCommand.Floor, groupKeyOf('')]);
 
 interface OpenLock {
   readonly lock: Lock;

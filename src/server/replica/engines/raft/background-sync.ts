@@ -20,16 +20,12 @@
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import { EntryKind, type LogEntry } from '../../../../protocols/consensus/types.js';
 import { nameBeginsWith } from '../../../store/codec/command-codec.js';
-import { type SingleCommand, singleCommand } from '../../../store/command.js';
-import { GroupCommand } from '../../../store/locks/handlers.js';
-import { groupKeyOf } from '../../../store/locks/lock-group.js';
+import { BARRIER } from '../../../store/locks/handlers.js';
 import { RewindCommand } from '../../../store/rewind/names.js';
 import type { Engine } from '../../contract/engine.js';
 import { stopping } from '../../contract/error-replies.js';
 
 const LOCK_PREFIX = '#LOCK';
-/** Without a token, this command changes nothing. */
-export const BARRIER: SingleCommand = singleCommand([GroupCommand.Floor, groupKeyOf('')]);
 /** A barrier fails when the leader changes. Without it, a finished snapshot is thrown away. */
 const ATTEMPTS_MAX = 3;
 

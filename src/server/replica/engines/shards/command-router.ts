@@ -3,7 +3,6 @@
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import type { Consistency } from '../../../../contracts/report/engines.js';
 import { type ShardId, type Sharding, shardOfSlot } from '../../../../contracts/shards/slots.js';
-import { invariant } from '../../../../protocols/consensus/invariant.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type { ReadCommand, WriteCommand } from '../../../store/command.js';
 import { FIND_SCRIPT } from '../../../store/commands/scripts/script-cache.js';
@@ -12,6 +11,7 @@ import { isAboutDatabases } from '../../../store/fetched-keys.js';
 import type { Answer, RaftNodeEngine, Shard, Shards } from '../../contract/engine.js';
 import type { Host } from '../../contract/host.js';
 import { refusalInTransaction, slotOfCommand } from '../../shared/command-shard.js';
+import { nearestOf } from '../../shared/shard-choices.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
 import { DatabaseRead, writeDatabases } from './keyless/databases.js';
 import type { ShardRoute } from './routing/shard-route.js';
@@ -82,18 +82,6 @@ export class CommandRouter implements Shards {
     const slot = slotOfCommand(command);
     return typeof slot === 'number' ? (all[shardOfSlot(slot, all.length)] ?? null) : slot;
   }
-}
-
-/** For a command that any shard can run: the one that is most certain to have a majority. */
-export function nearestOf(shards: readonly Shard[], self: NodeId): Shard {
-  const led = shards.filter(({ leader }) => leader !== null);
-  const shard =
-    led.find(({ leader }) => leader === self) ??
-    led.find(({ local }) => local !== null) ??
-    led[0] ??
-    shards[0];
-  invariant(shard !== undefined, 'a write covers no shard');
-  return shard;
 }
 
 function isOnlyMessages(command: WriteCommand): boolean {

@@ -21,10 +21,10 @@ import type {
   ReplicaCounter,
 } from '../../contract/engine.js';
 import type { Locks } from '../../contract/lock-request.js';
+import { leastCounts } from '../../shared/shard-choices.js';
 import type { RaftEngine } from '../raft/raft-engine.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
 import { CommandRouter, type ShardDependencies } from './command-router.js';
-import { leastCounts } from './keyless/least-counts.js';
 import type { LogTrimmer } from './log-trimmer.js';
 import { type Placements, versionOf } from './moving/placements.js';
 import { MessageRelay } from './waits/message-relay.js';
