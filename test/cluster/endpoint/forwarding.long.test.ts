@@ -1,3 +1,4 @@
+/** The endpoint passes bytes unchanged, and survives the loss of a node. */
 import { expect, test } from 'vitest';
 import { EndpointCluster } from './endpoint-cluster.js';
 

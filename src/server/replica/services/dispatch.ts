@@ -1,3 +1,7 @@
+/**
+ * Decides what the engine does with the words of a client: a read, a write, a blocking command, a lock or a transaction. The sessions of a
+ * node and the simulator both use it. Words have their name in upper case and have passed the checks of the catalog.
+ */
 import { asReadIfPossible } from '../../../base/resp/catalog/catalog.js';
 import { choosesKeys, coversDatabases } from '../../../base/resp/catalog/command-keys.js';
 import { isScriptCommand } from '../../../base/resp/catalog/scripts.js';
