@@ -111,11 +111,13 @@ export class Tool implements Client {
     command: Command,
     options?: CallOptions,
   ): Promise<boolean> {
+    const isBeforeExec = options !== undefined && options.transaction === undefined;
     let isExcused = false;
     noteSent(this.world, way.name, client.connectedTo?.id ?? 'any node', command);
     const reply: Reply = await client.call(command.words, options).catch((error: unknown) => {
       if (!(error instanceof ClientError)) throw error;
-      if (error.code === 'UNKNOWN_OUTCOME' && this.world.knowsOutcomes)
+      // What comes before EXEC has no id, and no effect either.
+      if (error.code === 'UNKNOWN_OUTCOME' && this.world.knowsOutcomes && !isBeforeExec)
         throw new ViolationError('own clients learn outcomes', `${way.name} was told: ${error.message}`);
       // A transaction cannot move to another node by itself. The REPL queues it again after these.
       isExcused = options?.isBound === true && ['UNREACHABLE', 'NO_QUORUM'].includes(error.code);
