@@ -115,7 +115,7 @@ export class RaftDriver implements Ticked {
 
   step(message: RaftMessage): void {
     this.ticker.catchUp();
-    this.starvedPeers.received(message.from);
+    this.starvedPeers.received(message);
     if (message.type === 'readIndex') this.stepRead(message);
     else this.core.step(message);
     this.parts.turns.wake();

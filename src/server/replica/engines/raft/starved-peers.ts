@@ -2,10 +2,12 @@
  * Keeps a peer that waits for the processor or the disk from causing an election. Such a peer cannot even send life signs, so the host
  * vouches for it. This only delays elections, which safety never depends on, and a lease has a clock of its own.
  */
+
 import { EXTENSION_MS_MAX } from '../../../../base/progress/timeouts.js';
 import { isQuorum, votersOf } from '../../../../protocols/consensus/quorum.js';
-import type { NodeId } from '../../../../protocols/consensus/types.js';
+import type { NodeId, Term } from '../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../protocols/raft/core.js';
+import type { RaftMessage } from '../../../../protocols/raft/messages.js';
 import type { Host } from '../../contract/host.js';
 
 /** The host is asked about a peer that has been silent for this share of the election timeout. */
@@ -16,6 +18,8 @@ export class StarvedPeers {
   private readonly askedMs = new Map<NodeId, number | null>();
   /** The ticks that did not count during the present silence of the leader. */
   private skippedTicks = 0;
+  /** A leader that asks for votes has restarted or stepped down, so waiting for it is in vain. This is the term that it has led. */
+  private endedTerm: Term | null = null;
 
   constructor(
     private readonly core: RaftCore,
@@ -28,16 +32,18 @@ export class StarvedPeers {
     this.askedMs.set(to, this.askedMs.get(to) ?? tickedMs);
   }
 
-  received(from: NodeId): void {
+  received({ from, term, type }: RaftMessage): void {
     this.askedMs.set(from, null);
-    if (from === this.core.leader) this.skippedTicks = 0;
+    if (from !== this.core.leader) return;
+    this.skippedTicks = 0;
+    if (type === 'requestVote' && term > this.core.term) this.endedTerm = this.core.term;
   }
 
   /** Call this before each tick of the core. False: the tick must not count, because the leader is starved. */
   admitTick(nowMs: number): boolean {
     const { electionElapsedTicks, leader, role } = this.core;
     if (role === 'leader') this.vouchForFollowers(nowMs);
-    if (role === 'leader' || leader === null) return true;
+    if (role === 'leader' || leader === null || this.endedTerm === this.core.term) return true;
     const silentMs = (electionElapsedTicks + this.skippedTicks) * this.times.tickMs;
     if (!this.isExcused(leader, silentMs)) return true;
     this.skippedTicks += 1;
