@@ -69,6 +69,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     const wanted = await this.wanted(flags, {
       endpoint: flags.chaos || flags.schedule !== undefined || isExploring,
       standalone: isExploring,
+      isExploring,
     });
     const schedules = await schedulesOf(flags, wanted.cluster.engine ?? 'raft', context);
     const timeoutMs = this.timeoutMs(flags);

@@ -3,6 +3,7 @@
 import { boolean } from '@oclif/core/flags';
 import { usageError } from '../../src/base/errors/user-error.js';
 import { formatDuration } from '../../src/base/text/duration.js';
+import { countedNodesOf } from '../../src/cluster/api/backend.js';
 import { DRAWN_KINDS, drawSchedule } from '../../src/cluster/schedule/draw-schedule.js';
 import { KINDS_LIKE_REDIS } from '../../src/cluster/schedule/redis-draws.js';
 import { formatSchedule } from '../../src/cluster/schedule/schedule.js';
@@ -55,7 +56,7 @@ export default class FaultChaos extends BaseCommand {
       intervalMs: flags.interval,
       kinds,
       like,
-      nodes: backend.nodes.map(({ id }) => id),
+      nodes: countedNodesOf(backend).map(({ id }) => id),
       engine: backend.engine,
       shards: backend.sharding?.shards,
     });

@@ -37,6 +37,8 @@ export interface Backend extends NamedCluster {
   readonly answerTimeoutMs: number;
   /** The members at this moment, without nodes that are being added. */
   readonly nodes: readonly NodeAddress[];
+  /** The one of `nodes` that holds the connections of the endpoint, under `keep-connections`. */
+  readonly proxy?: string | undefined;
   /** One port for the whole cluster, on the host of its nodes and on `endpointHost`; null if it has no endpoint. */
   readonly endpointPort: number | null;
   /** The address of the endpoint that applications are given, if there is an endpoint. */
@@ -101,6 +103,11 @@ export interface Backend extends NamedCluster {
   readonly moveJournalFile: string;
   /** Null if conclave did not start the processes. */
   readonly control: Control | null;
+}
+
+/** The nodes that faults strike, and that applications may use directly: all but the proxy. */
+export function countedNodesOf({ nodes, proxy }: Pick<Backend, 'nodes' | 'proxy'>): readonly NodeAddress[] {
+  return nodes.filter(({ id }) => id !== proxy);
 }
 
 /** Throws `NOT_SUPPORTED` if conclave did not start the processes of the cluster. */

@@ -107,6 +107,8 @@ export interface UpResult {
   readonly outcome: 'created' | 'restarted' | 'completed' | 'already running';
   /** What was done to the endpoint, if anything. `outcome` is only about the nodes. */
   readonly endpointChange?: 'started' | 'resumed' | 'restarted' | 'removed' | undefined;
+  /** Left out if the proxy needed no more than a start. */
+  readonly proxyChange?: 'added' | 'repaired' | 'removed' | undefined;
   /** Only for an attached cluster, of which nothing but the gateway is started. */
   readonly gatewayPort?: number | undefined;
   /** The new cluster did not get the port that `reserve` had promised. */
@@ -215,6 +217,7 @@ export type FindingKind =
   | 'lost data'
   | 'failed node'
   | 'failed endpoint'
+  | 'failed proxy'
   | 'former member'
   | 'stray node'
   | 'other version'

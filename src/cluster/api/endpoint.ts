@@ -11,16 +11,26 @@ export const asFlag: Spelling = (name, value = true) =>
 /** What is undefined does not change. `port`, `bind` and a true `standalone` also add the endpoint. */
 export type EndpointChoice = Pick<ClusterSettings, 'endpoint' | 'standalone' | 'port' | 'bind'>;
 
-export function asksForEndpoint({ bind, endpoint, port, standalone }: EndpointChoice): boolean {
-  return Boolean(endpoint || standalone) || port !== undefined || bind !== undefined;
+/** The proxy is reached through the endpoint. */
+type WithProxy = EndpointChoice & Pick<ClusterSettings, 'keep-connections'>;
+
+export function asksForEndpoint(choice: WithProxy): boolean {
+  const { bind, endpoint, port, standalone } = choice;
+  return (
+    Boolean(endpoint || standalone || choice['keep-connections']) || port !== undefined || bind !== undefined
+  );
 }
 
 /** Throws usage errors. */
-export function checkEndpointChoice(
-  { bind, endpoint, port, standalone }: EndpointChoice,
-  hasShards: boolean,
-  written: Spelling = asFlag,
-): void {
+export function checkEndpointChoice(choice: WithProxy, hasShards: boolean, written: Spelling = asFlag): void {
+  const { bind, endpoint, port, standalone } = choice;
+  if (endpoint === false && choice['keep-connections']) {
+    throw usageError(
+      'USAGE',
+      `${written('keep-connections', true)} needs the endpoint, whose connections it keeps.`,
+      `Leave out ${written('endpoint', false)}.`,
+    );
+  }
   if (endpoint === false && (port ?? bind) !== undefined) {
     throw usageError(
       'USAGE',

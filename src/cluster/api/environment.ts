@@ -1,8 +1,11 @@
 /** The environment variables through which programs in any language find a cluster. */
-import type { Backend } from './backend.js';
+import { type Backend, countedNodesOf } from './backend.js';
 
 /** Where a cluster is reached. One that does not exist yet has no nodes. */
-export type ClusterAddress = Pick<Backend, 'endpointHost' | 'endpointPort' | 'name' | 'nodes' | 'password'>;
+export type ClusterAddress = Pick<
+  Backend,
+  'endpointHost' | 'endpointPort' | 'name' | 'nodes' | 'password' | 'proxy'
+>;
 
 /** The values of `env` in a project's file, by the names of their variables. */
 export type VariableTemplates = Readonly<Record<string, string>>;
@@ -31,7 +34,9 @@ export function environmentOf(
     ...address,
     ...Object.fromEntries(Object.entries(templates).map(([name, template]) => [name, fill(template)])),
     ...(first && {
-      CONCLAVE_NODES: cluster.nodes.map(({ clientPort, host }) => `${host}:${clientPort}`).join(),
+      CONCLAVE_NODES: countedNodesOf(cluster)
+        .map(({ clientPort, host }) => `${host}:${clientPort}`)
+        .join(),
     }),
     CONCLAVE_CLUSTER: cluster.name,
     CONCLAVE_HOME: home,
@@ -40,10 +45,10 @@ export function environmentOf(
 
 /** The same cluster, for clients that know this machine by another name. */
 export function withHost(
-  { endpointPort, name, nodes, password }: ClusterAddress,
+  { endpointPort, name, nodes, password, proxy }: ClusterAddress,
   endpointHost: string,
 ): ClusterAddress {
-  return { endpointHost, endpointPort, name, nodes, password };
+  return { endpointHost, endpointPort, name, nodes, password, proxy };
 }
 
 /**

@@ -74,6 +74,8 @@ export interface Membership {
   /** The number of shards; left out if the cluster has none. */
   readonly shards?: number | undefined;
   readonly mode?: Mode;
+  /** The node that holds the connections of the endpoint. */
+  readonly proxy?: string | undefined;
   readonly nodes: readonly { readonly id: string; readonly port: number | null }[];
 }
 

@@ -31,6 +31,8 @@ export interface SelectorContext {
   readonly voters: readonly string[];
   /** The members that the action can apply to; random choices are among these. */
   readonly eligible: readonly string[];
+  /** Of the words, only `all` matches the proxy, and only if it is eligible. */
+  readonly proxy?: string | undefined;
   /** With shards, that of the metadata group. */
   readonly leader: string | null;
   /** In order. Left out or empty: all members form one shard. */
@@ -99,9 +101,10 @@ export function resolveSelector(selector: string, context: SelectorContext): rea
 }
 
 function matching(selector: string, context: SelectorContext): readonly string[] {
+  const eligible = context.eligible.filter((id) => selector === 'all' || id !== context.proxy);
   const ofShard = shardSelectorOf(selector);
-  if (ofShard !== null) return resolveInShard(ofShard, context);
-  return isSelectorWord(selector) ? resolveWord(selector, context) : selector.split(',');
+  if (ofShard !== null) return resolveInShard(ofShard, { ...context, eligible });
+  return isSelectorWord(selector) ? resolveWord(selector, { ...context, eligible }) : selector.split(',');
 }
 
 function resolveInShard({ shard, word }: ShardSelector, context: SelectorContext): readonly string[] {

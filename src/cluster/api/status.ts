@@ -45,6 +45,8 @@ export interface NodeStatus extends Reported {
   readonly reachable: boolean;
   /** Present if its role is `candidate`, but it only asks for pre-votes and has not raised its term. */
   readonly isPreCandidate?: true;
+  /** Present for the learner that holds the connections of the endpoint. */
+  readonly proxy?: true;
   /** Entries that are known to be committed but not yet applied by this node. */
   readonly lag: number | null;
   /** Only under Paxos, where nodes have no role, term or commit index. */
@@ -94,7 +96,7 @@ export type EndpointStatus = Pick<
 
 export type ShardStatus = Omit<ShardState, 'electorates' | 'reports'>;
 
-/** What a cluster does to answer sooner. */
+/** The settings that change how a cluster answers. */
 export interface Mode {
   /** Present if the nodes sync a write after they have acknowledged it, so that a power failure can lose about the last second. */
   readonly backgroundSync?: true;
@@ -102,22 +104,31 @@ export interface Mode {
   readonly leaseReads?: true;
   /** Present if an idle leader sends fewer heartbeats, and a leader whose process ends is replaced at once. */
   readonly adaptiveHeartbeat?: true;
+  /** Present if a node without a vote holds the connections of the endpoint. */
+  readonly keepConnections?: true;
 }
 
-export function modeOf({ adaptiveHeartbeat, leaseReads, sync }: StoredSettings): Mode {
+export function modeOf({ adaptiveHeartbeat, keepsConnections, leaseReads, sync }: StoredSettings): Mode {
   return {
     ...(sync === false && { backgroundSync: true }),
     ...(leaseReads && { leaseReads }),
     ...(adaptiveHeartbeat && { adaptiveHeartbeat }),
+    ...(keepsConnections && { keepConnections: true }),
   };
 }
 
 /** Empty for a cluster with the default settings. */
-export function describeMode({ adaptiveHeartbeat, backgroundSync, leaseReads }: Mode): string {
+export function describeMode({
+  adaptiveHeartbeat,
+  backgroundSync,
+  keepConnections,
+  leaseReads,
+}: Mode): string {
   return [
     ...(backgroundSync ? ['background sync'] : []),
     ...(leaseReads ? ['lease reads'] : []),
     ...(adaptiveHeartbeat ? ['adaptive heartbeat'] : []),
+    ...(keepConnections ? ['kept connections'] : []),
   ].join(', ');
 }
 

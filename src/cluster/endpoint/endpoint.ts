@@ -74,9 +74,12 @@ export class Endpoint {
     clients.add(client.once('close', () => clients.delete(client)));
     const first = await this.readFirst(client);
     if (client.destroyed) return;
-    if (first?.toString('latin1') === HEALTH_CHECK)
-      return void client.end(healthReply(this.host.pid), () => client.destroy());
     options.refresh();
+    if (first?.toString('latin1') === HEALTH_CHECK) {
+      // A command that has started the proxy ends with this check, and its user expects the clients to be there.
+      this.router.checkUnusedProxy();
+      return void client.end(healthReply(this.host.pid), () => client.destroy());
+    }
     const isAnswered = await this.hasKilledScripts(first);
     if (isAnswered) client.write('+OK\r\n');
     const greeting = greetingOf(options, this.hasShards, client.localAddress);

@@ -13,6 +13,8 @@ import { quorumRead } from '../client/quorum-read.js';
 /** What the endpoint knows of its cluster. */
 export interface ServedCluster extends ClusterIdentity {
   readonly nodes: readonly NodeAddress[];
+  /** The one of `nodes` that gets all clients while it works. */
+  readonly proxy?: string | undefined;
   /** One character per byte. */
   readonly password: string | null;
   readonly sharding?: Sharding | undefined;

@@ -7,6 +7,8 @@
  * It ticks only while a request waits, a connection needs a node, or a node with clients is in doubt. A node that passes a check after a
  * request has arrived is expected to keep that waiting, as for BLPOP. Such clients and subscribers rely on the routine checks.
  *
+ * A proxy gets every client. The other nodes stand in for it only once it has failed, and drain their clients when it is back.
+ *
  * Before a client can go on at another node, the earlier connections are fenced: see `contracts/liveness/generations.ts`.
  */
 
@@ -64,6 +66,8 @@ export class Router {
   private isTickPlanned = false;
   /** As of the last tick: nodes are leaving or returning on purpose. */
   private expectsNodes = false;
+  /** The proxy has failed, and has not passed a check since. */
+  private isProxyAway = false;
 
   constructor(
     private readonly host: ClientHost,
@@ -87,6 +91,10 @@ export class Router {
     for (const [key, node] of nodes) if (!this.routes.has(key)) this.routes.set(key, this.routeTo(node));
   }
 
+  private get proxy(): Route | undefined {
+    return [...this.routes.values()].find(({ check }) => check.address.id === this.cluster.proxy);
+  }
+
   /** Checks the nodes that have clients, and those that may have come back. With shards, each node is judged against all others. */
   checkRoutinely(): void {
     const routes = [...this.routes.values()];
@@ -98,16 +106,24 @@ export class Router {
       if (route.clients.size > 0 || route.check.doubtedMs !== null || this.cluster.sharding !== undefined)
         this.check(route);
     }
+    this.checkUnusedProxy();
+  }
+
+  /** If other nodes have clients and the proxy passes, it gets them. */
+  checkUnusedProxy(): void {
+    const { proxy } = this;
+    if (proxy !== undefined && [...this.routes.values()].some((one) => one !== proxy && one.clients.size > 0))
+      this.check(proxy);
   }
 
   hasAdmitted(client: Link): boolean {
     return [...this.routes.values()].some(({ clients }) => clients.has(client));
   }
 
-  /** Has the nodes end the connections of the endpoint's clients. */
-  drain(): void {
+  /** Has the nodes end the connections of the endpoint's clients, except those of `kept`. */
+  drain(kept?: Route): void {
     for (const route of this.routes.values()) {
-      if (route.clients.size === 0) continue;
+      if (route.clients.size === 0 || route === kept) continue;
       void route.check.drain().then((isKnown) => isKnown || this.disconnect(route, 'cannot drain'));
     }
   }
@@ -130,6 +146,7 @@ export class Router {
     this.expectsNodes =
       isChoosing && (routes.some(({ check }) => check.isDraining) || this.cluster.isRestarting());
     this.judge();
+    this.judgeProxy();
     for (const wake of this.choosers.splice(0)) wake();
     for (const route of routes)
       if (route.requests.takeWaiting() || isChoosing || isInDoubt) this.check(route);
@@ -149,6 +166,15 @@ export class Router {
     this.hasServed = false;
   }
 
+  /** A proxy that has no fence had the last client. If a command is restarting it, waiting costs the clients less than two moves. */
+  private judgeProxy(): void {
+    const { proxy } = this;
+    if (proxy === undefined) return;
+    const isGone = proxy.check.isUnreachable || proxy.check.isDraining;
+    if (isGone && !proxy.isFenced && this.cluster.isRestarting()) return;
+    if (isGone || (this.hasFailedForLong(proxy) && proxy.misses >= MISSES_MAX)) this.isProxyAway = true;
+  }
+
   /**
    * Adds the client to a node that has passed a check since this call, so never to one that failed just before it. Without a majority, a
    * node that answers will do: it explains that to the client. Null if there is none. `refused`: those that did not accept the connection.
@@ -164,7 +190,7 @@ export class Router {
       this.planTick();
       await new Promise<void>((wake) => this.choosers.push(wake));
       if (client.destroyed) return null;
-      const routes = this.byPreference().filter((route) => !refused.has(route) && !route.check.isDraining);
+      const routes = this.candidates().filter((route) => !refused.has(route) && !route.check.isDraining);
       const serving = routes.find(({ check }) => check.servedMs >= sinceMs);
       if (serving === undefined && this.ageMs(sinceMs) < RETURN_MS_MAX && this.expectsNodes) {
         // The node that has refused the connection may be the one that returns.
@@ -223,7 +249,9 @@ export class Router {
     if (route.misses === 0 && [...this.routes.values()].some((one) => this.isWorking(one)))
       route.heldUpMs = this.host.nowMs();
     const excuses: Excuses = (cause, name) => cause !== 'work' || name === address.id;
-    return this.hasTimedOut(Math.max(doubtedMs, route.heldUpMs), this.doubtMs, excuses);
+    // The clients of a proxy have been promised their connections, for as long as their requests may wait.
+    const timeoutMs = route === this.proxy ? this.cluster.requestTimeoutMs : this.doubtMs;
+    return this.hasTimedOut(Math.max(doubtedMs, route.heldUpMs), timeoutMs, excuses);
   }
 
   private answers({ check }: Route): boolean {
@@ -253,8 +281,10 @@ export class Router {
     return Math.max(DOUBT_MS_MIN, DOUBT_ELECTIONS * this.cluster.electionTimeoutMs);
   }
 
-  /** The leader saves a hop. */
-  private byPreference(): readonly Route[] {
+  /** In the order of preference. The leader saves a hop. */
+  private candidates(): readonly Route[] {
+    const { proxy } = this;
+    if (proxy !== undefined && !this.isProxyAway) return [proxy];
     return [...this.routes.values()].sort(
       (one, other) => Number(other.check.leads) - Number(one.check.leads),
     );
@@ -270,6 +300,10 @@ export class Router {
     const served = (): void => {
       route.misses = 0;
       this.hasServed = true;
+      if (route === this.proxy) {
+        this.isProxyAway = false;
+        this.drain(route);
+      }
       for (const wake of this.choosers.splice(0)) wake();
     };
     const route: Route = {

@@ -5,7 +5,7 @@ import { UserError, usageError } from '../../base/errors/user-error.js';
 import { underTimeout } from '../../base/system/process-timeouts.js';
 import { isFaultId } from '../../contracts/report/node-names.js';
 import { chooseShard } from '../../contracts/shards/shard-choice.js';
-import { type Backend, controlOf } from '../api/backend.js';
+import { type Backend, controlOf, countedNodesOf } from '../api/backend.js';
 import { parseCondition } from '../api/condition.js';
 import type { NodeAction } from '../api/control.js';
 import { environmentOf, urlOf } from '../api/environment.js';
@@ -47,7 +47,7 @@ export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> 
   }
 
   get nodes(): readonly TestNode[] {
-    return this.backend.nodes.map(({ clientPort: port, host, id }) => ({ id, host, port }));
+    return countedNodesOf(this.backend).map(({ clientPort: port, host, id }) => ({ id, host, port }));
   }
 
   get url(): string {

@@ -8,6 +8,8 @@ export interface ClusterOptions {
   readonly endpoint?: boolean;
   /** Adds the endpoint, which then answers as one Redis without cluster support. Not with `shards`. Default: false. */
   readonly standalone?: boolean | undefined;
+  /** Adds the endpoint, and a node that keeps its connections open while a minority of the others fails. Only under Raft. Default: false. */
+  readonly keepConnections?: boolean | undefined;
   /** Sync each write to disk before acknowledging it. Without this, writes survive killed nodes but not a power failure. */
   readonly sync?: boolean | undefined;
   /** The leader answers reads without asking the followers while it has a lease. Ignored except under Raft without shards. Default: false. */

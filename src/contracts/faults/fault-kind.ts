@@ -79,6 +79,8 @@ export interface FaultWords {
 export interface FaultCluster {
   /** All nodes, in order. */
   readonly members: readonly string[];
+  /** The member that holds the connections of the endpoint. See `proxy-faults.ts`. */
+  readonly proxy?: string | undefined;
   /** The number of shards, if it is known. */
   readonly shards?: number;
   /** The nodes that match a selector, such as `n1,n2` or `leader`. Throws if none does. */

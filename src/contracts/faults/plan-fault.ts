@@ -16,6 +16,7 @@ import type {
 } from './fault-kind.js';
 import { faultLineOf } from './fault-words.js';
 import { isOfFirstFormat } from './node-fault.js';
+import { planBesideProxy } from './proxy-faults.js';
 
 const FOR_OPTION = 'for';
 const FOR: FaultOption = {
@@ -67,7 +68,7 @@ export async function planKind<Effect extends Rules | Action>(
     throw usageError('UNEXPECTED_ARGUMENT', `${kind.name} has ${reason}.`, 'Leave out --for.');
   }
   const forMs = duration === undefined ? null : parseDuration(duration);
-  const effect = await kind.plan(words, cluster);
+  const effect = await planBesideProxy(kind, words, cluster);
   const lastsMs = 'parts' in effect ? effect.lastsMs : undefined;
   return { ...effect, text: faultText(kind, words), forMs: lastsMs ?? forMs };
 }

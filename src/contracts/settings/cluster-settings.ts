@@ -134,6 +134,18 @@ const TABLE = {
     },
     changes: 'at once',
   },
+  'keep-connections': {
+    value: { type: 'switch', isNegatable: true },
+    description:
+      'Add the endpoint, and a node without a vote that holds its connections, so that an application gets every reply while a minority of the other nodes fails. Only under Raft.',
+    default: false,
+    changes: 'at once',
+    field: 'keepsConnections',
+    refusedBy: {
+      paxos: 'Keeping connections needs Raft: under Paxos, a node without a vote stores nothing.',
+      etcd: 'Keeping connections needs Raft: conclave cannot add a node without a vote to etcd.',
+    },
+  },
   ephemeral: {
     value: { type: 'switch' },
     description: 'Delete the cluster and its data at "conclave down". A reboot does not delete them.',

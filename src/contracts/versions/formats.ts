@@ -30,9 +30,9 @@ export const FORMATS = {
   /**
    * Saved before a node starts. Version 2 keeps out releases before 0.2.0, which do not check the cluster version. Only a cluster
    * with shards has version 3, and version 2 of `node`. Only an attachment with a standalone gateway has version 4, and only a cluster
-   * whose first placement is even has version 5, and version 4 of `node`.
+   * whose first placement is even has version 5, and version 4 of `node`. Only a cluster that keeps connections has version 6.
    */
-  cluster: { version: 5, title: 'cluster record', code: 'HOME_TOO_NEW' },
+  cluster: { version: 6, title: 'cluster record', code: 'HOME_TOO_NEW' },
   /** The version is in the name of the file. */
   moveJournal: { version: 1, title: 'move journal', code: 'HOME_TOO_NEW' },
   /** The version is in the name of the folder. A release ignores a pin that it does not know. */
@@ -80,14 +80,17 @@ interface Versioned {
   readonly attached?: { readonly isStandalone?: true | undefined } | undefined;
   readonly firstPlacementAlgorithm?: unknown;
   readonly hasParts?: unknown;
+  readonly keepsConnections?: unknown;
+  readonly proxy?: unknown;
   readonly sharding?: unknown;
 }
 
-/** The oldest version that keeps out the releases that would misread the shards of a cluster, its parts on etcd, or its standalone gateway. */
+/** The oldest version that keeps out the releases that would misread the shards of a cluster, its proxy, its parts on etcd, or its standalone gateway. */
 export function versionFor(
   format: 'cluster' | 'node',
-  { attached, firstPlacementAlgorithm, hasParts, sharding }: Versioned,
+  { attached, firstPlacementAlgorithm, hasParts, keepsConnections, proxy, sharding }: Versioned,
 ): number {
+  if (format === 'cluster' && (keepsConnections || proxy !== undefined)) return 6;
   if (firstPlacementAlgorithm !== undefined) return format === 'cluster' ? 5 : 4;
   if (format === 'cluster' && attached?.isStandalone) return 4;
   if (format === 'cluster') return sharding === undefined ? 2 : 3;

@@ -10,6 +10,7 @@ import type { ClusterFault } from './fault-control.js';
 export function faultCluster(backend: Backend, timeoutMs: number, atOnce = false): FaultCluster {
   return {
     members: backend.nodes.map(({ id }) => id),
+    proxy: backend.proxy,
     shards: backend.sharding?.shards ?? 1,
     resolve: (selector) => backend.resolve([selector], timeoutMs, atOnce),
   };

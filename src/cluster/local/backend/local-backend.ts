@@ -64,6 +64,10 @@ export class LocalBackend implements Backend {
     return settledMembersOf(this.record);
   }
 
+  get proxy(): string | undefined {
+    return this.record.proxy;
+  }
+
   get mode(): Mode {
     return modeOf(this.record);
   }

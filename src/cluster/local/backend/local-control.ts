@@ -115,12 +115,12 @@ export class LocalControl implements Control {
   }
 
   async examineSurvivor(node: string | null, patience: Patience): Promise<Survivor> {
-    const { examineSurvivor } = await import('../members/recover.js');
+    const { examineSurvivor } = await import('../start/recover.js');
     return examineSurvivor(this.home, this.backend.name, node, patience);
   }
 
   async recover(survivor: Survivor, patience: Patience): Promise<ClusterStatus> {
-    const { recover } = await import('../members/recover.js');
+    const { recover } = await import('../start/recover.js');
     return recover(this.home, this.backend.name, survivor, this.confirmed(patience));
   }
 

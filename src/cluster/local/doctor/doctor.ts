@@ -17,7 +17,13 @@ import {
 import { findClosedFolder, findForeignOwners } from './find-foreign-owners.js';
 import { findClustersOutOfSight } from './find-out-of-sight.js';
 import { findTakenPorts } from './find-ports.js';
-import { findFailedEndpoints, findForeignPids, findLostProcesses, findOrphans } from './find-processes.js';
+import {
+  findFailedEndpoints,
+  findFailedProxies,
+  findForeignPids,
+  findLostProcesses,
+  findOrphans,
+} from './find-processes.js';
 import { findTroubledNodes } from './find-troubled-nodes.js';
 import { type Examination, type Problem, problemOfError } from './findings.js';
 
@@ -34,6 +40,7 @@ const SEARCHES: readonly Search[] = [
   findOrphans,
   findLostProcesses,
   findForeignPids,
+  findFailedProxies,
   findLeftovers,
   findUnfinishedRebuilds,
   findTakenPorts,

@@ -7,6 +7,7 @@ import { findLostShards } from '../members/lost-shards.js';
 import { settledProcessesOf } from '../processes/stop-nodes.js';
 import {
   type ClusterRecord,
+  countedMembersOf,
   isBeingChanged,
   readableRecords,
   settledMembersOf,
@@ -23,7 +24,8 @@ export async function findFailedNodes(home: Home, { onProgress }: Examination): 
     const down = await downNodes(home, record);
     if (down === null) continue;
     const ofCluster: FailedNodeProblem[] = [];
-    for (const { id } of settledMembersOf(record)) {
+    // A proxy that cannot start is replaced, whatever the cause.
+    for (const { id } of countedMembersOf(record)) {
       const running = record.members
         .map((member) => member.id)
         .filter((one) => one !== id && !down.includes(one));

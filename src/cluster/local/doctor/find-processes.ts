@@ -1,21 +1,31 @@
-/** Finds processes that do not match their files, and endpoints that do not answer. */
+/** Finds processes that do not match their files, and endpoints and proxies that do not answer. */
 
 import { identityOf, sameProcess } from '../../../base/process/process-identity.js';
 import { describeEndpoint } from '../../api/status.js';
 import { startEndpoint, stopHungEndpoint } from '../endpoint/endpoint-process.js';
 import { recordProcess } from '../launch/launch.js';
+import { arrangeProxy } from '../members/proxy-node.js';
 import { clusterListeningOn, nameListener, stopAdvice } from '../ports/port-owners.js';
 import { leavesPortAtStart } from '../ports/reclaim-ports.js';
 import { forgetNodeProcess, readNodeProcess } from '../processes/node-files.js';
 import { findNodeProcesses } from '../processes/process-table.js';
 import { endProcess, noteKill } from '../processes/stop-nodes.js';
-import { type ClusterRecord, listClusterNames, readableRecords } from '../registry/cluster-record.js';
+import {
+  type ClusterRecord,
+  isProxyArranged,
+  listClusterNames,
+  readableRecords,
+} from '../registry/cluster-record.js';
 import { ENDPOINT, IN_USE, newPortHint, readEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
+import { readLock } from '../registry/operation-lock.js';
 import { endpointStatus } from '../state/endpoint-status.js';
+import { observeNodes } from '../state/status.js';
+import { canServe } from '../state/trouble.js';
 import { type Examination, type Problem, problemOfError, underLock } from './findings.js';
 
 const GRACE_MS = 2000;
+const PROXY_MS_MAX = 10_000;
 
 /** Processes of unregistered nodes, and second processes of nodes that are already running. */
 export function findOrphans(home: Home): readonly Problem[] {
@@ -125,4 +135,25 @@ async function examineEndpoint(home: Home, record: ClusterRecord): Promise<Probl
       await startEndpoint(home, cluster);
     }),
   };
+}
+
+/** Only in clusters that serve: the others need their voters first. */
+export async function findFailedProxies(home: Home): Promise<readonly Problem[]> {
+  const problems: Problem[] = [];
+  for (const record of readableRecords(home)) {
+    const { keepsConnections, name: cluster, proxy } = record;
+    if (!keepsConnections || readLock(home, cluster)?.stale === false) continue;
+    const nodes = await observeNodes(home, record);
+    const state = isProxyArranged(record)
+      ? nodes.find(({ member }) => member.id === proxy)?.process
+      : 'missing';
+    if (state === 'running' || !canServe(nodes)) continue;
+    const message = `The proxy of "${cluster}" ${state === 'crashed' ? 'has' : 'is'} ${state}, so connections are not kept.`;
+    problems.push({
+      finding: { kind: 'failed proxy', cluster, message, remedy: 'start the proxy' },
+      repair: underLock(home, cluster, () => arrangeProxy(home, cluster, { timeoutMs: PROXY_MS_MAX })),
+      failedNodes: proxy === undefined ? [] : [proxy],
+    });
+  }
+  return problems;
 }

@@ -116,7 +116,8 @@ function describeNode(
   // A node that has made progress while it was asked is only busy.
   if (trouble === 'silent' && Date.now() - (node.progressedAtMs ?? 0) < answerTimeoutMs(record)) return [];
   if (trouble === 'crashed' && isBeingChanged(record, node.member.id)) return [];
-  if (trouble === 'crashed' && failed.includes(node.member.id)) return [];
+  if ((trouble === 'crashed' || node.member.id === record.proxy) && failed.includes(node.member.id))
+    return [];
   // A pid that now belongs to another program is reported separately.
   if (trouble === 'crashed' && node.identity !== null && identityOf(node.identity.pid) !== null) return [];
   const message = `${describeTroubles([group])} in "${record.name}".`;

@@ -1,6 +1,8 @@
 /** Finds nodes whose data has reached its limit, and nodes that crashed for lack of memory. */
+
 import { clusterOption } from '../../api/clusters.js';
 import { readNodeProcess } from '../processes/node-files.js';
+import { stopAllCommand } from '../registry/cluster-kind.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { lastLines } from '../registry/intact-data.js';
@@ -21,7 +23,7 @@ export function describeFullMemory(
   const option = clusterOption(record);
   const message = `"${name}" rejects writes that add data: its keys take ${used.toFixed(1)} MiB of memory, and the limit is ${limit.toFixed(1)} MiB. Delete keys, or raise the limit.`;
   // `down` would delete an ephemeral cluster.
-  const command = `conclave node stop all${option} ; conclave up --max-memory ${Math.ceil(2 * used)}mb${option}`;
+  const command = `${stopAllCommand(record)} ; conclave up --max-memory ${Math.ceil(2 * used)}mb${option}`;
   return [
     { finding: { kind: 'out of memory', cluster: name, message, remedy: null, command }, repair: null },
   ];

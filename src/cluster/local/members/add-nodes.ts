@@ -114,7 +114,7 @@ function checkWeight({ name, sharding }: ClusterRecord, { weight }: AddRequest):
 
 /** The nodes of a cluster share one machine. */
 function checkSize(record: ClusterRecord, added: number): void {
-  const count = record.members.length;
+  const count = record.members.filter(({ id }) => id !== record.proxy).length;
   if (count + added <= NODES_MAX) return;
   throw usageError(
     'TOO_MANY_NODES',

@@ -78,33 +78,64 @@ export function changeNodes(
       record,
       (one) => one.kind === kind && [one.selector, one.nodes.join()].includes(selector),
     );
-    const ids =
+    const chosen =
       earlier?.nodes ??
       (await resolveSelectors(home, withForeignMembers(record, known), [selector], options.timeoutMs));
+    const ids = selector === 'all' ? chosen.filter((id) => id !== record.proxy) : chosen;
+    if (action !== 'demote') requireNoProxy(record, ids, action);
     const command = `conclave ${kind} ${ids.join()}${clusterOption(home.named(cluster))}`;
-    const change: MemberChange = { kind, command, joining: [], nodes: ids, selector };
-    const { already, finish, isDone, outcome } = PROCEDURES[action];
-    const due = ids.filter((id) => !isDone(known, [id]));
-    saveOperation(home, record, change);
-    try {
-      if (action !== 'promote') requireVoterLeft(record, known, due);
-      if (record.sharding === undefined) await request(requests, action, due, options);
-      else await changeWithShards(requests, action, known, ids, options);
-    } catch (error) {
-      const isRefused = hasCode(error, 'CHANGE_REFUSED');
-      if (requests.sent.size > 0 || (earlier !== undefined && !isRefused))
-        throw leftUnfinished(error, change);
-      endOperation(home, record, change);
-      throw error;
-    }
-    await finish(home, record, ids);
-    // Finishing an earlier change of these nodes would undo this one.
-    const overruled = (record.operations ?? []).filter(
-      (one) => 'joining' in one && one.joining.length === 0 && one.nodes.every((id) => ids.includes(id)),
+    return applyChange(
+      requests,
+      known,
+      action,
+      { kind, command, joining: [], nodes: ids, selector },
+      options,
     );
-    for (const ended of [...overruled, change]) endOperation(home, record, ended);
-    return ids.map((id) => ({ id, outcome: due.includes(id) ? outcome : already, pid: null }));
   });
+}
+
+/** `known`: the present and former members. The caller holds the operation lock. */
+export async function applyChange(
+  requests: RequestContext,
+  known: readonly MemberReport[],
+  action: MemberAction,
+  change: MemberChange,
+  options: MemberOptions,
+): Promise<readonly NodeActionResult[]> {
+  const { home, record } = requests;
+  const ids = change.nodes;
+  const earlier = earlierChange(record, (one) => one.command === change.command);
+  const { already, finish, isDone, outcome } = PROCEDURES[action];
+  const due = ids.filter((id) => !isDone(known, [id]));
+  saveOperation(home, record, change);
+  try {
+    if (action !== 'promote') requireVoterLeft(record, known, due);
+    if (record.sharding === undefined) await request(requests, action, due, options);
+    else await changeWithShards(requests, action, known, ids, options);
+  } catch (error) {
+    const isRefused = hasCode(error, 'CHANGE_REFUSED');
+    if (requests.sent.size > 0 || (earlier !== undefined && !isRefused)) throw leftUnfinished(error, change);
+    endOperation(home, record, change);
+    throw error;
+  }
+  await finish(home, record, ids);
+  // Finishing an earlier change of these nodes would undo this one.
+  const overruled = (record.operations ?? []).filter(
+    (one) => 'joining' in one && one.joining.length === 0 && one.nodes.every((id) => ids.includes(id)),
+  );
+  for (const ended of [...overruled, change]) endOperation(home, record, ended);
+  return ids.map((id) => ({ id, outcome: due.includes(id) ? outcome : already, pid: null }));
+}
+
+/** The proxy comes and goes with its setting. */
+export function requireNoProxy(record: ClusterRecord, ids: readonly string[], verb: string): void {
+  if (!ids.some((id) => id === record.proxy)) return;
+  const up = `conclave up${clusterOption(record)}`;
+  throw new UserError(
+    'CHANGE_REFUSED',
+    `You cannot ${verb} ${record.proxy}, because it is the proxy that keeps the connections of the endpoint.`,
+    `To repair it: ${up}\nTo remove it: ${up} --no-keep-connections`,
+  );
 }
 
 async function request(

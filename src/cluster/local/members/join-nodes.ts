@@ -34,7 +34,9 @@ export async function joinNodes(
   const isUndone = change.joining.every((id) => known.some((one) => one.id === id && one.role === 'removed'));
   const isContinued = change.joining.length > 0 && !isUndone;
   if (change.joining.length > 0 && isUndone) await discard(asked, change.joining);
-  const names = isContinued ? change.joining : chooseNames(asked.record, known, count, name);
+  const names = isContinued
+    ? change.joining
+    : chooseNames(asked.record, known, count, name, change.addsProxy ? 'p' : 'n');
   const fresh = isContinued ? null : await startNewNodes(asked, { ...change, joining: names });
   const record = fresh?.record ?? asked.record;
   const requests: RequestContext = { ...asked, record };

@@ -16,6 +16,7 @@ import { type ClusterRecord, idsOf, requireClusterRecord } from '../registry/clu
 import type { Home } from '../registry/home.js';
 import { endOperation } from '../registry/operations.js';
 import { awaitCaughtUp, whileCatchingUp } from './catching-up.js';
+import { requireNoProxy } from './change-nodes.js';
 import { whileDrained } from './drain-members.js';
 import { areLearners, areRemoved, areVoters, joinNodes } from './join-nodes.js';
 import { awaitMoves, requireShardMajorities } from './moving-replicas.js';
@@ -48,6 +49,7 @@ export function replaceNode(
       checkSelector(former, members);
       throw usageError('ONE_NODE_ONLY', `Name one node to replace, such as n2.`);
     }
+    requireNoProxy(record, [former], 'replace');
     const asked = requestContext(home, record, options);
     const known = await askForMembers(asked);
     const change: MemberChange = earlier ?? {

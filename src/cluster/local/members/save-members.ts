@@ -37,6 +37,7 @@ export function registerMembers(
     founders: foundersOf(record),
     members: [...record.members, ...added],
     learners: [...(record.learners ?? []), ...joining],
+    proxy: change.addsProxy ? joining[0] : record.proxy,
   });
   passOnFaults(home, record.name, idsOf(record), joining);
   return saved;
@@ -66,6 +67,7 @@ export function forgetMembers(home: Home, known: ClusterRecord, ids: readonly st
     founders: foundersOf(record),
     members: record.members.filter(stays),
     learners: without(record.learners, ids),
+    proxy: ids.some((id) => id === record.proxy) ? undefined : record.proxy,
     operations: withoutJoining(record, ids, ['node add', 'node replace']),
     runs: Object.fromEntries(runs),
   });

@@ -70,13 +70,14 @@ export function chooseNames(
   known: readonly MemberReport[],
   count: number,
   name: string | null,
+  letter: 'n' | 'p',
 ): readonly string[] {
   const taken = new Set([...record.members, ...known].map(({ id }) => id));
   if (name !== null) {
     checkNewName(name, [...taken]);
     return [name];
   }
-  const numbers = [...taken].map((id) => Number(/^n(\d{1,9})$/.exec(id)?.[1] ?? 0));
+  const numbers = [...taken].map((id) => Number(new RegExp(`^${letter}(\\d{1,9})$`).exec(id)?.[1] ?? 0));
   const first = Math.max(...numbers) + 1;
-  return Array.from({ length: count }, (_, place) => `n${first + place}`);
+  return Array.from({ length: count }, (_, place) => `${letter}${first + place}`);
 }

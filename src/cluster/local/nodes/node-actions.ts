@@ -38,6 +38,8 @@ export type { NodeAction, NodeActionResult } from '../../api/control.js';
 
 const SIGNAL_MS_MAX = 2000;
 const STARTING: readonly NodeAction[] = ['start', 'restart'];
+/** The other actions would cost the clients of the proxy their connections, so they need its name. */
+const REPAIRING: readonly NodeAction[] = ['start', 'resume'];
 
 /** Throws a `UserError` for an unknown cluster, node or selector, and if too few nodes start. */
 export async function actOnNodes(
@@ -76,15 +78,19 @@ export function withSelectedNodes(
     const processes = STARTING.includes(action)
       ? await processesBeforeStart(home, record, members)
       : await settledProcessesOf(home, cluster, members);
-    const settled = settledMembersOf(record).map(({ id }) => id);
-    const eligible = (STARTING.includes(action) ? neededMembersOf(record) : members).filter((id) =>
-      isEligible(home, action, processes.get(id) ?? []),
+    const isChoosable = (id: string): boolean => id !== record.proxy || REPAIRING.includes(action);
+    const settled = settledMembersOf(record)
+      .map(({ id }) => id)
+      .filter(isChoosable);
+    const eligible = (STARTING.includes(action) ? neededMembersOf(record) : members).filter(
+      (id) => isChoosable(id) && isEligible(home, action, processes.get(id) ?? []),
     );
     const chosen = resolveSelector(selector, {
       cluster,
       needsOption: record.needsOption,
       members,
       voters: votingMembersOf(record),
+      proxy: record.proxy,
       // If nothing is left to do, the result says so for every node, as it does for nodes that are named.
       eligible: selector === 'all' && eligible.length === 0 ? settled : eligible,
       ...(await observeFor(home, record, selector, wait)),
@@ -124,7 +130,8 @@ function isEligible(home: Home, action: NodeAction, processes: readonly ProcessI
   }
 }
 
-async function carryOut(
+/** The caller holds the operation lock. */
+export async function carryOut(
   action: NodeAction,
   context: NodeContext,
   ids: readonly string[],

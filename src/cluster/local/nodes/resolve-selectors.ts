@@ -37,12 +37,20 @@ export async function resolveSelectors(
     if (needsLeader(selector) && isOfAllNodes && leaders.leader === null && kindOf(record).hasLeader) {
       throw noLeaderError(home, record, nodes);
     }
-    const eligible = selector === 'random' ? runningOr(settled, home, record) : settled;
+    const eligible =
+      selector === 'random'
+        ? runningOr(
+            settled.filter((id) => id !== record.proxy),
+            home,
+            record,
+          )
+        : settled;
     const context = {
       ...cluster,
       ...leaders,
       needsOption: record.needsOption,
       eligible,
+      proxy: record.proxy,
       random: Math.random,
     };
     for (const id of resolveSelector(selector, context)) chosen.add(id);

@@ -37,6 +37,7 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
     skipsSync: record.skipsSync,
     ephemeral: record.ephemeral || undefined,
     pastBeginning: record.pastBeginning,
+    proxy: record.proxy,
     hasParts: record.hasParts,
     limits: nodeLimits(record.electionTimeoutMs),
     ...kindOf(record).nodeSettings(node),

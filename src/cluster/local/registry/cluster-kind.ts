@@ -7,7 +7,7 @@ import { groupOf, type Sharding, shardIds } from '../../../contracts/shards/slot
 import { GROUP_ID, type GroupId } from '../../../protocols/consensus/types.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { NodeOrder } from '../machine.js';
-import { type AttachedRecord, type ClusterRecord, votingMembersOf } from './cluster-record.js';
+import { type AttachedRecord, type ClusterRecord, idsOf, votingMembersOf } from './cluster-record.js';
 import { localAccess } from './etcd-settings.js';
 
 /** With fewer, no majority is left while one restarts. */
@@ -112,4 +112,9 @@ export function gatewayDownError(record: ClusterRecord): UserError {
       ? `Start the service that runs "conclave attach --foreground".\nIf you no longer use it: ${removalCommand(record)}`
       : `To start it: conclave up${clusterOption(record)}`,
   );
+}
+
+/** Unlike `down`, it keeps the data of an ephemeral cluster. `all` would leave out the proxy. */
+export function stopAllCommand(record: ClusterRecord): string {
+  return `conclave node stop ${record.proxy === undefined ? 'all' : idsOf(record).join()}${clusterOption(record)}`;
 }

@@ -87,6 +87,8 @@ export interface CommonRecord extends NamedCluster, StoredSettings {
   readonly firstPlacementAlgorithm?: number | undefined;
   /** Members that do not vote. */
   readonly learners?: readonly string[];
+  /** The learner that holds the connections of the endpoint, from the moment it begins to join. See `members/proxy-node.ts`. */
+  readonly proxy?: string | undefined;
   readonly heartbeatMs: number;
   readonly electionTimeoutMs: number;
   /** Delays every message between nodes by this much. Missing: no delay. */
@@ -150,9 +152,22 @@ export function isBeingChanged({ operations = [] }: ClusterRecord, id: string): 
   );
 }
 
+/** Whether the cluster has a proxy exactly if its setting asks for one. */
+export function isProxyArranged(record: ClusterRecord): boolean {
+  const { keepsConnections, proxy } = record;
+  return proxy === undefined
+    ? !keepsConnections
+    : keepsConnections === true && !isBeingChanged(record, proxy);
+}
+
 /** Without nodes that are being added: those may not be members, and no one should use them. */
 export function settledMembersOf(record: ClusterRecord): readonly MemberAddress[] {
   return record.members.filter(({ id }) => !joiningOf(record).includes(id));
+}
+
+/** The nodes that the setting `nodes` counts: the proxy belongs to the endpoint. */
+export function countedMembersOf(record: ClusterRecord): readonly MemberAddress[] {
+  return settledMembersOf(record).filter(({ id }) => id !== record.proxy);
 }
 
 /**
@@ -303,13 +318,13 @@ const sharding = v.object({
   redirects: v.boolean(),
 });
 const RECORD = v.object({
-  version: v.picklist([1, 2, 3, 4, FORMATS.cluster.version]),
+  version: v.picklist([1, 2, 3, 4, 5, FORMATS.cluster.version]),
   engine: v.picklist(ENGINE_NAMES),
   ...v.entriesFromList(['name', 'clusterId', 'clusterSecret'], v.string()),
   ...v.entriesFromList(['heartbeatMs', 'electionTimeoutMs', 'createdMs'], v.number()),
   ...v.entriesFromList(['ephemeral', 'portsFixed', 'formed'], v.boolean()),
   ...v.entriesFromList(['founders', 'learners', 'joining', 'data', 'lacking'], v.optional(texts)),
-  ...v.entriesFromList(['password', 'etcdProgram'], v.optional(v.string())),
+  ...v.entriesFromList(['password', 'etcdProgram', 'proxy'], v.optional(v.string())),
   ...Object.fromEntries(
     STORED_SETTINGS.map(({ field, type }) => [field, v.optional(v.custom((value) => typeof value === type))]),
   ),

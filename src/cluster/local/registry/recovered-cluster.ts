@@ -32,6 +32,7 @@ export function recoveredFrom(
     founders: foundersOf(record),
     members: record.members.filter(({ id }) => id === survivor),
     learners: [],
+    proxy: undefined,
     runs: Object.fromEntries(runs),
     operations: [
       ...(record.operations ?? []).filter((one) => !('joining' in one) && one.kind !== 'recover'),

@@ -80,6 +80,7 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
     ...(configuration.hasParts ? { hasParts: true } : {}),
     ...(configuration.skipsSync ? { skipsSync: true } : {}),
     ...(configuration.pastBeginning ? { pastBeginning: configuration.pastBeginning } : {}),
+    ...(configuration.proxy ? { proxy: configuration.proxy, learners: [configuration.proxy] } : {}),
     ephemeral: dirname(configuration.dataFolder) === home.ephemeralFolder(name),
     portsFixed: false,
     formed: true,

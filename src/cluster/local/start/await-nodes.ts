@@ -30,7 +30,7 @@ import { describeProblem, groupTroubles } from '../state/trouble.js';
 /** A few split votes in a row are bad luck; more are a fault. */
 const ELECTIONS_MAX = 4;
 
-export interface RunningNodes extends Pick<UpResult, 'failed' | 'started' | 'status'> {
+export interface RunningNodes extends Pick<UpResult, 'failed' | 'proxyChange' | 'started' | 'status'> {
   readonly record: ClusterRecord;
 }
 

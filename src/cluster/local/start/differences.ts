@@ -9,8 +9,8 @@ import {
 import type { Sharding } from '../../../contracts/shards/slots.js';
 import { clusterOption, resizeCommands } from '../../api/clusters.js';
 import { shardingFlags } from '../../api/sharding.js';
-import { kindOf, removalCommand } from '../registry/cluster-kind.js';
-import { type ClusterRecord, settledMembersOf } from '../registry/cluster-record.js';
+import { kindOf, removalCommand, stopAllCommand } from '../registry/cluster-kind.js';
+import { type ClusterRecord, countedMembersOf } from '../registry/cluster-record.js';
 import type { Shape } from './shape.js';
 
 /** Settings that are compared together. */
@@ -73,8 +73,13 @@ export function differingAspects(own: Shape, wanted: Shape): readonly Aspect[] {
 }
 
 /** Nodes read such settings when they start, and all must have the same. */
-export function appliesAtRestart({ keys: [key] }: Aspect): boolean {
+function appliesAtRestart({ keys: [key] }: Aspect): boolean {
   return CLUSTER_SETTINGS[key].changes === 'restart';
+}
+
+/** Whether a start can give it to the cluster. */
+export function isApplicable(aspect: Aspect, isStopped: boolean): boolean {
+  return CLUSTER_SETTINGS[aspect.keys[0]].changes === 'at once' || (isStopped && appliesAtRestart(aspect));
 }
 
 export function reasonFor({ name }: ClusterRecord, aspect: Aspect, own: Shape, wanted: Shape): string {
@@ -92,13 +97,13 @@ export function remedyFor(
   const [key] = aspect.keys;
   const option = clusterOption(record);
   if (appliesAtRestart(aspect)) {
-    const stop = `conclave ${record.ephemeral ? 'node stop all' : 'down'}${option}`;
+    const stop = record.ephemeral ? stopAllCommand(record) : `conclave down${option}`;
     return source === 'file'
       ? `It applies from the next start: ${stop} && conclave up${option}`
       : `Take it down first (${stop}), then bring it up with the new setting.`;
   }
   if (key === 'nodes' && kindOf(record).hasOwnData) {
-    const ids = settledMembersOf(record).map(({ id }) => id);
+    const ids = countedMembersOf(record).map(({ id }) => id);
     const change =
       wanted.nodes > ids.length
         ? `add ${wanted.nodes - ids.length}`

@@ -47,3 +47,13 @@ export function requireStandaloneNodes({
     `Upgrade it first: ${older.command}`,
   );
 }
+
+/** Nodes of earlier releases may not tell a proxy what became of its writes, and their endpoint does not know it. */
+export function requireOwnVersion({ cluster, otherVersions: [other] = [] }: ClusterStatus): void {
+  if (other === undefined) return;
+  throw usageError(
+    'CLUSTER_DIFFERS',
+    `The cluster "${cluster}" runs conclave ${other.version} on ${other.nodes.join(', ')}, so it cannot keep connections yet.`,
+    other.command === null ? 'Install that version.' : `Upgrade it first: ${other.command}`,
+  );
+}

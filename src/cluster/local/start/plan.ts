@@ -24,7 +24,7 @@ import { kindOf, removalCommand } from '../registry/cluster-kind.js';
 import type { CommonRecord } from '../registry/cluster-record.js';
 import { endpointAfter } from '../registry/endpoint-file.js';
 import { LOOPBACK } from '../registry/node-ports.js';
-import { appliesAtRestart, differingAspects, reasonFor, remedyFor } from './differences.js';
+import { differingAspects, isApplicable, reasonFor, remedyFor } from './differences.js';
 import {
   type Existing,
   editsSinceStart,
@@ -120,7 +120,7 @@ function planChanges(wanted: UpRequest, existing: Existing): Omit<StartPlan, 'ig
   checkEngine(request, own);
   const shape = changedShape(own, request);
   const aspects = differingAspects(own, shape);
-  const applied = aspects.filter((aspect) => isStopped && appliesAtRestart(aspect));
+  const applied = aspects.filter((aspect) => isApplicable(aspect, isStopped));
   const refused: Difference[] = aspects
     .filter((aspect) => !applied.includes(aspect))
     .map((aspect) => ({
@@ -137,7 +137,7 @@ function planChanges(wanted: UpRequest, existing: Existing): Omit<StartPlan, 'ig
   const load = purpose === 'wake' || purpose === 'recover' ? undefined : operationOf(record, 'load');
   // The command that created the cluster was killed before it could add the endpoint.
   const isStillNew = isStopped && !record.formed && existing.endpoint === null;
-  const chosen = isStillNew ? newEndpoint(request, shape) : endpointChoiceOf(settings);
+  const chosen = isStillNew ? newEndpoint(request, shape) : endpointChoiceOf(settings, shape);
   const marks = projectMarks(request, record);
   const closing =
     record.isOpenedByProject &&
@@ -186,16 +186,17 @@ function checkEngine({ settings }: UpRequest, { engine }: Shape): void {
 }
 
 /** Applications expect one address, and most of them a single Redis. */
-function newEndpoint({ purpose, settings }: UpRequest, { sharding }: Shape): EndpointChoice {
+function newEndpoint({ purpose, settings }: UpRequest, shape: Shape): EndpointChoice {
   const isForDev = purpose === 'dev' && settings.endpoint === undefined;
   return {
-    ...(isForDev && { endpoint: true, standalone: sharding === undefined }),
-    ...endpointChoiceOf(settings),
+    ...(isForDev && { endpoint: true, standalone: shape.sharding === undefined }),
+    ...endpointChoiceOf(settings, shape),
   };
 }
 
 /** Leaves out what is undefined, so that the result can be spread over another choice. */
-function endpointChoiceOf({ bind, endpoint, port, standalone }: EndpointChoice): EndpointChoice {
+function endpointChoiceOf(choice: EndpointChoice, { keepsConnections }: Shape): EndpointChoice {
+  const { bind, endpoint = keepsConnections, port, standalone } = choice;
   return Object.fromEntries(
     Object.entries({ bind, endpoint, port, standalone }).filter(([, value]) => value !== undefined),
   );
@@ -230,6 +231,7 @@ export function describePlan({ name }: UpRequest, observed: Observed, plan: Star
       data !== null &&
         `${record === null ? 'Load' : 'Delete the keys of an unfinished load, and load'} ${listed(data) || 'nothing'}.`,
     ],
+    ['endpoint', record === null && shape.keepsConnections === true && 'Add the proxy.'],
     ['endpoint', endpoint === null && present !== null && 'Remove the endpoint.'],
     ['endpoint', endpoint !== null && !(isSame && isEndpointRunning) && `${verb} the ${kind} on ${place}.`],
     [

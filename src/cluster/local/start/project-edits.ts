@@ -5,7 +5,7 @@ import { CLUSTER_SETTINGS, type ClusterSettingName } from '../../../contracts/se
 import { clusterOption, type Difference, type UpRequest } from '../../api/clusters.js';
 import { asksForEndpoint, type EndpointChoice } from '../../api/endpoint.js';
 import type { ClusterRecord, CommonRecord } from '../registry/cluster-record.js';
-import { appliesAtRestart, differingAspects, reasonFor, rebuildRemedy, remedyFor } from './differences.js';
+import { differingAspects, isApplicable, reasonFor, rebuildRemedy, remedyFor } from './differences.js';
 import { changedShape, newShape, type Observed, shapeOf } from './shape.js';
 
 export type Existing = Observed & { readonly record: ClusterRecord };
@@ -54,7 +54,7 @@ export function unappliedKeys(
       const hint = `To replace it yourself: conclave down${option} && conclave up --password-file FILE${option}`;
       return [{ key: first, reason, hint }];
     }
-    if (isStopped && appliesAtRestart(aspect)) return [];
+    if (isApplicable(aspect, isStopped)) return [];
     const [reason, hint] = [
       reasonFor(record, aspect, own, wanted),
       remedyFor(record, aspect, wanted, 'file'),

@@ -8,7 +8,7 @@ import {
 } from '../../../contracts/settings/cluster-settings.js';
 import { DEFAULT_REPLICAS, type Sharding } from '../../../contracts/shards/slots.js';
 import type { UpRequest } from '../../api/clusters.js';
-import { type ClusterRecord, settledMembersOf } from '../registry/cluster-record.js';
+import { type ClusterRecord, countedMembersOf } from '../registry/cluster-record.js';
 import type { EndpointSettings } from '../registry/endpoint-file.js';
 import { chooseTiming, type Timing } from './election-timing.js';
 
@@ -48,7 +48,7 @@ export function shapeOf(record: ClusterRecord): Shape {
     password,
     sharding,
   } = record;
-  const members = settledMembersOf(record);
+  const members = countedMembersOf(record);
   const own = { electionTimeoutMs, engine, ephemeral, heartbeatMs, messageDelayMs, password, sharding };
   return { ...own, ...storedSettingsOf(record), nodes: members.length, basePort: members[0]?.clientPort };
 }
@@ -74,6 +74,7 @@ export function changedShape(base: Shape, { password = base.password, settings }
   return {
     ...base,
     ...Object.fromEntries(stored),
+    ...(settings.endpoint === false && { keepsConnections: undefined }),
     ...((tempo ?? heartbeat ?? electionTimeoutMs) !== undefined &&
       chooseTiming(tempo ?? 'normal', heartbeat, electionTimeoutMs)),
     nodes: settings.nodes ?? base.nodes,

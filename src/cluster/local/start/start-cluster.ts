@@ -27,6 +27,7 @@ import { processesBeforeStart, ROLLBACK_GRACE_MS, stopNodes } from '../processes
 import {
   type ClusterRecord,
   connectionKeyOf,
+  isProxyArranged,
   neededMembersOf,
   readClusterRecord,
   requireClusterRecord,
@@ -44,7 +45,7 @@ import { withEndpoint } from '../state/endpoint-status.js';
 import { clusterStatus, withUnfinished } from '../state/status.js';
 import { endReservation, withAddress } from './address.js';
 import { type NodesOptions, type RunningNodes, startMissingNodes, startNewNodes } from './await-nodes.js';
-import { admitUpgrade, requireStandaloneNodes } from './earlier-data.js';
+import { admitUpgrade, requireOwnVersion, requireStandaloneNodes } from './earlier-data.js';
 import { type StartContext, withInitialData } from './initial-data.js';
 import { newRecord } from './new-cluster.js';
 import { describePlan, planStart, type StartPlan } from './plan.js';
@@ -92,7 +93,11 @@ export async function startLocked(
   return withInitialData(context, request, plan, options, async (load) => {
     const isNew = observed.record === null;
     const planned = await recordOf(home, { ...request, ...load }, observed, plan);
-    const waiting = { ...options, wait: request.wait || load !== null, endpointPort: plan.endpoint.port };
+    const changesProxy = purpose !== 'wake' && !isProxyArranged(planned);
+    if (changesProxy && planned.keepsConnections && !observed.isStopped)
+      requireOwnVersion(await clusterStatus(home, planned));
+    const wait = request.wait || load !== null || changesProxy;
+    const waiting = { ...options, wait, endpointPort: plan.endpoint.port };
     const finishUpgrade = admitUpgrade(home, planned, request);
     let nodes: RunningNodes | undefined;
     try {
@@ -102,7 +107,10 @@ export async function startLocked(
       // The worker of a restore outlasts the lock. Its socket needs the folder of the cluster, which exists only now.
       if (isNew && request.operation)
         home.machine.announce(home.clusterFolder(name), workerOn(planned, request.operation));
-      const status = load === null ? nodes.status : await clusterStatus(home, await load.run(nodes.record));
+      if (load !== null)
+        nodes = { ...nodes, status: await clusterStatus(home, await load.run(nodes.record)) };
+      if (purpose !== 'wake' && wait) nodes = await withProxy(home, nodes, waiting);
+      const { status } = nodes;
       if (plan.endpoint.standalone) requireStandaloneNodes(status);
       const endpoint = await (purpose === 'wake'
         ? resumeEndpoint(home, nodes.record)
@@ -136,6 +144,21 @@ export async function startLocked(
       throw isNew && error instanceof NodeEndedError ? error.afterRollback() : error;
     }
   });
+}
+
+async function withProxy(home: Home, nodes: RunningNodes, options: UpOptions): Promise<RunningNodes> {
+  const { keepsConnections, name, proxy } = nodes.record;
+  const isRunning = nodes.status.nodes.every(({ id, process }) => id !== proxy || process === 'running');
+  if (isRunning && isProxyArranged(nodes.record)) return nodes;
+  saveClusterRecord(home, { ...requireClusterRecord(home, name), keepsConnections });
+  const { arrangeProxy } = await import('../members/proxy-node.js');
+  await arrangeProxy(home, name, options);
+  const record = requireClusterRecord(home, name);
+  const failed = nodes.failed.filter(({ id }) => id !== proxy);
+  const proxyChange = record.proxy === undefined ? 'removed' : proxy === undefined ? 'added' : 'repaired';
+  const replacement = record.proxy !== undefined && failed.length < nodes.failed.length ? [record.proxy] : [];
+  const started = [...nodes.started, ...replacement];
+  return { ...nodes, record, started, failed, proxyChange, status: await clusterStatus(home, record) };
 }
 
 function outcomeOf({ down, isStopped, record }: Observed): UpResult['outcome'] {

@@ -4,7 +4,7 @@ import type { ProcessIdentity } from '../../../base/process/process-identity.js'
 import { progressedAtMs } from '../../../contracts/liveness/cluster-witness.js';
 import { longScriptsIn } from '../../../contracts/liveness/script-files.js';
 import { hiddenLeaderReason, unknownMembers } from '../../../contracts/report/attached-etcd.js';
-import { type EngineName, isLedReport } from '../../../contracts/report/engines.js';
+import { isLedReport } from '../../../contracts/report/engines.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
 import { describeUnknownStorage, quotaWarnings } from '../../../contracts/report/etcd-storage.js';
 import {
@@ -239,7 +239,7 @@ function indexesOf(report: ObservedNode['report']): ReturnType<typeof ledReportO
 export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[]): ClusterStatus {
   const commits = nodes.flatMap(({ report }) => indexesOf(report)?.commitIndex ?? []);
   const commitIndex = commits.length === 0 ? null : Math.max(...commits);
-  const described = nodes.map((node) => describeNode(record.engine, node, commitIndex));
+  const described = nodes.map((node) => describeNode(record, node, commitIndex));
   const otherVersions = otherVersionsOf(record, reportsOf(nodes));
   const warnings = warningsAmong(nodes);
   const unknown = kindOf(record).ownsNodes ? [] : describeUnknown(nodes);
@@ -321,7 +321,11 @@ async function observeNode(
   return answer !== null ? node : { ...node, savedFaults: faultNames(home, record.name, member.id) };
 }
 
-function describeNode(engine: EngineName, node: ObservedNode, commitIndex: number | null): NodeStatus {
+function describeNode(
+  { engine, proxy }: ClusterRecord,
+  node: ObservedNode,
+  commitIndex: number | null,
+): NodeStatus {
   const { member, process, identity, report, savedFaults, wantsPassword, membership, place } = node;
   const applying = applyingOf(node);
   const isAlive = process === 'running' || process === 'paused';
@@ -336,6 +340,7 @@ function describeNode(engine: EngineName, node: ObservedNode, commitIndex: numbe
     ...(node.health && { health: node.health }),
     role: led?.role ?? null,
     ...(led !== null && roleName(led) === 'pre-candidate' && { isPreCandidate: true }),
+    ...(member.id === proxy && { proxy: true }),
     term: led?.term ?? null,
     leader: led?.leader ?? null,
     commitIndex: indexes?.commitIndex ?? null,

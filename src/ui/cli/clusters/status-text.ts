@@ -45,7 +45,8 @@ interface EngineText {
 const LED_COLUMNS: readonly EngineColumn[] = [
   {
     title: 'ROLE',
-    text: ({ isPreCandidate, membership, role }, paint) => {
+    text: ({ isPreCandidate, membership, proxy, role }, paint) => {
+      if (proxy) return 'proxy';
       if (role === 'leader') return paint('bold', 'leader');
       return membership === 'none' || role === null ? '-' : roleName({ role, isPreCandidate });
     },
@@ -173,7 +174,9 @@ function foldedFacts(line: string, width: number): string {
 /** The role and log of a node are those of the metadata group, which say nothing about keys. */
 function shardColumns({ shards }: ClusterStatus): readonly EngineColumn[] {
   return [
-    number('SHARDS', ({ id }) => shards.filter(({ replicas }) => replicas.includes(id)).length),
+    number('SHARDS', ({ id, proxy }) =>
+      proxy ? 'proxy' : shards.filter(({ replicas }) => replicas.includes(id)).length,
+    ),
     number('LEADS', ({ id }) => shards.filter((shard) => isServing(shard) && shard.leader === id).length),
   ];
 }

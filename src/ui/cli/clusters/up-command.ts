@@ -107,9 +107,15 @@ export function formatPlan({ cluster, refused, steps, unapplied }: UpPlan): stri
   ].join('\n');
 }
 
+const PROXY_CHANGES = {
+  added: 'A proxy, which is a node without a vote, keeps the connections of the endpoint open.',
+  repaired: 'The proxy was repaired, and keeps the connections of the endpoint open again.',
+  removed: 'The proxy was removed, so a node that fails closes its connections again.',
+} as const;
+
 /** The outcome, the status and commands to try next. `option` selects the cluster in those. */
 export function formatUpResult(
-  { outcome, endpointChange, started, ephemeral, gatewayPort, loaded = [], status }: UpResult,
+  { outcome, endpointChange, started, ephemeral, gatewayPort, loaded = [], proxyChange, status }: UpResult,
   paint: Paint,
   option: string = clusterOption({ name: status.cluster }),
   width?: number,
@@ -142,13 +148,14 @@ export function formatUpResult(
         : `Started ${started.join(', ')}${alsoEndpoint}; the rest of cluster "${cluster}" was already running.`,
     'already running': ofEndpoint ?? `Cluster "${cluster}" is already running.`,
   };
+  const ofProxy = proxyChange === undefined ? '' : `${PROXY_CHANGES[proxyChange]}\n`;
   const files = formatLoaded(loaded);
   const data = ephemeral ? '"conclave down" will delete its data.\n' : '';
   const hint =
     hasLeader && status.leader === null
       ? ''
       : `\nTry: ${hints.map((one) => paint('cyan', one)).join('\n     ')}\n`;
-  return `${sentences[outcome]}\n${files}${data}\n${formatStatus(status, paint, option, width)}${hint}`;
+  return `${sentences[outcome]}\n${ofProxy}${files}${data}\n${formatStatus(status, paint, option, width)}${hint}`;
 }
 
 export function formatLoaded(files: readonly string[]): string {

@@ -55,10 +55,11 @@ export function notOverridden(
   const overridden = [
     ...Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [name])),
     ...settings.list().flatMap(({ name, source }) => (source === 'environment' ? [name] : [])),
-    ...(flags.endpoint === false ? ['standalone', 'port', 'bind'] : []),
+    ...(flags.endpoint === false ? ['standalone', 'port', 'bind', 'keep-connections'] : []),
     ...(asksForEndpoint(flags) ? ['endpoint'] : []),
     ...(flags.shards === undefined ? [] : ['standalone']),
     ...(flags.standalone || !canShard(flags.engine ?? 'raft') ? ['shards', 'replicas', 'redirects'] : []),
+    ...(canShard(flags.engine ?? 'raft') ? [] : ['keep-connections']),
     ...(flags.tempo === undefined ? [] : ['heartbeat', 'election-timeout']),
   ];
   return Object.fromEntries(Object.entries(ofFile).filter(([key]) => !overridden.includes(key)));

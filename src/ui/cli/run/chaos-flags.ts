@@ -1,8 +1,10 @@
 /** The flags of `run` for faults while the command runs, and the schedules that they ask for. */
+
 import { boolean } from '@oclif/core/flags';
 import type { InferredFlags } from '@oclif/core/interfaces';
 import { usageError } from '../../../base/errors/user-error.js';
 import { formatDuration } from '../../../base/text/duration.js';
+import { countedNodesOf } from '../../../cluster/api/backend.js';
 import { DRAWN_KINDS, drawSchedule, kindsFor } from '../../../cluster/schedule/draw-schedule.js';
 import { KINDS_LIKE_REDIS } from '../../../cluster/schedule/redis-draws.js';
 import { parseSchedule } from '../../../cluster/schedule/schedule.js';
@@ -118,8 +120,13 @@ function drawnSchedules(flags: ChaosFlags, engine: EngineName): Schedules {
     // After the highest seed comes 0.
     const seed = Number(BigInt.asUintN(53, BigInt(first) + BigInt(run)));
     return {
-      plan: async ({ nodes, sharding }) =>
-        drawSchedule({ ...choices, seed, nodes: nodes.map(({ id }) => id), shards: sharding?.shards }),
+      plan: async (backend) =>
+        drawSchedule({
+          ...choices,
+          seed,
+          nodes: countedNodesOf(backend).map(({ id }) => id),
+          shards: backend.sharding?.shards,
+        }),
       drawnBy: `--chaos --seed ${seed}${others}`,
     };
   };

@@ -53,6 +53,8 @@ interface ClusterDefaults {
   readonly endpoint: boolean;
   /** It applies unless there are shards, or `--endpoint` or `--no-endpoint` is given. */
   readonly standalone: boolean;
+  /** Many of the faults of exploring close a connection. */
+  readonly isExploring: boolean;
 }
 
 export abstract class TemporaryCommand extends BaseCommand {
@@ -68,10 +70,14 @@ export abstract class TemporaryCommand extends BaseCommand {
     const project = flags.project ? await this.describe(requireProject(own)) : null;
     // The addresses belong to the cluster of the checkout, which may be running, and "sync" is about its lasting data.
     const { 'base-port': _, bind: __, port: ___, sync: ____, ...shape } = project?.settings ?? {};
-    const given: ClusterSettings = {
+    const chosen: ClusterSettings = {
       ...notOverridden(shape, Object.fromEntries(typed), own),
       ...Object.fromEntries(typed),
     };
+    const { 'keep-connections': keepsConnections, ...others } = chosen;
+    if (defaults.isExploring && keepsConnections)
+      this.warning('Exploring needs connections that close, so it ignores "keep-connections".');
+    const given: ClusterSettings = defaults.isExploring ? others : chosen;
     const {
       engine = own.value('engine'),
       nodes = defaults.nodes ?? own.value('nodes'),

@@ -76,12 +76,12 @@ function changeText(before: ClusterState, after: Membership): string | null {
   return texts.length === 0 ? null : texts.join('; ');
 }
 
-function moved(state: ClusterState, { mode = {}, nodes }: Membership): ClusterState {
+function moved(state: ClusterState, { mode = {}, nodes, proxy }: Membership): ClusterState {
   const known = new Map(state.nodes.map((node) => [node.id, node]));
   return {
     ...state,
     absent: null,
     mode,
-    nodes: nodes.map(({ id, port }) => ({ ...(known.get(id) ?? unknownNode(id, port)), port })),
+    nodes: nodes.map(({ id, port }) => ({ ...(known.get(id) ?? unknownNode(id, port, { proxy })), port })),
   };
 }

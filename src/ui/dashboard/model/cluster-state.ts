@@ -93,8 +93,8 @@ export interface NodeState {
   readonly proposals: ProposalHistory;
   /** Whether its newest campaign is a PreVote, by its events. The reports of earlier releases do not tell. */
   readonly isPreCandidate?: boolean;
-  /** Set in a scenario for a node without a vote, whose own report may not say so. */
-  readonly standing?: 'learner' | 'removed' | undefined;
+  /** Set for the proxy, and in a scenario for a node without a vote. Their own reports may not say so. */
+  readonly standing?: 'learner' | 'proxy' | 'removed' | undefined;
   /** The picture shows its role even while it is cut off, because what it believes is the point of a scenario. */
   readonly showsRole?: boolean;
   /** Paxos only: what it has promised and accepted for the key that the picture shows. */
@@ -145,7 +145,7 @@ export function emptyState(membership: Membership): ClusterState {
     shard: null,
     absent: null,
     nowMs: 0,
-    nodes: nodes.map(({ id, port }) => unknownNode(id, port)),
+    nodes: nodes.map(({ id, port }) => unknownNode(id, port, membership)),
     formerNodes: null,
     placement: null,
     endpoint: null,
@@ -162,8 +162,13 @@ export function focusOf(state: ClusterState): ClusterState {
   return state.opened ?? state;
 }
 
-export function unknownNode(id: string, port: number | null): NodeState {
+export function unknownNode(
+  id: string,
+  port: number | null,
+  { proxy }: Pick<Membership, 'proxy'> = {},
+): NodeState {
   return {
+    ...(id === proxy && { standing: 'proxy' }),
     id,
     port,
     process: 'unknown',
@@ -340,8 +345,9 @@ export function ringMembersOf({ nodes }: ClusterState): RingMembers {
 }
 
 /** The role as text names it; undefined without a report, and under Paxos. */
-export function roleOf(node: NodeState): RoleName | undefined {
+export function roleOf(node: NodeState): RoleName | 'proxy' | undefined {
   const report = ledReport(node);
   if (report === null) return undefined;
+  if (node.standing === 'proxy') return node.standing;
   return roleName({ ...report, isPreCandidate: raftReport(node)?.isPreCandidate ?? node.isPreCandidate });
 }

@@ -136,6 +136,7 @@ export class ClusterFollower implements Observing {
       engine,
       shards: sharding?.shards,
       mode: modeOf(record),
+      proxy: record.proxy,
       nodes: members.map(({ id, clientPort }) => ({ id, port: clientPort })),
     };
   }

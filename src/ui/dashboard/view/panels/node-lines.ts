@@ -197,7 +197,7 @@ function roleCell({ node, state, glyphs }: Row): Span {
     return { text: `${glyphs.leader} leader`, bold: true, colour: ROLE_COLOURS.leader };
   if (report.role === 'candidate')
     return { text: `${glyphs.pointer} candidate`, bold: true, colour: ROLE_COLOURS.candidate };
-  return { text: `  ${report.role}` };
+  return { text: `  ${roleOf(node)}` };
 }
 
 /** Values of a node that is down or does not answer are dim. */

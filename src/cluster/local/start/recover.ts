@@ -14,6 +14,7 @@ import type { Patience, Survivor } from '../../api/control.js';
 import { operationOf } from '../../api/operation.js';
 import type { ClusterStatus } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
+import { findLostShards } from '../members/lost-shards.js';
 import { start } from '../nodes/start-actions.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
 import { processesBeforeStart, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
@@ -32,12 +33,11 @@ import { intactMembers, isIntactMajority, lossHint, withoutRemovedVoters } from 
 import type { LockWait } from '../registry/operation-lock.js';
 import { recoveredFrom } from '../registry/recovered-cluster.js';
 import { saveClusterRecord } from '../registry/registry.js';
-import { startLocked } from '../start/start-cluster.js';
 import { compareCopies, rankCopies } from '../state/best-copy.js';
 import { withConnection } from '../state/node-probe.js';
 import { observeNodes } from '../state/status.js';
 import { canServe } from '../state/trouble.js';
-import { findLostShards } from './lost-shards.js';
+import { startLocked } from './start-cluster.js';
 
 /**
  * What the node still has; `id` null: the node with the newest data. Starts it if it is down. Throws if the cluster has a majority,
