@@ -214,3 +214,10 @@ test.each([
     stderr: expect.stringContaining(message),
   });
 });
+
+test('it ignores --keep-connections, and says so', async () => {
+  const { code, stderr } = await start('--nodes 1 --keep-connections', shell('test ! -e clusters/*/p1'))
+    .outcome;
+  expect(stderr).toContain('ignores "keep-connections"');
+  expect(code).toBe(0);
+});

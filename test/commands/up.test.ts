@@ -244,3 +244,20 @@ test.for([
     expect(await desk.ask('n2', 'GET', 'a')).toBe('kept');
   },
 );
+
+test('up --keep-connections adds the endpoint and a proxy, until it or the endpoint is turned off', async () => {
+  const desk = await deskAfter('up --nodes 1');
+  for (const [off, proxy] of [
+    ['--no-keep-connections', 'p1'],
+    ['--no-endpoint', 'p2'],
+  ]) {
+    expect(await desk.output('up --keep-connections --no-wait')).toContain('keeps the connections');
+    // An earlier release would strike the proxy with its faults, so it must refuse the record.
+    expect(desk.record()).toMatchObject({ version: 6, proxy, learners: [proxy] });
+    expect(await desk.output('down', 'up')).toMatch(/endpoint .* running.*\nmode kept connections/);
+    expect(await desk.output(`up ${off}`)).toContain('The proxy was removed');
+    expect([desk.members(), desk.record().version]).toEqual([['n1'], 2]);
+  }
+  for (const flags of ['--no-endpoint', '--engine paxos -c other', '--engine etcd -c other'])
+    expect((await desk.fails(`up --keep-connections ${flags}`, 'USAGE', 2)).message).toContain('needs');
+});

@@ -20,10 +20,12 @@ type Phase = {
 };
 
 /** Connects a client to n1. The result lets time pass, and says whether the client is still connected. Its `arrive` brings another client. */
-async function connected() {
-  let phase: Phase = { n1: 'serves', n2: 'refuses' };
+async function connected(proxy?: 'n1') {
+  let phase: Phase = { n1: 'serves', n2: proxy ? 'serves' : 'refuses' };
+  const drained: string[] = [];
   const start = (id: 'n1' | 'n2') => {
     const answer = greeting(([name]) => {
+      if (name === 'DRAIN') return drained.push(id);
       if (name === 'RAFT') return raftStatus({ id });
       if (phase[id] === 'drains') return DRAINING;
       return phase[id] === 'refuses' ? new ErrorReply('CLUSTERDOWN no majority') : 0;
@@ -53,7 +55,9 @@ async function connected() {
       electionTimeoutMs: 300,
       requestTimeoutMs: 3000,
     } as const),
-    nodes: nodes.map(({ address }) => address),
+    // Without a proxy, the first node that serves would get the clients.
+    nodes: (proxy ? nodes.toReversed() : nodes).map(({ address }) => address),
+    proxy,
     beginGeneration: (id: string) => generations.push([id, !client.destroyed]),
     isRestarting: () => phase.isRestarting === true,
     progressedAtMs: (id: string) => (phase.evidence?.[id] === 'work' ? Date.now() : 0),
@@ -79,7 +83,7 @@ async function connected() {
     void router.assign(new Socket(), new Set()).then((route) => given.push(route?.check.address.id ?? null));
     return given;
   };
-  return Object.assign(staysFor, { arrive, client, generations });
+  return Object.assign(staysFor, { arrive, client, drained, generations });
 }
 
 async function pass(durationMs: number): Promise<void> {
@@ -150,4 +154,33 @@ it('fences a client that has left by itself only when another one gets another n
   const given = staysFor.arrive({ n1: 'is silent' });
   await staysFor(500, { n1: 'is silent' });
   expect([given, staysFor.generations]).toEqual([['n2'], [['n1', false]]]);
+});
+
+it('keeps the clients of a proxy for as long as their requests may wait for a leader', async () => {
+  const staysFor = await connected('n1');
+  expect(await staysFor(2800, { n1: 'refuses' })).toBe(true);
+  expect(await staysFor(600, { n1: 'refuses' })).toBe(false);
+});
+
+it('lets another node stand in for a proxy that hangs, and drains that node once the proxy is back', async () => {
+  const staysFor = await connected('n1');
+  const given = staysFor.arrive({ n1: 'is silent' });
+  expect(await staysFor(1500, { n1: 'is silent' })).toBe(false);
+  expect([given, staysFor.drained]).toEqual([['n2'], []]);
+  await staysFor(3000, { n1: 'serves' });
+  expect(new Set(staysFor.drained)).toEqual(new Set(['n2']));
+  const next = staysFor.arrive({ n1: 'serves' });
+  await staysFor(200, { n1: 'serves' });
+  expect(next).toEqual(['n1']);
+});
+
+it.each([
+  [true, 'n1'],
+  [false, 'n2'],
+])('a new client waits for a proxy that drains: %s, if a command restarts it', async (isRestarting, node) => {
+  const staysFor = await connected('n1');
+  const given = staysFor.arrive({ n1: 'drains', isRestarting });
+  await staysFor(2500, { n1: 'drains', isRestarting });
+  await staysFor(300, { n1: 'serves' });
+  expect(given).toEqual([node]);
 });

@@ -168,3 +168,41 @@ it('every example is valid', async () => {
     }
   }
 });
+
+describe('with n4 as the proxy', () => {
+  const cluster = scene(4);
+  const planned = (text: string): Promise<FaultPlan> =>
+    planFault(text.split(' '), {
+      ...cluster,
+      proxy: 'n4',
+      resolve: async (selector) => (selector === 'all' ? cluster.members : cluster.resolve(selector)),
+    });
+
+  it.each([
+    'partition n1,n2',
+    'partition leader --one-way',
+    'preset split-brain',
+    'preset flaky',
+    'drop --probability 1',
+    'slow-disk all 1s',
+  ])('%s leaves it and its links alone', async (text) => {
+    const { parts } = await planned(text);
+    expect([...parts.keys()]).toEqual(['n1', 'n2', 'n3']);
+    expect(
+      [...parts.values()].flat().filter((part) => part.of === 'links' && concerns(part.peers, 'n4')),
+    ).toEqual([]);
+  });
+
+  it('a node that is isolated does not reach it, and its name cuts it off', async () => {
+    expect(reachable(await planned('isolate leader'), 4).n4).toBe('n2 n3 new');
+    expect(reachable(await planned('partition n1,n4'), 4).n4).toBe('n1');
+  });
+
+  it.each(['client leader reset', 'client n2 cut', 'command GET lose-reply', 'loading 2s'])(
+    '%s reaches it',
+    async (text) => {
+      const [first, ...others] = (await planned(text)).parts;
+      expect(others.at(-1)).toEqual(['n4', first?.[1]]);
+    },
+  );
+});

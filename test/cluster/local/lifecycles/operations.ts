@@ -60,6 +60,16 @@ export const OPERATIONS = {
     ...onRunning((nodes, patience) => nodes.rebuild('n3', patience, ignore)),
     prepare: ({ clusters }) => control(clusters).act('kill', 'n3', PATIENCE),
   },
+  'up --keep-connections': {
+    prepare: ignore,
+    run: (clusters, patience) => up(clusters, patience, { 'keep-connections': true }),
+    nodes: [...FOUNDERS, 'new'],
+  },
+  'up --no-keep-connections': {
+    prepare: ({ clusters }) => up(clusters, PATIENCE, { 'keep-connections': true }),
+    run: (clusters, patience) => up(clusters, patience, { 'keep-connections': false }),
+    nodes: FOUNDERS,
+  },
   upgrade: { ...onRunning((nodes, patience) => nodes.upgrade(patience, ignore)), isUpgrade: true },
 } satisfies Record<string, TriedOperation>;
 

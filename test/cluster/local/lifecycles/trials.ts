@@ -38,10 +38,10 @@ const SETUPS = { raft: {}, paxos: { engine: 'paxos' }, shards: { shards: 2 } } s
 >;
 type Setup = keyof typeof SETUPS;
 
-/** Under Paxos, a node cannot be rebuilt. */
+/** Under Paxos, a node cannot be rebuilt, and there is no proxy. */
 export function operationsOn(setup: Setup): OperationName[] {
   return (Object.keys(OPERATIONS) as OperationName[]).filter(
-    (name) => setup !== 'paxos' || name !== 'node rebuild',
+    (name) => setup !== 'paxos' || !/rebuild|keep-connections/.test(name),
   );
 }
 
@@ -177,9 +177,10 @@ class Trial {
     const roles = members.flatMap(({ id, role }) => (role === 'removed' ? [] : `${id} ${role}`));
     assert.deepEqual(
       roles.sort(),
-      votingMembersOf(record)
-        .map((id) => `${id} voter`)
-        .sort(),
+      [
+        ...votingMembersOf(record).map((id) => `${id} voter`),
+        ...(record.proxy ? [`${record.proxy} learner`] : []),
+      ].sort(),
     );
   }
 

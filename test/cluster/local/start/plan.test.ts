@@ -77,6 +77,11 @@ const CHANGES: Record<string, Change> = {
       return [name, { settings: { [name]: value }, says, changes: { [field]: value } }];
     }),
   ),
+  'keep-connections': {
+    settings: { 'keep-connections': true },
+    says: 'Change keep-connections.',
+    changes: { keepsConnections: true },
+  },
 };
 
 test('every setting of up is tried here', () => {

@@ -5,7 +5,16 @@ import type { Observation } from '../../../../src/ui/dashboard/model/observation
 import { observe } from '../../../../src/ui/dashboard/model/observe.js';
 import { sentenceOf } from '../../../../src/ui/dashboard/model/timeline/timeline.js';
 import { statusLine, toJson } from '../../../../src/ui/dashboard/plain/status-line.js';
-import { event, HEALTHY, membership, NOON_MS, paxosReport, reported, stateAfter } from '../cluster.js';
+import {
+  event,
+  HEALTHY,
+  membership,
+  NOON_MS,
+  paxosReport,
+  report,
+  reported,
+  stateAfter,
+} from '../cluster.js';
 
 const text = 'There is no cluster "default" any more: it was deleted.';
 const ABSENT: Observation = { type: 'absent', timeMs: NOON_MS + 100, text };
@@ -93,4 +102,15 @@ it('does not report the nodes of an attached cluster as new once they are known'
   const state = stateAfter(elected, { type: 'membership', timeMs: NOON_MS + 1, membership: found });
   expect(state.nodes.map(({ id }) => id)).toEqual(['m1']);
   expect(state.timeline.entries.map(sentenceOf).join()).not.toContain('joining');
+});
+
+it('calls the proxy by that name, from the moment that it joins', () => {
+  const before = membership();
+  const joined = { ...before, proxy: 'p1', nodes: [...before.nodes, { id: 'p1', port: 7405 }] };
+  const state = stateAfter(
+    ...HEALTHY,
+    { type: 'membership', timeMs: NOON_MS + 200, membership: joined },
+    reported('p1', report({ role: 'learner' }), 'running', NOON_MS + 300),
+  );
+  expect(statusLine(state)).toContain('p1 proxy');
 });

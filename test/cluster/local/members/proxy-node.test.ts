@@ -1,0 +1,96 @@
+/** The node that keeps the connections of the endpoint comes and goes with its setting, and only its name strikes it. */
+
+import { expect, test } from 'vitest';
+import { dies } from '../memory/behaviours.js';
+import { deskAfter } from '../memory/desk.js';
+import { INSTALLED_RELEASE } from '../memory/node.js';
+
+const KEEPING = 'up --keep-connections';
+
+test('status shows the proxy, which counts neither as one of the nodes nor for a majority', async () => {
+  const desk = await deskAfter(KEEPING, 'up --nodes 3');
+  expect(await desk.output('status')).toMatch(/mode kept connections\n.*\np1 +running +proxy /s);
+  expect((await desk.json('status')).nodes.at(-1)).toMatchObject({ role: 'learner', proxy: true });
+  expect((await desk.json<Record<string, string>>('env')).CONCLAVE_NODES?.split(',')).toHaveLength(3);
+  expect(await desk.outcomes('node add')).toBe('n4 added');
+  await desk.output('node kill n3,n4');
+  expect((await desk.json('status')).quorum).toBe(false);
+});
+
+test('with shards, the proxy has no replicas', async () => {
+  const desk = await deskAfter(`${KEEPING} --nodes 2 --shards 2`);
+  expect((await desk.json('status')).shards.flatMap(({ replicas }) => replicas)).not.toContain('p1');
+  expect(await desk.output('status')).toMatch(/\np1 +running +proxy /);
+});
+
+test('words for nodes leave the proxy alone, unless they bring it back', async () => {
+  const desk = await deskAfter(`${KEEPING} --nodes 2`);
+  expect(await desk.outcomes('node restart all --rolling')).toBe('n2 restarted, n1 restarted');
+  expect(await desk.outcomes('node demote followers')).toMatch(/^n\d demoted$/);
+  expect(await desk.outcomes('node promote all')).not.toContain('p1');
+  expect(await desk.outcomes('node pause all')).toBe('n1 paused, n2 paused');
+  await desk.fails('node pause random', 'NO_NODE_MATCHES');
+  expect(await desk.outcomes('node kill all')).toBe('n1 killed, n2 killed');
+  expect(await desk.outcomes('node kill p1')).toBe('p1 killed');
+  expect(await desk.outcomes('node start all')).toBe('n1 started, n2 started, p1 started');
+});
+
+test('the proxy cannot be promoted, removed or replaced behind the back of its setting', async () => {
+  const desk = await deskAfter(`${KEEPING} --nodes 1`);
+  for (const action of ['promote', 'remove', 'replace'])
+    expect((await desk.fails(`node ${action} p1`, 'CHANGE_REFUSED')).hint).toContain('--no-keep-connections');
+});
+
+test.for(['up', 'doctor --fix'])('%s repairs the proxy', async (repair) => {
+  const desk = await deskAfter(`${KEEPING} --nodes 1`);
+  for (const action of ['kill', 'stop', 'pause']) {
+    await desk.output(`node ${action} p1`);
+    expect((await desk.findings()).map(({ kind }) => kind)).toEqual(['failed proxy']);
+    await desk.output(repair);
+    expect(await desk.column('reachable')).toEqual([true, true]);
+  }
+  await desk.output('node kill p1');
+  desk.lose('p1');
+  await desk.output(repair);
+  expect([desk.running(), desk.record().proxy, await desk.findings()]).toEqual([['n1', 'p2'], 'p2', []]);
+});
+
+test('a new cluster whose proxy cannot start is taken back', async () => {
+  const desk = await deskAfter();
+  desk.behave({ p1: dies });
+  await desk.fails(`${KEEPING} --nodes 1`, 'NODE_DID_NOT_START');
+  expect([desk.pids(), desk.clusters.names()]).toEqual([[], []]);
+});
+
+test('a lost record is restored with its proxy', async () => {
+  const desk = await deskAfter(`${KEEPING} --nodes 1`);
+  desk.files.remove(desk.home.recordFile('default'));
+  await desk.output('doctor --fix');
+  expect(desk.record()).toMatchObject({ version: 6, keepsConnections: true, proxy: 'p1', learners: ['p1'] });
+});
+
+test('a recovered cluster gets a new proxy', async () => {
+  const desk = await deskAfter(KEEPING, 'node kill all');
+  desk.lose('n2', 'n3');
+  await desk.output('recover --from n1 --yes');
+  expect(desk.running()).toEqual(['n1', desk.record().proxy]);
+});
+
+test('upgrade restarts the proxy too', async () => {
+  const desk = await deskAfter(`${KEEPING} --nodes 1`);
+  for (const id of ['n1', 'p1']) desk.node(id).release = { ...INSTALLED_RELEASE, version: '0.11.9' };
+  await desk.output('upgrade --yes');
+  expect(desk.node('p1').release).toBe(INSTALLED_RELEASE);
+});
+
+test('nodes of an earlier release have to be upgraded first', async () => {
+  const desk = await deskAfter('up --nodes 1');
+  desk.node('n1').release = { ...INSTALLED_RELEASE, version: '0.11.0' };
+  expect((await desk.fails(KEEPING, 'CLUSTER_DIFFERS', 2)).hint).toContain('conclave upgrade');
+  expect(desk.record().version).toBe(2);
+});
+
+test('the advice to stop an ephemeral cluster names the proxy', async () => {
+  const desk = await deskAfter(`${KEEPING} --nodes 1 --ephemeral`);
+  expect((await desk.fails('up --lease-reads', 'CLUSTER_DIFFERS', 2)).hint).toContain('node stop n1,p1');
+});
