@@ -23,6 +23,7 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
     '<%= config.bin %> up --standalone',
     '<%= config.bin %> up',
     '<%= config.bin %> up --standalone --port 6379',
+    '<%= config.bin %> up --standalone --keep-connections',
     '<%= config.bin %> up --standalone --data fixtures/keys.redis',
     '<%= config.bin %> up --standalone --bind 0.0.0.0 --password-file secret.txt',
     '<%= config.bin %> up --nodes 5 --cluster big',
