@@ -105,7 +105,7 @@ export interface Backend extends NamedCluster {
   readonly control: Control | null;
 }
 
-/** The nodes that faults strike, and that applications may use directly: all but the proxy. */
+/** The nodes that faults strike, that are on the ring, and that applications may use directly: all but the proxy. */
 export function countedNodesOf({ nodes, proxy }: Pick<Backend, 'nodes' | 'proxy'>): readonly NodeAddress[] {
   return nodes.filter(({ id }) => id !== proxy);
 }

@@ -4,6 +4,7 @@ import { custom, option } from '@oclif/core/flags';
 import type { Input, ParserOutput } from '@oclif/core/interfaces';
 import { UserError } from '../../../base/errors/user-error.js';
 import type { Backend } from '../../../cluster/api/backend.js';
+import { countedNodesOf } from '../../../cluster/api/backend.js';
 import type { ClusterStatus } from '../../../cluster/api/status.js';
 import { HASH_NAMES, type HashName, Ring, type RingOptions } from '../../../protocols/ring/index.js';
 import { BaseCommand, type GlobalFlags, type Parsed } from '../base-command.js';
@@ -76,7 +77,7 @@ export abstract class RingCommand extends BaseCommand {
 
   /** Uses `--nodes`, or the nodes of the cluster, which does not have to run. Throws a `UserError`. */
   protected ring(flags: RingFlags): Ring {
-    const nodes = flags.nodes ?? this.cluster(flags).nodes.map(({ id }) => id);
+    const nodes = flags.nodes ?? countedNodesOf(this.cluster(flags)).map(({ id }) => id);
     if (flags.nodes === undefined && this.cluster(flags).sharding === null) this.remarkNoShards(flags);
     return withRingErrors(() => Ring.of(nodes, ringOptions(flags)));
   }

@@ -42,6 +42,7 @@ export class LiveSource implements DashboardSource {
       engine,
       shards: sharding?.shards,
       mode,
+      proxy: backend.proxy,
       nodes: nodes.map(({ id, clientPort }) => ({ id, port: clientPort })),
     };
   }

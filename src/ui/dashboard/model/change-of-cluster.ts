@@ -2,7 +2,13 @@
 
 import { listed } from '../../../base/text/count.js';
 import { describeEndpoint, type EndpointStatus } from '../../../cluster/api/status.js';
-import { type ClusterState, emptyState, type NodeState, unknownNode } from './cluster-state.js';
+import {
+  type ClusterState,
+  emptyState,
+  type NodeState,
+  ringMembersOf,
+  unknownNode,
+} from './cluster-state.js';
 import { memberChangeBetween } from './member-change.js';
 import type { Membership } from './observation.js';
 import { noted } from './timeline/notes.js';
@@ -51,7 +57,7 @@ export function membershipChanged(state: ClusterState, timeMs: number, membershi
         changeText(state, membership) ?? `cluster "${cluster}" has ${size}`,
       );
   const isChange = !isAnother && changeText(state, membership) !== null;
-  const formerNodes = isChange ? state.nodes.map(({ id }) => id) : kept.formerNodes;
+  const formerNodes = isChange ? ringMembersOf(state).all : kept.formerNodes;
   return { ...kept, formerNodes, revision: state.revision, timeline: addAccount(state.timeline, account) };
 }
 

@@ -339,9 +339,10 @@ export function paxosFigures(state: ClusterState): PaxosFigures | null {
   return sumOfFigures(state.nodes.flatMap((node) => figuresOfNode(node) ?? []));
 }
 
-/** The nodes that run and answer are on the ring. */
+/** The nodes that run and answer are on the ring, except the proxy. */
 export function ringMembersOf({ nodes }: ClusterState): RingMembers {
-  return { all: nodes.map(({ id }) => id), running: nodes.filter(isPresent).map(({ id }) => id) };
+  const counted = nodes.filter(({ standing }) => standing !== 'proxy');
+  return { all: counted.map(({ id }) => id), running: counted.filter(isPresent).map(({ id }) => id) };
 }
 
 /** The role as text names it; undefined without a report, and under Paxos. */

@@ -1,6 +1,10 @@
 /** A cluster that is deleted, replaced by a new one, or moved to other ports while the dashboard is open. */
 import { expect, it } from 'vitest';
-import { highestCommit, paxosFigures } from '../../../../src/ui/dashboard/model/cluster-state.js';
+import {
+  highestCommit,
+  paxosFigures,
+  ringMembersOf,
+} from '../../../../src/ui/dashboard/model/cluster-state.js';
 import type { Observation } from '../../../../src/ui/dashboard/model/observation.js';
 import { observe } from '../../../../src/ui/dashboard/model/observe.js';
 import { sentenceOf } from '../../../../src/ui/dashboard/model/timeline/timeline.js';
@@ -104,7 +108,7 @@ it('does not report the nodes of an attached cluster as new once they are known'
   expect(state.timeline.entries.map(sentenceOf).join()).not.toContain('joining');
 });
 
-it('calls the proxy by that name, from the moment that it joins', () => {
+it('calls the proxy by that name, and keeps it off the ring', () => {
   const before = membership();
   const joined = { ...before, proxy: 'p1', nodes: [...before.nodes, { id: 'p1', port: 7405 }] };
   const state = stateAfter(
@@ -113,4 +117,5 @@ it('calls the proxy by that name, from the moment that it joins', () => {
     reported('p1', report({ role: 'learner' }), 'running', NOON_MS + 300),
   );
   expect(statusLine(state)).toContain('p1 proxy');
+  expect(ringMembersOf(state).all).toEqual(['n1', 'n2', 'n3']);
 });
