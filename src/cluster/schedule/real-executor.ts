@@ -2,7 +2,7 @@
 
 import { UserError, usageError } from '../../base/errors/user-error.js';
 import type { ActionName, FaultPlan } from '../../contracts/faults/fault-kind.js';
-import { planStep } from '../../contracts/faults/plan-fault.js';
+import { planStep, type StepPlan } from '../../contracts/faults/plan-fault.js';
 import { hasOwnLog } from '../../contracts/report/engines.js';
 import { type Backend, controlOf, resolveOne } from '../api/backend.js';
 import { parseCondition } from '../api/condition.js';
@@ -28,6 +28,7 @@ interface Request extends Omit<BegunAction, 'end'> {
   readonly patience: Patience;
   /** Without the signal, for work that an interruption must not leave half done. */
   readonly toTheEnd: Patience;
+  readonly isRolling: boolean;
 }
 
 /** Returns what differs from the request. */
@@ -52,7 +53,11 @@ const EXECUTORS: Readonly<Record<ActionName, Executor | null>> = {
   pause: onProcesses('pause', 'resume'),
   start: onProcesses('start'),
   resume: onProcesses('resume'),
-  restart: onProcesses('restart'),
+  async restart({ control, isRolling, nodes, patience }) {
+    if (isRolling) await control.restartRolling(nodes.join(), patience, {});
+    else await control.act('restart', nodes.join(), patience);
+    return {};
+  },
   async heal({ control }) {
     const healed = await control.faults.heal({ ids: null, nodes: null });
     return { nodes: [...new Set(healed.flatMap(({ nodes }) => nodes))] };
@@ -100,19 +105,29 @@ export function realExecutorOf(action: ActionName): Executor {
   );
 }
 
-/** Resolves once the fault has taken effect. */
+/** Resolves once the fault has taken effect. It waits for `planned` before it strikes. */
 export async function beginAction(
   backend: Backend,
   words: readonly string[],
   patience: Patience,
+  planned?: (step: StepPlan) => Promise<void>,
 ): Promise<BegunAction> {
   const control = controlOf(backend);
   const toTheEnd = { timeoutMs: patience.timeoutMs };
   // A step that waited for an election would delay all later ones.
   const step = await planStep(words, faultCluster(backend, patience.timeoutMs, true));
+  await planned?.(step);
   if ('parts' in step) return beginRules(backend, step, step.kind.process === 'ends', toTheEnd);
-  const { action, forMs, nodes } = step;
-  const begun = await realExecutorOf(action)({ backend, control, forMs, nodes, patience, toTheEnd });
+  const { action, forMs, isRolling = false, nodes } = step;
+  const begun = await realExecutorOf(action)({
+    backend,
+    control,
+    forMs,
+    isRolling,
+    nodes,
+    patience,
+    toTheEnd,
+  });
   return { nodes, forMs, end: async () => {}, ...begun };
 }
 

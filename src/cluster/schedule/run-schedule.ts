@@ -6,6 +6,7 @@ import { longSleep } from '../../base/system/long-sleep.js';
 import { seconds } from '../../base/text/figures.js';
 import { findKind } from '../../contracts/faults/catalogue.js';
 import { faultLineOf, faultWithNodes, formatEviction } from '../../contracts/faults/fault-words.js';
+import type { StepPlan } from '../../contracts/faults/plan-fault.js';
 import type { Backend } from '../api/backend.js';
 import type { ClusterFault } from '../api/faults/fault-control.js';
 import { type BegunAction, beginAction } from './real-executor.js';
@@ -24,6 +25,8 @@ export interface ScheduleRun {
   readonly leavesFaults?: boolean;
   /** Called just before a step begins, which is late if earlier ones took long. */
   readonly reached?: (step: ScheduledStep) => void;
+  /** Called once the nodes of a step are known. The step waits for it. */
+  readonly planned?: (step: StepPlan) => Promise<void>;
   /** Called when a step has taken effect, with the nodes that it struck. */
   readonly began?: (text: string, nodes: readonly string[], fault?: ClusterFault) => void;
   /**
@@ -91,15 +94,13 @@ function affectsProcesses({ words: [name = ''] }: ScheduledStep): boolean {
 
 /** Null if the step was not possible. */
 async function begin(
-  { backend, began, leavesFaults, signal, skipped }: ScheduleRun,
+  { backend, began, leavesFaults, planned, signal, skipped }: ScheduleRun,
   { words }: ScheduledStep,
 ): Promise<BegunAction | null> {
   const text = textOf(words);
   try {
-    const begun = await beginAction(backend, words, {
-      timeoutMs: ACTION_MS_MAX,
-      signal: leavesFaults ? undefined : signal,
-    });
+    const patience = { timeoutMs: ACTION_MS_MAX, signal: leavesFaults ? undefined : signal };
+    const begun = await beginAction(backend, words, patience, planned);
     began?.(text, begun.nodes, begun.fault);
     return begun;
   } catch (error) {

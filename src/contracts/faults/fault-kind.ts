@@ -34,6 +34,8 @@ export interface Action {
   readonly action: ActionName;
   readonly nodes: readonly string[];
   readonly delayMs?: number;
+  /** A restart takes one node at a time. */
+  readonly isRolling?: boolean;
 }
 
 /** A fault whose nodes are known. */

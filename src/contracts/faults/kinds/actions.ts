@@ -44,7 +44,11 @@ export const ACTION_KINDS: readonly FaultKind<Action>[] = [
   onNodes('pause', 'Pause processes, as a sleeping machine would.', { process: 'freezes', draw }),
   onNodes('start', 'Start processes.', { isInstant: true, isRepair: true }),
   onNodes('resume', 'Resume paused processes.', { isInstant: true, isRepair: true }),
-  onNodes('restart', 'Stop and start processes.', { isInstant: true, process: 'ends' }),
+  onNodes('restart', 'Stop and start processes.', {
+    options: { rolling: { description: 'Restart one node at a time.', value: null } },
+    isInstant: true,
+    process: 'ends',
+  }),
   onNodes('heal', 'End all faults of links, disks, clocks and clients.', {
     examples: ['heal'],
     arguments: [],
@@ -88,10 +92,11 @@ function onNodes(
     summary,
     examples: [`${name} leader`],
     arguments: [NODES],
-    plan: async ({ arguments: [nodes, time = '0'] }, cluster) => ({
+    plan: async ({ arguments: [nodes, time = '0'], options }, cluster) => ({
       action: name,
       nodes: nodes === undefined ? [] : await cluster.resolve(nodes),
       delayMs: parseDelay(time),
+      ...(options.has('rolling') && { isRolling: true }),
     }),
     ...more,
   };

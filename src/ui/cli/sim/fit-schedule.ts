@@ -63,12 +63,13 @@ async function ownNames(text: string): Promise<readonly string[]> {
   return own;
 }
 
-/** Simulated clients do not speak the protocol of Redis. */
+/** Simulated clients do not speak the protocol of Redis, and no manager waits for simulated nodes to catch up. */
 function requireSimulated(plan: StepPlan): void {
-  if (!isForApplicationsOnly(plan)) return;
+  const isRolling = 'action' in plan && plan.isRolling === true;
+  if (!isRolling && !isForApplicationsOnly(plan)) return;
   throw usageError(
     'UNKNOWN_FAULT',
-    `Only real nodes can have the fault "${plan.kind.name}".`,
+    `Only real nodes can have the fault "${isRolling ? plan.text : plan.kind.name}".`,
     'Use: conclave run --schedule FILE -- COMMAND',
   );
 }

@@ -45,6 +45,10 @@ it('every variant belongs to a kind of the catalogue', () => {
 
 const OF_REAL_NODES = ['command', 'failover', 'loading', 'evict', 'like'];
 
+it('refuses a rolling restart instead of restarting all nodes together', async () => {
+  await expect(fitSchedule('1s restart all --rolling', {})).rejects.toThrow('only real nodes');
+});
+
 it.each(OF_REAL_NODES)('refuses %s, which only the clients of real nodes can meet', async (name) => {
   await expect(fitSchedule(`1s ${findKind(name)?.examples[0]}`, {})).rejects.toThrow('only real nodes');
 });
