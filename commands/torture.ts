@@ -7,7 +7,7 @@ import { planOf, tortureFlags } from '../src/ui/cli/torture/plan-flags.js';
 export default class Torture extends BaseCommand {
   static override summary = 'Put load and faults on a cluster, and check its promises.';
   static override description =
-    `Starts a temporary cluster, sends commands through all nodes while faults strike, ends all faults, and reads every key. Then it checks that the answers are linearizable, that every acknowledged write is there, that all replicas are equal, and that no node was lost.
+    `Starts a temporary cluster, sends commands through all nodes while faults strike, ends all faults, and reads every key. Then it checks that the answers are linearizable, that every acknowledged write is there, that all replicas are equal, and that no node was lost. During a single fault, no node that keeps a majority may fail a request, and a node that is stopped must answer the commands that it has done.
 
 The history, the faults, the logs and a picture of the run are kept in a folder, whose path is shown.
 

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync, writeFileSync } fr
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { RunReport } from '../../src/ui/cli/torture/judge-run.js';
-import { HISTORY_FILE, TIMELINE_FILE } from '../../src/verify/torture/folder/run-folder.js';
+import { FAULTS_FILE, HISTORY_FILE, TIMELINE_FILE } from '../../src/verify/torture/folder/run-folder.js';
 import { eventually } from '../eventually.js';
 import { Conclave } from './conclave.js';
 
@@ -54,6 +54,29 @@ test('a run leaves a complete report, which can be checked again', async () => {
   expect(await conclave.json('torture', 'open', folder)).toEqual({ file: join(folder, TIMELINE_FILE) });
   expect(await conclave.json('check', join(folder, HISTORY_FILE))).toMatchObject({ verdict: 'Ok' });
   expect(await conclave.json('ls')).toEqual({ clusters: [] });
+});
+
+test('faults begin once the clients send, and a rolling restart fails no request', async () => {
+  const schedule = join(conclave.home.folder, 'schedule.txt');
+  writeFileSync(schedule, '0s restart n1,n2 --rolling\n');
+  const { runs } = await torture('--nodes', '3', '--time', '1s', '--rate', '100', '--schedule', schedule);
+  expect(runs).toMatchObject([{ verdict: 'Ok', figures: { faults: 1, faultsWithoutRequests: 0 } }]);
+  const linesOf = (file: string): Record<string, unknown>[] =>
+    readFileSync(join(runs[0]?.folder ?? '', file), 'utf8')
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+  const answered = linesOf(HISTORY_FILE).find(({ type }) => type === 'ok');
+  expect(answered?.time).toBeLessThan(Number(linesOf(FAULTS_FILE)[0]?.fromMs));
+});
+
+test('a run in which no fault was possible is not Ok', async () => {
+  const schedule = join(conclave.home.folder, 'schedule.txt');
+  writeFileSync(schedule, '0s lost-disk n1\n');
+  const { runs } = await torture('--engine', 'paxos', '--nodes', '3', '--time', '1s', '--schedule', schedule);
+  expect(runs).toMatchObject([
+    { verdict: 'Unknown', reason: expect.stringMatching(/^No fault was possible/) },
+  ]);
 });
 
 test('Ctrl-C ends the cluster, and what was recorded is checked', async () => {

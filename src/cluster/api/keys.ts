@@ -19,6 +19,8 @@ export interface KeysOptions {
   readonly database?: number | undefined;
   /** No user has typed the commands, so MONITOR, the statistics and CLIENT LIST leave them out. */
   readonly isProbe?: boolean | undefined;
+  /** Nodes do not learn that the connection is conclave's own, so they drain it as they do that of an application. */
+  readonly isApplication?: boolean | undefined;
   /** Commands that concern the other clients of a node, such as MONITOR, go to the node of the application, unless `nodes` is given. */
   readonly joinsApplication?: boolean | undefined;
   /** For callers that send commands such as SELECT and READONLY. Its database replaces `database`. */

@@ -53,6 +53,8 @@ export interface ConnectOptions extends OpenOptions {
   readonly database?: number | undefined;
   /** The connection carries the commands of a user. Any other is a probe: see `PROBE_NAME`. */
   readonly isVisible?: boolean;
+  /** See `KeysOptions`. */
+  readonly isApplication?: boolean | undefined;
   /** Commands that end the handshake. */
   readonly setup?: readonly (readonly BinaryString[])[] | undefined;
 }
@@ -134,7 +136,8 @@ function greetings(options: ConnectOptions): string[][] {
   const login = options.password === null ? [] : ['AUTH', 'default', options.password];
   // Both names are sent, because nodes of 0.3.0 spare a connection from faults only for the last one.
   const probe = options.isVisible === true ? [] : ['SETNAME', PROBE_NAME];
-  const hello = ['HELLO', '3', ...login, ...probe, 'SETNAME', TOOL_NAME];
+  const tool = options.isApplication === true ? [] : ['SETNAME', TOOL_NAME];
+  const hello = ['HELLO', '3', ...login, ...probe, ...tool];
   return options.stale === true ? [hello, ['READONLY']] : [hello];
 }
 

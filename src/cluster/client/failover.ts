@@ -22,7 +22,7 @@ const OVERLOADED_PAUSE_MS = 50;
 const RETRY_TIME_FACTOR = 1.25;
 
 export interface ClusterClientOptions
-  extends Pick<KeysOptions, 'database' | 'isProbe' | 'joinsApplication' | 'settings'> {
+  extends Pick<KeysOptions, 'database' | 'isApplication' | 'isProbe' | 'joinsApplication' | 'settings'> {
   readonly host: ClientHost;
   /** The members at this moment, in the order in which they are tried. Called whenever another node is needed. */
   readonly members: () => readonly NodeAddress[];
@@ -57,6 +57,7 @@ export function handshakeOf(options: ClusterClientOptions): Omit<ConnectOptions,
     sharding,
     database: databaseOf(options),
     isVisible: options.isProbe !== true,
+    isApplication: options.isApplication,
   };
 }
 

@@ -5,6 +5,7 @@ import { Random } from '../../base/random/random.js';
 import { splitList } from '../../base/text/list.js';
 import { FAULT_KINDS, requireKind } from '../../contracts/faults/catalogue.js';
 import type { FaultDraw } from '../../contracts/faults/fault-kind.js';
+import { CALM_MS } from '../../contracts/faults/single-fault.js';
 import { ENGINES, type EngineName } from '../../contracts/report/engines.js';
 import { isOnlySimulated } from './real-executor.js';
 import { REDIS_DRAWS } from './redis-draws.js';
@@ -16,7 +17,7 @@ export interface ScheduleChoices {
   readonly durationMs: number;
   /** Average time from the start of a fault to the next one. */
   readonly intervalMs: number;
-  /** Of `CHAOS_KINDS`. One that is listed twice is drawn twice as often. */
+  /** Of `CHAOS_KINDS` and `PLANNED_STOPS`. One that is listed twice is drawn twice as often. */
   readonly kinds: readonly string[];
   readonly nodes: readonly string[];
   readonly engine: EngineName;
@@ -42,13 +43,19 @@ export function kindsFor(engine: EngineName): readonly string[] {
   return ENGINES[engine].hasOwnData ? DRAWN_KINDS : ['kill', 'pause', 'client'];
 }
 
+/** Only `torture` draws these, so that the seeds of `fault chaos` keep their schedules. A drawn restart is a rolling one. */
+export const PLANNED_STOPS: readonly string[] = ['stop', 'restart'];
+
+export const TORTURE_KINDS: readonly string[] = [...DRAWABLE_KINDS, ...PLANNED_STOPS];
+
 const ALL_KINDS = 'all';
 
 /** Parses `kill,partition` or `all`. Throws a usage error. The order in which the kinds are typed does not matter. */
 export function parseDrawnKinds(text: string): readonly string[] {
   if (text.trim().toLowerCase() === ALL_KINDS) return DRAWN_KINDS;
-  const names = splitList(text.toLowerCase()).map((name) => requireKind(name, DRAWABLE).name);
-  return DRAWABLE_KINDS.filter((kind) => names.includes(kind));
+  const usable = FAULT_KINDS.filter(({ name }) => TORTURE_KINDS.includes(name));
+  const names = splitList(text.toLowerCase()).map((name) => requireKind(name, usable).name);
+  return TORTURE_KINDS.filter((kind) => names.includes(kind));
 }
 
 /** With the failures of Redis, which only the clients of applications meet. */
@@ -67,6 +74,9 @@ export function parseChaosKinds(text: string): readonly string[] {
 const TIME_MS = 100;
 /** All steps are in memory. This is more than a year at the usual interval. */
 const STEPS_MAX = 10_000_000;
+
+/** About how long it takes to begin and to end a fault, which may mean stopping and starting a node. */
+const OVERRUN_MS = 2000;
 
 /** The shortest and longest fault, as shares of the average interval. */
 const SHARE_MIN = 0.2;
@@ -93,10 +103,14 @@ export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[]
   const target = (): string => (hasLeader && random.chance(0.5) ? leader() : random.pick(nodes));
   const steps: ScheduledStep[] = [];
   let atMs = drawTime(random, 0, intervalMs);
+  let calmMs = 0;
   while (kinds.length > 0) {
     const kind = random.pick(kinds);
     const forMs = drawTime(random, SHARE_MIN * intervalMs, SHARE_MAX * intervalMs);
+    // A drain is judged only if no other fault disturbs it.
+    if (PLANNED_STOPS.includes(kind)) atMs = Math.max(atMs, calmMs);
     if (atMs + forMs > durationMs) break;
+    calmMs = Math.max(calmMs, atMs + forMs + OVERRUN_MS + CALM_MS);
     const restMs = isOpenEnded ? null : durationMs - atMs;
     const words =
       REDIS_DRAWS.get(kind)?.({ random, forMs, restMs }) ?? drawStep(kind, { random, nodes, target }, forMs);
@@ -113,7 +127,11 @@ export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[]
 }
 
 function drawStep(kind: string, draw: FaultDraw, forMs: number): readonly string[] {
-  const words = [kind, ...(requireKind(kind, DRAWABLE).draw?.(draw) ?? [])];
+  if (kind === 'restart') return [kind, 'all', '--rolling'];
+  const words = [
+    kind,
+    ...(kind === 'stop' ? [draw.target()] : (requireKind(kind, DRAWABLE).draw?.(draw) ?? [])),
+  ];
   return isReplacement(words) ? words : [...words, '--for', formatSeconds(forMs)];
 }
 

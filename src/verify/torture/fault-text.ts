@@ -1,7 +1,7 @@
 /** Describes the faults of a run. */
 
 import type { FaultPeriod } from '../../cluster/schedule/schedule.js';
-import type { TortureRun } from './run.js';
+import type { RunFault, TortureRun } from './run.js';
 
 /** A fault often shows only after it has ended. */
 const MATTERS_MS = 3000;
@@ -13,6 +13,11 @@ export function faultsAround(
   untilMs: number,
 ): readonly FaultPeriod[] {
   return faults.filter((fault) => fault.fromMs <= untilMs && fault.untilMs >= fromMs - MATTERS_MS);
+}
+
+/** Such a fault has tested nothing that clients see. */
+export function metNoRequest({ requests }: RunFault): boolean {
+  return requests === 0;
 }
 
 /** For example `kill leader (n2)`. Names the nodes unless the text does, or all are concerned. */

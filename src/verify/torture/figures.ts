@@ -1,5 +1,6 @@
 /** The figures of a run, for its summary. */
 import { shardIds } from '../../contracts/shards/slots.js';
+import { metNoRequest } from './fault-text.js';
 import type { LeaderPeriod, Outcome, TortureRun } from './run.js';
 
 /** With shards: the elections of all groups, and the gaps of the shard that had the worst. */
@@ -26,6 +27,7 @@ export interface RunFigures {
   readonly operations: number;
   readonly outcomes: Readonly<Record<Outcome, number>>;
   readonly faults: number;
+  readonly faultsWithoutRequests: number;
   /** Null for an engine without leaders. */
   readonly leadership: Leadership | null;
   /** Null for a run without locks and watchers. */
@@ -40,6 +42,7 @@ export function figuresOf(run: TortureRun): RunFigures {
     operations: operations.length,
     outcomes,
     faults: faults.length,
+    faultsWithoutRequests: faults.filter(metNoRequest).length,
     leadership: leaders.length === 0 ? null : leadershipOf(run),
     coordination: coordination.length === 0 ? null : coordinationOf(coordination),
   };

@@ -18,7 +18,7 @@ export interface TorturePlan extends Mode {
   /** Keys in use at a time, not counting counters. */
   readonly keys: number;
   readonly workload: WorkloadName;
-  /** Of `DRAWABLE_KINDS`, for faults drawn from the seed; empty: no faults. */
+  /** Of `TORTURE_KINDS`, for faults drawn from the seed; empty: no faults. */
   readonly faults: readonly string[];
   /** The text of a schedule, which replaces the drawn faults; null: none. */
   readonly schedule: string | null;

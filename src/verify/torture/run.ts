@@ -24,6 +24,11 @@ export interface LeaderPeriod {
 
 export type Leader = Pick<LeaderPeriod, 'leader' | 'shard' | 'term'>;
 
+export interface RunFault extends FaultPeriod {
+  /** How many operations it met, and attempts to connect that failed. Earlier releases did not count them. */
+  readonly requests?: number | undefined;
+}
+
 /** Something that a correct cluster never does. */
 export type Finding =
   /** The violation has the clients and times of `TortureRun.operations`, so that they can be found there. */
@@ -52,6 +57,15 @@ export type Finding =
       readonly term: number;
       readonly message: string;
     }
+  /** During a single fault, a node failed a request although it had a majority, or drained without answering a write that it had done. */
+  | {
+      readonly type: 'request failed' | 'reply lost';
+      readonly node: string;
+      readonly fault: string;
+      readonly fromMs: number;
+      readonly untilMs: number;
+      readonly message: string;
+    }
   | { readonly type: 'node lost'; readonly node: string; readonly message: string };
 
 /** The mode is left out unless the run has started its cluster. */
@@ -69,10 +83,10 @@ export interface TortureRun extends Mode {
   readonly operations: readonly RunOperation[];
   /** What the clients of locks and watchers did and saw. */
   readonly coordination: readonly CoordinationRecord[];
-  readonly faults: readonly FaultPeriod[];
+  readonly faults: readonly RunFault[];
   /** In the order of their start. Empty for an engine without leaders. */
   readonly leaders: readonly LeaderPeriod[];
-  /** `Unknown`: a check reached its limits, or the run was interrupted before the final reads. */
+  /** `Unknown`: a check reached its limits, no fault met a request, or the run was interrupted before the final reads. */
   readonly verdict: 'Ok' | 'Illegal' | 'Unknown';
   /** Why the verdict is `Unknown`; otherwise null. */
   readonly reason: string | null;
@@ -85,7 +99,7 @@ export interface RecordedRun extends Omit<TortureRun, 'leaders' | 'verdict' | 'r
   readonly firstLeaders: readonly Leader[];
   /** All events since then, without samples. */
   readonly events: readonly ClusterEvent[];
-  /** What was found by looking at the nodes, by subscribers and by pipelining clients. */
+  /** What was found by looking at the nodes, and by clients whose findings the history cannot show. */
   readonly observed: readonly Finding[];
   /** Why the run has no complete history; null if it has one. */
   readonly incomplete: string | null;

@@ -5,17 +5,20 @@
 
 import { isAbort } from '../../base/system/interruption.js';
 import { longSleep } from '../../base/system/long-sleep.js';
-import { pause } from '../../base/system/poll.js';
+import { pause, pollUntil } from '../../base/system/poll.js';
 import { type Backend, controlOf } from '../../cluster/api/backend.js';
-import { runSchedule } from '../../cluster/schedule/run-schedule.js';
+import type { ClusterStatus } from '../../cluster/api/status.js';
 import type { ScheduledStep } from '../../cluster/schedule/schedule.js';
 import { type ClusterEvent, isSample } from '../../contracts/trace/events.js';
+import { WRITE_IDS_VERSION } from '../../contracts/versions/write-ids.js';
 import { Load } from '../workload/clients/load.js';
 import { pipeliningLoad } from '../workload/clients/pipelining-load.js';
 import { Subscribers } from '../workload/clients/subscribers.js';
 import { judgeMessages } from '../workload/judge-messages.js';
 import type { KeyGroup } from '../workload/key-group.js';
 import { historyOf, OperationLog } from '../workload/operation-log.js';
+import { DrainClients } from './availability/drain-clients.js';
+import { type FailedRequest, judgeDrains, judgeRequests } from './availability/judge-availability.js';
 import { channelOf, clientsOf, keyGroupsOf } from './clients.js';
 import { FaultLog } from './cluster/fault-log.js';
 import { readFinally } from './cluster/final-reads.js';
@@ -23,6 +26,7 @@ import { leadersOf } from './cluster/leader-periods.js';
 import { LostNodes } from './cluster/lost-nodes.js';
 import { MoveKills } from './cluster/move-kills.js';
 import { endFaults, type MissingNode, recover } from './cluster/recover.js';
+import { runFaults } from './cluster/strikes.js';
 import { CoordinationLoad } from './coordination/coordination-load.js';
 import type { CoordinationRecord } from './coordination/records.js';
 import { endLine, invocationLine } from './folder/history-lines.js';
@@ -37,6 +41,7 @@ import type { TorturePlan } from './plan.js';
 import { type Finding, type Leader, modeIn, type RecordedRun } from './run.js';
 
 const OBSERVE_MS = 250;
+const FIRST_REQUEST_MS_MAX = 20_000;
 const RECOVERY_MS_MAX = 60_000;
 const FINAL_READS_MS_MAX = 60_000;
 /** A cluster that has not recovered may not answer at all. */
@@ -79,6 +84,12 @@ class Torture {
   private readonly load: Load;
   private readonly pipelining: Load;
   private wrongOrder: Finding | null = null;
+  private readonly failed: FailedRequest[] = [];
+  private sent = 0;
+  private open = 0;
+  private readonly drains: DrainClients;
+  /** Set if the schedule has faults, but none was possible. */
+  private untested: string | null = null;
   private readonly subscribers: Subscribers;
   private readonly coordination: CoordinationLoad;
   private readonly coordinated: CoordinationRecord[] = [];
@@ -101,19 +112,38 @@ class Torture {
     this.firstMembers = backend.nodes.map(({ id }) => id);
     this.signal = AbortSignal.any([signal, this.ending.signal]);
     this.log = new OperationLog(() => this.nowMs(), {
-      invoked: (operation) => folder.add(HISTORY_FILE, invocationLine(operation)),
-      ended: (operation, result) => folder.add(HISTORY_FILE, endLine(operation, result)),
+      invoked: (operation) => {
+        this.sent += 1;
+        this.open += 1;
+        folder.add(HISTORY_FILE, invocationLine(operation));
+      },
+      ended: (operation, result) => {
+        this.open -= 1;
+        folder.add(HISTORY_FILE, endLine(operation, result));
+      },
     });
     this.faults = new FaultLog(
-      () => this.nowMs(),
+      () => ({
+        fromMs: this.nowMs(),
+        members: backend.nodes.map(({ id }) => id),
+        sent: this.sent,
+        open: this.open,
+      }),
       (period) => folder.add(FAULTS_FILE, period),
     );
     this.moveKills = this.moveKillsIfDrawn();
     this.groups = keyGroupsOf(backend, plan, prefix);
-    this.load = new Load(backend, clientsOf(backend, plan, this.groups), this.log);
+    // An attempt to connect counts as a request, because a fault of all nodes can meet nothing else.
+    const unreachable = (): number => ++this.sent;
+    const clients = clientsOf(backend, plan, this.groups).map((client) => ({ ...client, unreachable }));
+    this.load = new Load(backend, clients, this.log);
     this.pipelining = pipeliningLoad(backend, prefix, (problem) => {
       this.wrongOrder ??= { type: 'wrong order', message: `A pipeline lost its order: ${problem}.` };
     });
+    this.load.failed = (failure, tookMs) =>
+      this.failed.push({ ...failure, fromMs: Math.floor(this.nowMs() - tookMs), untilMs: this.nowMs() });
+    this.pipelining.failed = this.load.failed;
+    this.drains = new DrainClients(backend, prefix, () => this.nowMs(), this.load.failed);
     this.subscribers = new Subscribers(backend, channelOf(prefix));
     this.coordination = new CoordinationLoad({
       backend,
@@ -156,8 +186,8 @@ class Torture {
 
   private async recordAll(): Promise<RecordedRun> {
     const { backend, folder, isShared, plan, signal } = this.request;
-    const firstLeaders = leadersOf(await backend.describe());
-    await this.saveBeginning(firstLeaders);
+    const first = await backend.describe();
+    await this.saveBeginning(leadersOf(first));
     const background = [
       this.guard(this.load.start()),
       this.guard(this.pipelining.start()),
@@ -177,7 +207,7 @@ class Torture {
     // A temporary cluster has no older lines than those about its start.
     const since = isShared ? { sinceMs: this.startedAt } : {};
     await folder.writeLogs(await backend.observer.readLogs(null, since));
-    return this.recorded(firstLeaders);
+    return this.recorded(first);
   }
 
   /** What remains if this process is killed. */
@@ -229,18 +259,23 @@ class Torture {
     const timeoutMs =
       this.observed.length > 0 || this.incomplete !== null ? READS_OF_THE_BROKEN_MS_MAX : FINAL_READS_MS_MAX;
     const reads = this.groups.flatMap((group) => group.reads);
-    const unread = await readFinally(backend, reads, this.log, { timeoutMs, signal });
+    const unread =
+      (await readFinally(backend, reads, this.log, { timeoutMs, signal })) +
+      (await this.drains.readCounters({ timeoutMs, signal }));
     if (unread > 0) this.incomplete ??= `${unread} keys could not be read at the end.`;
     if (this.observed.length === 0 && this.incomplete === null) await this.coordination.catchUp(signal);
   }
 
   /** All faults have ended when it returns, unless an interruption ends the cluster anyway. */
   private async strike(): Promise<void> {
-    const { backend, isShared, plan } = this.request;
-    const { signal } = this;
+    const { backend, isShared, plan, schedule } = this.request;
+    const { drains, faults, lost, moveKills, signal } = this;
     const earlier = await controlOf(backend).faults.list();
+    for (const { text } of earlier) faults.doubt(text, 0);
+    await pollUntil({ timeoutMs: FIRST_REQUEST_MS_MAX, signal }, () => this.log.operations.length > 0);
     try {
-      await Promise.all([this.runFaults(), longSleep(plan.durationMs, signal)]);
+      const striking = runFaults(schedule, { backend, drains, faults, lost, moveKills, signal });
+      [this.untested] = await Promise.all([striking, longSleep(plan.durationMs, signal)]);
     } finally {
       if (isShared || !signal.aborted) this.miss(await endFaults(backend, earlier));
       this.faults.endAll();
@@ -254,23 +289,6 @@ class Torture {
       if (isLost) this.observed.push({ type: 'node lost', node, message });
       else this.incomplete ??= message;
     }
-  }
-
-  private async runFaults(): Promise<void> {
-    const { backend, schedule } = this.request;
-    const notEnded = new Set<string>();
-    await runSchedule({
-      backend,
-      steps: schedule,
-      signal: this.signal,
-      reached: ({ words }) => words[0] === 'members' && this.moveKills?.plan(),
-      began: (text, nodes) => this.faults.begin(text, nodes),
-      skipped: (text) => notEnded.add(text),
-      ended: (period) => {
-        if (notEnded.delete(`end of ${period.text}`)) this.lost.awaitRecovery(period);
-        this.faults.end(period.text, period.nodes);
-      },
-    }).finally(() => this.moveKills?.finish());
   }
 
   /** Until the end of the run. */
@@ -301,7 +319,7 @@ class Torture {
     this.request.folder.add(EVENTS_FILE, event);
   }
 
-  private recorded(firstLeaders: readonly Leader[]): RecordedRun {
+  private recorded(first: ClusterStatus): RecordedRun {
     const { backend, plan } = this.request;
     const endedMs = this.nowMs();
     const faults = this.faults.periods.toSorted((one, other) => one.fromMs - other.fromMs);
@@ -317,13 +335,29 @@ class Torture {
       operations: this.log.operations,
       coordination: this.coordinated,
       faults,
-      firstLeaders,
+      firstLeaders: leadersOf(first),
       events: this.events,
-      observed: [...this.observed, ...this.lost.judge(faults), ...this.wrongMessages()].concat(
-        this.wrongOrder ?? [],
-      ),
-      incomplete: this.incomplete,
+      observed: [
+        ...this.observed,
+        ...this.lost.judge(faults),
+        ...this.wrongMessages(),
+        ...this.unavailability(first),
+      ].concat(this.wrongOrder ?? []),
+      incomplete: this.incomplete ?? this.untested,
     };
+  }
+
+  private unavailability({ nodes }: ClusterStatus): readonly Finding[] {
+    // Earlier releases did not make this promise.
+    if (nodes.some(({ versions }) => versions !== undefined && versions.cluster < WRITE_IDS_VERSION))
+      return [];
+    const { disturbances } = this.faults;
+    const learners = nodes.filter(({ role }) => role === 'learner').length;
+    const replicas = this.request.backend.sharding?.replicas ?? null;
+    return [
+      ...judgeRequests(this.failed, disturbances, { learners, replicas }),
+      ...judgeDrains(this.drains.drained, disturbances),
+    ];
   }
 
   private wrongMessages(): readonly Finding[] {

@@ -1,5 +1,5 @@
 /** Records what clients send and what they get back. */
-import type { Reply } from '../../base/resp/reply.js';
+import type { ErrorReply, Reply } from '../../base/resp/reply.js';
 import type { HistoryCommand, Operation } from '../check/history.js';
 
 /** `refused`: certainly without effect. `unknown`: it may have taken effect, now or later. */
@@ -22,6 +22,8 @@ export interface RunOperation {
 export interface Answer extends Pick<RunOperation, 'outcome' | 'response'> {
   /** If the response is an error, the same for a person. */
   readonly error?: Error;
+  /** Set if the node failed the request, by this reply or by closing the connection, which may leave a write `in doubt`. */
+  readonly failure?: ErrorReply | 'closed' | 'in doubt' | undefined;
 }
 
 export interface Request {

@@ -10,6 +10,7 @@ import {
 } from '../../../src/cluster/schedule/draw-schedule.js';
 import { KINDS_LIKE_REDIS } from '../../../src/cluster/schedule/redis-draws.js';
 import { formatSchedule, readSchedule } from '../../../src/cluster/schedule/schedule.js';
+import { CALM_MS } from '../../../src/contracts/faults/single-fault.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 
@@ -50,6 +51,20 @@ it('torture draws no failure of Redis', () => {
     'kill,pause,lost-disk,members,damaged-tail,partition,isolate,delay,drop,duplicate,reorder,throttle,slow-disk,full-disk,failing-disk,clock,client',
   );
   expect(() => parseDrawnKinds('failover')).toThrow('cannot be used here');
+});
+
+it('a planned stop is drawn only for torture, and begins after the earlier faults', async () => {
+  expect(() => parseChaosKinds('stop')).toThrow('cannot be used here');
+  const text = draw({ seed: 1, durationMs: 100_000, kinds: parseDrawnKinds('restart,pause,stop') });
+  expect(text).toMatch(/restart all --rolling\n/);
+  expect(text).toMatch(/stop leader --for /);
+  const cluster = { members: NODES, resolve: async (selector: string) => selector.split(',') };
+  let endMs = Number.NEGATIVE_INFINITY;
+  for (const { atMs, plan } of await readSchedule(text, cluster, true)) {
+    if (plan.kind.name !== 'pause') expect(atMs).toBeGreaterThan(endMs + CALM_MS);
+    expect('isRolling' in plan).toBe(plan.kind.name === 'restart');
+    endMs = Math.max(endMs, atMs + (plan.forMs ?? 0));
+  }
 });
 
 it('like Redis, it loses no data, and a failover lasts to the end', () => {

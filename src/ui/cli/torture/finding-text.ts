@@ -44,6 +44,8 @@ function formatFinding(finding: Finding, run: TortureRun): string | null {
     case 'write not fenced':
     case 'wrong change':
     case 'two leaders':
+    case 'request failed':
+    case 'reply lost':
     case 'node lost':
       return `${finding.message}\n`;
   }

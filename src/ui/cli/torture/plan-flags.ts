@@ -7,7 +7,13 @@ import { alternatives } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
 import { type ShardingChoice, shardingOf } from '../../../cluster/api/sharding.js';
 import { modeOf } from '../../../cluster/api/status.js';
-import { DRAWABLE_KINDS, DRAWN_KINDS, parseDrawnKinds } from '../../../cluster/schedule/draw-schedule.js';
+import {
+  DRAWABLE_KINDS,
+  DRAWN_KINDS,
+  PLANNED_STOPS,
+  parseDrawnKinds,
+  TORTURE_KINDS,
+} from '../../../cluster/schedule/draw-schedule.js';
 import { ENGINE_NAMES, ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import type { TorturePlan } from '../../../verify/torture/plan.js';
@@ -90,7 +96,7 @@ export const tortureFlags = {
     char: 'f',
     default: async () => DRAWN_KINDS,
     defaultHelp: async () => 'all',
-    description: `Kinds of faults, separated by commas, or ${NO_FAULTS}. Kinds: ${DRAWABLE_KINDS.join(', ')}. With --existing or etcd, lost-disk and members are drawn only if named; so is damaged-tail, except with --shards.`,
+    description: `Kinds of faults, separated by commas, or ${NO_FAULTS}. Kinds: ${TORTURE_KINDS.join(', ')}. A restart is a rolling one. With --existing or etcd, lost-disk and members are drawn only if named; so is damaged-tail, except with --shards.`,
     helpValue: 'LIST',
   }),
   schedule: fileFlag({
@@ -150,7 +156,8 @@ export function planOf(flags: TortureFlags, schedule: string | null): TorturePla
     sharding !== undefined,
   );
   const usual = sharding === undefined ? allKinds(engine) : [...DRAWABLE_KINDS, ...OF_REPLICAS];
-  const faults = flags.faults === DRAWN_KINDS && !flags.existing ? usual : flags.faults;
+  const all = [...(flags.existing ? DRAWN_KINDS : usual), ...PLANNED_STOPS];
+  const faults = flags.faults === DRAWN_KINDS ? all : flags.faults;
   if (time < TIME_MS_MIN) {
     throw usageError('BAD_DURATION', `--time ${time}ms is less than a second.`, 'For example: --time 60s');
   }

@@ -4,6 +4,7 @@ import { formatCount, formatNumber } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
 import { seconds } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
+import { formatFault, metNoRequest } from '../../../verify/torture/fault-text.js';
 import { type CoordinationFigures, figuresOf } from '../../../verify/torture/figures.js';
 import { settingsText, type TortureRun } from '../../../verify/torture/run.js';
 import type { TortureProgress } from '../../../verify/torture/torture-cluster.js';
@@ -16,8 +17,10 @@ export function formatRun(run: TortureRun, paint: Paint): string {
 
 /** For example `Ok  seed 7: 29,874 operations, 17 faults`. Ends with a line break. */
 export function formatRunLine(run: TortureRun, paint: Paint): string {
-  const { faults, operations } = figuresOf(run);
-  return `${paint('green', run.verdict)}  seed ${run.seed}: ${formatCount(operations, 'operation')}, ${formatCount(faults, 'fault')}\n`;
+  const { faults, faultsWithoutRequests, operations } = figuresOf(run);
+  const unmet =
+    faultsWithoutRequests === 0 ? '' : `, of which ${formatNumber(faultsWithoutRequests)} met no request`;
+  return `${paint('green', run.verdict)}  seed ${run.seed}: ${formatCount(operations, 'operation')}, ${formatCount(faults, 'fault')}${unmet}\n`;
 }
 
 function formatVerdict({ reason, verdict }: TortureRun, paint: Paint): string {
@@ -40,6 +43,9 @@ function formatFigures(run: TortureRun): string {
     ...(coordination === null ? [] : coordinationLines(coordination)),
     formatCount(faults, 'fault') +
       (leadership === null ? '' : `, ${formatCount(leadership.elections, 'election')}`),
+    ...run.faults
+      .filter(metNoRequest)
+      .map((fault) => `${formatFault(fault, run)} at ${seconds(fault.fromMs)} met no request`),
     ...(leadership === null || leadership.gapsMs === 0
       ? []
       : [

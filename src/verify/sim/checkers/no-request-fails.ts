@@ -2,7 +2,8 @@
  * Checks that faults make requests slower and nothing else, in two kinds of runs: those with only a slow or paused machine, and those in
  * which one node fails at a time.
  */
-import { ErrorReply, isError, type Reply } from '../../../base/resp/reply.js';
+import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import { isFailure } from '../../../contracts/faults/single-fault.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Answer } from '../../../server/replica/contract/engine.js';
 import { hiddenBySnapshot } from '../../../server/replica/contract/error-replies.js';
@@ -11,8 +12,6 @@ import { hasOnlySlowness } from '../faults/slowness.js';
 import { foundersOf, type Plan, type PlannedFault } from '../plan.js';
 import { ViolationError } from '../violation.js';
 import type { EventQueue } from '../world/event-queue.js';
-
-const FAILURES = ['CLUSTERDOWN', 'TRYAGAIN', 'UNKNOWNOUTCOME'] as const;
 
 export class NoRequestFails {
   private readonly applies: boolean;
@@ -36,8 +35,7 @@ export class NoRequestFails {
     const startedMs = this.queue.nowMs;
     if (!this.applies || startedMs >= this.plan.durationMs) return answer;
     return (reply: Reply) => {
-      if (reply instanceof ErrorReply && FAILURES.some((code) => isError(reply, code)))
-        this.judge(node, reply, startedMs);
+      if (reply instanceof ErrorReply && isFailure(reply)) this.judge(node, reply, startedMs);
       answer(reply);
     };
   }

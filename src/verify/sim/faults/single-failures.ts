@@ -3,6 +3,7 @@
  * timeouts of real nodes, but keep their small snapshots, and their members may change meanwhile.
  */
 import { Random } from '../../../base/random/random.js';
+import { CALM_MS } from '../../../contracts/faults/single-fault.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import { type DrawnFault, numberedNodes, type Plan, type PlannedFault } from '../plan.js';
 import { REMOVED } from './draw-member-changes.js';
@@ -23,8 +24,6 @@ const BRIEF_MS: readonly number[] = [50, 400, 1_000];
 const LONG_MS = 4_000;
 const LEADER_CHANCE = 0.8;
 const LONG_CHANCE = 0.15;
-/** The time that a node gets to catch up before the next one fails. */
-const CALM_MS = 1_500;
 const REPLACING_RUNS = 0.5;
 
 /** A node that is away for no longer than this must give its own clients their replies too. */

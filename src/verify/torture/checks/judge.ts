@@ -9,6 +9,7 @@ import { historyOf } from '../../workload/operation-log.js';
 import { leaderPeriods } from '../cluster/leader-periods.js';
 import { judgeLocks } from '../coordination/judge-locks.js';
 import { judgeWatches } from '../coordination/judge-watches.js';
+import { metNoRequest } from '../fault-text.js';
 import type { Finding, RecordedRun, RunOperation, TortureRun } from '../run.js';
 import { judgeFinalValues } from './final-values.js';
 
@@ -40,7 +41,11 @@ export async function judge(
     ...observed,
   ];
   const judged = { ...run, leaders: leaderPeriods(firstLeaders, events, faults, run), findings };
-  const reason = incomplete ?? (result.verdict === 'Unknown' ? REASONS[result.exceeded] : null);
+  const isUntested = faults.length > 0 && faults.every(metNoRequest);
+  const reason =
+    incomplete ??
+    (result.verdict === 'Unknown' ? REASONS[result.exceeded] : null) ??
+    (isUntested ? 'No fault met a request. Use longer faults, or a higher --rate.' : null);
   if (findings.length > 0) return { ...judged, verdict: 'Illegal', reason: null };
   return { ...judged, verdict: reason === null ? 'Ok' : 'Unknown', reason };
 }

@@ -5,7 +5,7 @@ import type { FaultPeriod } from '../../../cluster/schedule/schedule.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import { type ClusterEvent, concernsShard } from '../../../contracts/trace/events.js';
 import type { Leader, LeaderPeriod } from '../run.js';
-import { addsNodes, stopsNodes } from './stopping-faults.js';
+import { addsNodes, isStopOrRestart, stopsNodes } from './stopping-faults.js';
 
 /** The clock of events, which is in milliseconds since the epoch, and the end of the run since its start. */
 interface RunTime {
@@ -72,7 +72,7 @@ function endsLeadership(event: ClusterEvent): boolean {
 /** A node that was killed or paused reports nothing: it stopped leading when the fault began. */
 function endOf({ fromMs, leader, untilMs }: LeaderPeriod, faults: readonly FaultPeriod[]): number {
   const begins = faults
-    .filter((fault) => stopsNodes(fault) && !addsNodes(fault))
+    .filter((fault) => stopsNodes(fault) && !addsNodes(fault) && !isStopOrRestart(fault))
     .filter((fault) => fault.nodes.includes(leader) && fault.untilMs >= untilMs)
     .map((fault) => fault.fromMs)
     .filter((beganMs) => beganMs > fromMs && beganMs < untilMs);

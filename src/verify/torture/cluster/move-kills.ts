@@ -16,7 +16,7 @@ const DOWN_MS_MAX = 2000;
 
 export interface MoveKillsOptions {
   readonly control: Pick<Control, 'act'>;
-  readonly faults: Pick<FaultLog, 'begin' | 'end'>;
+  readonly faults: Pick<FaultLog, 'begin' | 'end' | 'moment'>;
   readonly seed: number;
   readonly shards: number;
   readonly signal: AbortSignal;
@@ -61,10 +61,11 @@ export class MoveKills {
     const { control, faults, notStarted, signal } = this.options;
     const downMs = this.random.between(0, DOWN_MS_MAX);
     const patience = { timeoutMs: ACTION_MS_MAX, signal };
+    const requested = faults.moment();
     const killed = await control.act('kill', node, { ...patience, ignoresLock: true }).catch(nullIfRefused);
     // The node has left the cluster, or another fault has ended it and will start it again.
     if (killed?.[0]?.outcome !== 'killed') return;
-    faults.begin(TEXT, [node]);
+    faults.begin(TEXT, [node], requested);
     await longSleep(downMs, signal);
     const started = await endOnceFree(() => control.act('start', node, patience)).catch(nullIfRefused);
     if (started === null) notStarted(node);

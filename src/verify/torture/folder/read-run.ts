@@ -31,6 +31,8 @@ const OBSERVED: readonly string[] = [
   'node lost',
   'wrong message',
   'wrong order',
+  'request failed',
+  'reply lost',
 ];
 
 const RUN_AGAIN = 'Run the torture again.';
@@ -56,7 +58,12 @@ const RESULT = fields({
   ),
   findings: v.array(v.looseObject({ type: v.string() })),
 });
-const FAULT = fields({ text: v.string(), nodes: v.array(v.string()), ...period });
+const FAULT = fields({
+  text: v.string(),
+  nodes: v.array(v.string()),
+  ...period,
+  requests: v.optional(v.number()),
+});
 /** Only what all types of event have is checked. */
 const EVENT = v.pipe(
   v.looseObject({ type: v.string(), time: v.number(), node: v.string() }),

@@ -36,6 +36,10 @@ export function incidentTitle(finding: Finding, last: LastOperation | null): str
       return 'The cluster did not recover after the last fault';
     case 'two leaders':
       return `Term ${finding.term}${finding.shard === undefined ? '' : ` of shard ${finding.shard}`} had two leaders`;
+    case 'request failed':
+      return `Node ${finding.node} failed a request although it had a majority`;
+    case 'reply lost':
+      return `Node ${finding.node} stopped without answering a write that took effect`;
     case 'node lost':
       return `Node ${finding.node} was lost`;
   }

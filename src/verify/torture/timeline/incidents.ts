@@ -18,7 +18,7 @@ export interface Incident {
   readonly related: ReadonlySet<RunOperation>;
   /** The change that the contradicting response misses; null if the response is not an outdated one. */
   readonly missed: RunOperation | null;
-  /** Null for a wrong final value. */
+  /** Null unless the history is not linearizable. */
   readonly explanation: Explanation | null;
   /** Finds the recorded operation of a checked one. */
   readonly recorded: (operation: Operation) => RunOperation | undefined;
@@ -34,6 +34,7 @@ const MARGIN_MS = 2;
 export function incidentsOf(run: TortureRun, findings: readonly Finding[]): readonly Incident[] {
   return findings.flatMap((finding) => {
     if (finding.type === 'not linearizable') return [violationIn(run, finding, finding.violation)];
+    if ('fault' in finding) return [failureIn(run, finding)];
     return finding.type === 'wrong final value' ? wrongValueIn(run, finding, finding.key) : [];
   });
 }
@@ -92,6 +93,17 @@ function wrongValueIn(run: TortureRun, finding: Finding, key: string): readonly 
       ...rangeOf([...before.slice(-SHOWN_BEFORE), last], last.endedMs),
     },
   ];
+}
+
+/** The request may be that of a client outside the history, so this marks all that failed at its node then. */
+function failureIn(run: TortureRun, finding: Extract<Finding, { readonly fault: string }>): Incident {
+  const { fromMs, node, untilMs } = finding;
+  const during = run.operations.filter(({ endedMs, invokedMs }) => invokedMs <= untilMs && endedMs >= fromMs);
+  const failed = during.filter((one) => one.node === node && one.outcome !== 'acknowledged');
+  return {
+    ...{ finding, atMs: untilMs, explanation: null, recorded: () => undefined, missed: null },
+    ...{ contradicting: new Set(failed), related: new Set(), ...rangeOf(during, untilMs) },
+  };
 }
 
 /** The time of the operations, with a margin. */

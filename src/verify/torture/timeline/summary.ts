@@ -54,10 +54,11 @@ function explanationOf({ reason, verdict }: TortureRun): string {
 type Figure = readonly [name: string, value: string, detail: string];
 
 function figuresIn(run: TortureRun): readonly Figure[] {
-  const { faults, leadership, operations, outcomes } = figuresOf(run);
+  const { faults, faultsWithoutRequests, leadership, operations, outcomes } = figuresOf(run);
   const [acknowledged, refused, unknown] = OUTCOMES.map((outcome) => formatNumber(outcomes[outcome]));
   const lastEndMs = Math.max(0, ...run.faults.map(({ untilMs }) => untilMs));
   const healed = `the last one ended after ${durationText(Math.round(lastEndMs))}`;
+  const unmet = faultsWithoutRequests === 0 ? '' : `; ${formatNumber(faultsWithoutRequests)} met no request`;
   return [
     [
       'Operations',
@@ -65,7 +66,7 @@ function figuresIn(run: TortureRun): readonly Figure[] {
       `${acknowledged} acknowledged, ${refused} refused, ${unknown} of unknown outcome`,
     ],
     ...latencyFigure(run),
-    ['Faults', formatNumber(faults), faults === 0 ? '' : healed],
+    ['Faults', formatNumber(faults), faults === 0 ? '' : healed + unmet],
     ...(leadership === null ? [] : [leaderFigure(leadership)]),
   ];
 }

@@ -3,7 +3,8 @@ import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pause } from '../../../base/system/poll.js';
 import { isOperatingError } from '../../../cluster/api/client-error.js';
-import type { OperationLog, Request } from '../operation-log.js';
+import type { HistoryCommand } from '../../check/history.js';
+import type { Answer, OperationLog, Request } from '../operation-log.js';
 import { type ClientOptions, RoamingClient, type Target } from './roaming-client.js';
 
 /** Avoids a tight loop after a refusal, or while no node is reachable. */
@@ -25,7 +26,17 @@ export interface ClientPlan extends ClientOptions {
   unreachable?(error: Error): void;
 }
 
+/** A request that a node has just failed. */
+export interface Failure {
+  readonly node: string;
+  readonly command: HistoryCommand;
+  readonly cause: NonNullable<Answer['failure']>;
+}
+
+export type OnFailure = (failure: Failure, tookMs: number) => void;
+
 export class Load {
+  failed: OnFailure | null = null;
   private readonly clients: readonly (readonly [RoamingClient, ClientPlan])[];
   private stopping = new AbortController();
   private runs: Promise<unknown> = Promise.resolve();
@@ -110,9 +121,13 @@ export class Load {
     node: string,
     request: Request,
   ): Promise<boolean> {
-    const operation = this.log?.begin(plan.name, node, request.command);
-    const answer = await client.send(request.command);
+    const { command } = request;
+    const sentMs = performance.now();
+    const operation = this.log?.begin(plan.name, node, command);
+    const answer = await client.send(command);
     if (operation !== undefined) this.log?.end(operation, answer);
+    if (answer.failure !== undefined)
+      this.failed?.({ node, command, cause: answer.failure }, performance.now() - sentMs);
     request.ended?.(answer, node);
     return answer.outcome !== 'refused';
   }

@@ -32,6 +32,8 @@ export class RoamingClient {
   private keys: Keys | null = null;
   /** The error replies as the node sent them, by command. */
   private readonly errors = new WeakMap<CommandWords, ErrorReply>();
+  /** It was closed because an answer was late, which fails the rest of its pipeline too. */
+  private abandoned: Keys | null = null;
   private answerMsMax = 0;
   private position = 0;
   private pinned: string | null = null;
@@ -76,12 +78,12 @@ export class RoamingClient {
     if (keys === null) throw new Error('The client is not connected.');
     if (command.kind === 'single') return this.answer(keys, command.words);
     for (const words of [['MULTI'], ...command.commands]) {
-      const { error, response } = await this.answer(keys, words);
+      const { error, failure, response } = await this.answer(keys, words);
       if (error === undefined) continue;
       // What was queued is discarded with the connection.
       this.leave();
       const reason = error instanceof ClientError ? errorOf(error.code, 'EXEC was not sent') : response;
-      return { outcome: 'refused', response: reason, error };
+      return { outcome: 'refused', response: reason, error, failure };
     }
     return this.answer(keys, ['EXEC']);
   }
@@ -132,7 +134,10 @@ export class RoamingClient {
       if (error.code !== 'OVERLOADED') this.leave();
       const outcome = error.code === 'UNKNOWN_OUTCOME' ? 'unknown' : 'refused';
       const code = error instanceof LateError ? 'TIMEOUT' : error.code;
-      return { outcome, response: errorOf(code, error.message), error };
+      if (error instanceof LateError) this.abandoned = keys;
+      const closed = outcome === 'unknown' ? 'in doubt' : 'closed';
+      const failure = response ?? (this.isClosed || keys === this.abandoned ? undefined : closed);
+      return { outcome, response: errorOf(code, error.message), error, failure };
     }
   }
 }

@@ -39,3 +39,10 @@ it('a plan has the settings of a new project on request, and refuses them where 
     'has an adaptive heartbeat',
   );
 });
+
+it.each([{}, { existing: true }, { shards: 4 }, { engine: 'etcd' as const }])(
+  'planned stops are drawn with %j',
+  (flags) => {
+    expect(planOf({ ...FLAGS, ...flags }, null).faults).toEqual(expect.arrayContaining(['stop', 'restart']));
+  },
+);

@@ -25,20 +25,37 @@ export interface BuggyInstallation {
   remove(): void;
 }
 
-/** `bug`: the name of a planted bug of the simulator; null: none. */
+/** Bugs outside the protocols, which the simulator cannot plant in a real node. Each replaces a piece of a source file. */
+const MUTATIONS: Readonly<Record<string, readonly [file: string, right: string, wrong: string]>> = {
+  'drain-skipped': ['/redis/stop-serving.ts', 'await clients.drain();', ''],
+  'exit-instead-of-drain': ['/redis/stop-serving.ts', 'await clients.drain();', 'process.exit(0);'],
+  'writes-fail-with-leader': [
+    '/writes/write-router.ts',
+    'else if (this.done.hasOvertaken(batch)) batch.answerAll',
+    'else if (batch !== null) batch.answerAll',
+  ],
+};
+
+/** `bug`: the name of a mutation, or of a planted bug of the simulator; null: none. */
 export async function installWithBug(bug: string | null): Promise<BuggyInstallation> {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), `conclave-${bug ?? 'correct'}-`)));
   for (const part of COPIED) cpSync(join(ROOT, part), join(folder, part), { recursive: true });
   symlinkSync(realpathSync(join(ROOT, 'node_modules')), join(folder, 'node_modules'));
+  const mutation = MUTATIONS[bug ?? ''];
   const bundle = await rolldown({
     input: join(ROOT, 'src/server/node/main.ts'),
     platform: 'node',
-    transform: { define: { PLANTED_BUG: JSON.stringify(bug) } },
+    transform: { define: { PLANTED_BUG: JSON.stringify(mutation === undefined ? bug : null) } },
     plugins: [
       {
         name: 'planted-bug',
         resolveId: (name, importer) =>
           name === './open-replica.js' && importer?.endsWith('/node/node.ts') ? REPLACEMENT : null,
+        transform: (code, id) => {
+          if (mutation === undefined || !id.endsWith(mutation[0])) return null;
+          if (!code.includes(mutation[1])) throw new Error(`${id} no longer has: ${mutation[1]}`);
+          return code.replace(mutation[1], mutation[2]);
+        },
       },
     ],
   });

@@ -11,7 +11,7 @@ import { Conclave } from '../../../commands/conclave.js';
 import { installWithBug } from './buggy-installation.js';
 
 interface Attack {
-  /** The name of a planted bug of the simulator. */
+  /** See `installWithBug`. */
   readonly bug: string;
   readonly seconds: number;
   /** In the format of `conclave fault schedule`. */
@@ -77,6 +77,28 @@ const ATTACKS: readonly Attack[] = [
     seconds: 5,
     schedule: ['0s reorder 20ms', '2s kill leader --for 300ms'],
     findings: ['wrong order'],
+  },
+  {
+    // Followers refuse the writes that have waited for the next leader.
+    bug: 'writes-fail-with-leader',
+    seconds: 2,
+    schedule: ['0.5s kill leader --for 1s'],
+    findings: ['request failed'],
+  },
+  {
+    // A node stops taking work while its clients still send.
+    bug: 'drain-skipped',
+    seconds: 5,
+    schedule: ['0.5s stop leader --for 100ms', '4s restart all --rolling'],
+    findings: ['request failed', 'reply lost'],
+  },
+  {
+    // A node exits while writes are on their way.
+    bug: 'exit-instead-of-drain',
+    seconds: 5,
+    schedule: ['0.5s stop leader --for 100ms', '4s restart all --rolling'],
+    load: ['--clients', '30', '--rate', '2000'],
+    findings: ['request failed', 'reply lost'],
   },
 ];
 

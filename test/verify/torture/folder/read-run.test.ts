@@ -4,8 +4,8 @@ import { appendFileSync, readFileSync, truncateSync, writeFileSync } from 'node:
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { ErrorReply } from '../../../../src/base/resp/reply.js';
-import type { FaultPeriod } from '../../../../src/cluster/schedule/schedule.js';
 import type { ClusterEvent } from '../../../../src/contracts/trace/events.js';
+import { formatRun } from '../../../../src/ui/cli/torture/run-text.js';
 import type { HistoryCommand } from '../../../../src/verify/check/history.js';
 import { judge } from '../../../../src/verify/torture/checks/judge.js';
 import { endLine, invocationLine } from '../../../../src/verify/torture/folder/history-lines.js';
@@ -18,6 +18,8 @@ import {
   RunFolder,
   type SavedResult,
 } from '../../../../src/verify/torture/folder/run-folder.js';
+import type { RunFault } from '../../../../src/verify/torture/run.js';
+import { incidentsOf } from '../../../../src/verify/torture/timeline/incidents.js';
 import { OperationLog } from '../../../../src/verify/workload/operation-log.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 
@@ -27,7 +29,8 @@ const RESULT: SavedResult = {
   leaders: [{ leader: 'n1', term: 1, fromMs: 0, untilMs: 5 }],
   findings: [],
 };
-const FAULT: FaultPeriod = { text: 'kill n1', nodes: ['n1'], fromMs: 1, untilMs: 2 };
+const FAULT: RunFault = { text: 'kill n1', nodes: ['n1'], fromMs: 1, untilMs: 2 };
+const LIMITS = { timeMs: 60_000, memoryBytesMax: 2 ** 28 };
 const EVENT: ClusterEvent = { type: 'peerUp', term: 1, peer: 'n2', time: 1001, node: 'n1', sequence: 4 };
 
 const command = (...words: string[]): HistoryCommand => ({ kind: 'single', words });
@@ -82,6 +85,35 @@ it('keeps the findings that only the run itself could make', async () => {
   expect(await readRun(folder.path)).toMatchObject({ healedMs: 5, endedMs: 6, observed: [lost] });
 });
 
+it.each(['request failed', 'reply lost'] as const)(
+  'keeps the finding "%s", and places it in the run',
+  async (type) => {
+    const finding = { type, node: 'n2', fault: 'kill n1', fromMs: 2, untilMs: 4, message: 'n2 has failed.' };
+    const { folder } = await savedRun({ ...RESULT, findings: [finding] });
+    const run = await judge(await readRun(folder.path), LIMITS, () => undefined);
+    expect(run).toMatchObject({ verdict: 'Illegal', findings: [finding] });
+    expect(formatRun(run, (_, text) => text)).toContain(finding.message);
+    const [incident] = incidentsOf(run, run.findings);
+    expect([...(incident?.contradicting ?? [])]).toMatchObject([{ client: 'c2', outcome: 'refused' }]);
+  },
+);
+
+it.each([
+  ['no fault has met a request', [0, 0], 'Unknown', 2],
+  ['one fault has met a request', [0, 3], 'Ok', 1],
+  ['an earlier release has not counted them', [undefined], 'Ok', 0],
+  ['there was no fault', [], 'Ok', 0],
+])('judges a run in which %s', async (_, counts, verdict, reported) => {
+  const { folder } = await savedRun({ ...RESULT, incomplete: null, healedMs: 9, endedMs: 9 });
+  const lines = counts.map((requests) => `${JSON.stringify({ ...FAULT, requests })}\n`);
+  writeFileSync(join(folder.path, FAULTS_FILE), lines.join(''));
+  const run = await judge(await readRun(folder.path), LIMITS, () => undefined);
+  expect(run.verdict).toBe(verdict);
+  expect(formatRun(run, (_, text) => text).match(/^kill n1 at .* met no request$/gm) ?? []).toHaveLength(
+    reported,
+  );
+});
+
 it('reads the records of locks and watchers, and judges them again', async () => {
   const { folder } = await savedRun();
   const hold = {
@@ -97,8 +129,7 @@ it('reads the records of locks and watchers, and judges them again', async () =>
   const end = { type: 'watch end', watch: 'w1.1', atMs: 3, count: 1 };
   for (const record of [hold, { ...hold, fromMs: 3, untilMs: 4 }, end]) folder.add(COORDINATION_FILE, record);
   await folder.flush();
-  const limits = { timeMs: 60_000, memoryBytesMax: 2 ** 28 };
-  const { findings, verdict } = await judge(await readRun(folder.path), limits, () => undefined);
+  const { findings, verdict } = await judge(await readRun(folder.path), LIMITS, () => undefined);
   expect(verdict).toBe('Illegal');
   expect(findings.map(({ type }) => type)).toEqual(['token not growing', 'wrong change']);
 });
