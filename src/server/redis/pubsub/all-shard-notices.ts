@@ -1,7 +1,7 @@
 /**
  * Brings the events of the keys of all shards to the subscribers that have come through the endpoint. Each shard has one stream, from
- * this node's replica if there is one, so an event arrives once, also if the shard changes its leader. The streams are open only
- * while someone listens.
+ * this node's replica if there is one, so an event arrives once, also if the shard changes its leader. If its source fails,
+ * it continues at another replica. The streams are open only while someone listens.
  */
 
 import type { Cancel, Scheduler } from '../../../base/host/scheduler.js';
@@ -62,26 +62,38 @@ export class AllShardNotices {
   private open(): void {
     const { shards, unopened } = this;
     for (const shard of shards.all) unopened.add(shard);
-    this.streams = shards.all.map((shard) =>
-      shard.follow({
-        request: () => NOTICES_REQUEST,
-        opened: () => this.opened(shard),
-        item: (item) => this.take(item),
-      }),
-    );
+    this.streams = shards.all.map((shard) => this.follow(shard));
     this.stopSweeping = every(this.scheduler, SWEEP_MS, () => this.sweep());
   }
 
-  /** Those that already listen have missed what the shard did while its stream had no source. */
-  private opened(shard: Shard): void {
-    this.reader.missed();
-    if (this.unopened.delete(shard) && this.unopened.size === 0)
-      for (const catchUp of this.joining) catchUp();
-  }
-
-  private take(item: Reply): void {
-    if (item === null) this.reader.missed();
-    else if (isNotice(item)) this.reader.notice(item);
+  private follow(shard: Shard): Stream {
+    const { joining, reader, unopened } = this;
+    /** Up to where the present source has reported. */
+    let revision: number | null = null;
+    let request: readonly Reply[] = NOTICES_REQUEST;
+    // A source names a revision as it opens, unless it is of a release that cannot continue.
+    const checkSource = (): void => {
+      if (revision !== null) return;
+      request = NOTICES_REQUEST;
+      reader.missed();
+    };
+    return shard.follow({
+      request: () => {
+        if (revision !== null) request = [...NOTICES_REQUEST, revision];
+        revision = null;
+        return request;
+      },
+      opened: () => {
+        if (request === NOTICES_REQUEST) reader.missed();
+        else this.scheduler.defer(checkSource);
+        if (unopened.delete(shard) && unopened.size === 0) for (const catchUp of joining) catchUp();
+      },
+      item: (item) => {
+        if (item === null) reader.missed();
+        else if (typeof item === 'number') revision = item;
+        else if (isNotice(item)) reader.notice(item);
+      },
+    });
   }
 
   private sweep(): void {

@@ -3,7 +3,7 @@
  * shard, or a message is lost, the stream opens again on another replica.
  *
  * Its messages are numbered and confirmed, so a loss shows. After the stream has opened again, blocked clients and locks read
- * their keys again, and a watcher continues at its next revision.
+ * their keys again, and watchers and keyspace notifications continue at their next revision.
  */
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import type { WatchRequest } from './watch-request.js';
@@ -47,7 +47,10 @@ export interface Sink {
 export const KEYS_REQUEST = ['keys'] as const;
 export type KeyItem = readonly [database: number, key: BinaryString];
 
-/** Each item is a `KeyNotice`, or null if some were missed. A node before 0.3.0 takes it for `KEYS_REQUEST`. */
+/**
+ * Each item is a `KeyNotice`, null if some were missed, or the revision up to which all were reported. That revision may follow in
+ * the request, to continue after it. A node before 0.12.0 neither sends nor takes revisions, and one before 0.3.0 takes this for `KEYS_REQUEST`.
+ */
 export const NOTICES_REQUEST = ['notices'] as const;
 
 /** Each item is a `LockItem`, or null if any lock may have changed. */

@@ -1,6 +1,7 @@
 /** Keyspace notifications for the clients of the endpoint, on nodes with shards. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { shardOfKey } from '../../../../src/contracts/shards/slots.js';
+import type { Sent } from '../../replica/engines/shards/sharded-nodes.js';
 import { type Host, startHost, type TestClient } from '../harness.js';
 import { ServedShards } from './served-shards.js';
 
@@ -59,11 +60,10 @@ test('they get the events of all shards once, wherever the setting was made, and
 
   // A node without a replica reads the events from the leader of the shard.
   const stranger = nodes.stranger(0);
-  const cutOff = subscribers[nodes.ids.indexOf(stranger)]!;
   nodes.kill(leader);
   await nodes.pass(1500);
-  await nodes.keysOf(cutOff);
-  expect(cutOff.ended).toBe(true);
+  await nodes.writeAll(stranger);
+  expect(await nodes.keysOf(subscribers[nodes.ids.indexOf(stranger)]!)).toEqual(KEYS);
   const again = await nodes.client(stranger, THROUGH_ENDPOINT, SUBSCRIBE);
   await nodes.writeAll(stranger);
   expect(await nodes.keysOf(again)).toEqual(KEYS);
@@ -77,4 +77,54 @@ test('on a node with all shards, no event is lost when a shard changes its leade
   await nodes.pass(1500);
   await nodes.writeAll(follower);
   expect(await nodes.keysOf(subscriber)).toEqual(KEYS);
+});
+
+describe('on a node without the shard, whose source falls silent', () => {
+  async function silenced(): Promise<{ nodes: Nodes; subscriber: TestClient; writer: string }> {
+    const nodes = await new Nodes(5, SHARDS).serve();
+    const stranger = nodes.stranger(0);
+    const source = nodes.leader(0);
+    const subscriber = await nodes.client(stranger, THROUGH_ENDPOINT, `CONFIG SET ${SETTING} E$`, SUBSCRIBE);
+    await nodes.writeAll(source);
+    expect(await nodes.keysOf(subscriber)).toEqual(KEYS);
+    nodes.carries = ({ from, message }) => from !== source || !isOfStream(message);
+    return { nodes, subscriber, writer: source };
+  }
+
+  const isOfStream = (message: Sent['message']): boolean =>
+    message.type === 'shard' && message.message.type === 'stream';
+
+  test('another replica reports the events in between, each once', async () => {
+    const { nodes, subscriber, writer } = await silenced();
+    await nodes.writeAll(writer);
+    await nodes.pass(4000);
+    expect(await nodes.keysOf(subscriber)).toEqual(KEYS);
+    expect(subscriber.ended).toBe(false);
+  });
+
+  test('the subscriber is closed if the other replicas no longer have them all', async () => {
+    const { nodes, subscriber, writer } = await silenced();
+    const key = `{${nodes.keyOf(0)}}${'x'.repeat(60_000)}`;
+    await nodes.ask(writer, ...Array<string>(40).fill(`SET ${key} 1`));
+    await nodes.pass(4000);
+    await nodes.keysOf(subscriber);
+    expect(subscriber.ended).toBe(true);
+  });
+
+  test('the subscriber is closed if the next source is of a release that cannot continue', async () => {
+    const { nodes, subscriber } = await silenced();
+    const { carries } = nodes;
+    nodes.carries = (sent) => {
+      const { from, message, to } = sent;
+      if (!carries(sent)) return false;
+      if (message.type !== 'shard' || message.message.type !== 'stream' || message.message.step !== 'items')
+        return true;
+      const items = message.message.items.filter((item) => typeof item !== 'number');
+      nodes.node(to).receive(from, { ...message, message: { ...message.message, items } });
+      return false;
+    };
+    await nodes.pass(4000);
+    await nodes.keysOf(subscriber);
+    expect(subscriber.ended).toBe(true);
+  });
 });

@@ -27,6 +27,7 @@ import type { RaftReplica } from '../raft/raft-replica.js';
 import { CommandRouter, type ShardDependencies } from './command-router.js';
 import type { LogTrimmer } from './log-trimmer.js';
 import { type Placements, versionOf } from './moving/placements.js';
+import type { Sources } from './streams/sources.js';
 import { MessageRelay } from './waits/message-relay.js';
 import { ShardedLocks } from './waits/sharded-locks.js';
 
@@ -34,6 +35,7 @@ export interface ShardedEngineDependencies extends ShardDependencies {
   readonly requestMs: number;
   readonly placements: Placements;
   readonly trimmer: LogTrimmer;
+  readonly sources: Sources;
 }
 
 export class ShardedEngine implements RaftNodeEngine {
@@ -63,7 +65,7 @@ export class ShardedEngine implements RaftNodeEngine {
     this.messages = cluster.engine.messages;
     this.receipts = cluster.engine.receipts;
     this.locks = new ShardedLocks(all, host);
-    this.changes = new OwnChanges(held);
+    this.changes = new OwnChanges(held, dependencies.sources);
     this.relay = new MessageRelay(cluster.engine, host, requestMs);
     this.replicaCounts = leastCounts(all);
   }
@@ -203,11 +205,14 @@ class OwnChanges implements ChangeFeed {
   /** For each listener, what ends its subscription to each replica. They keep no dropped replica in memory. */
   private readonly listeners = new Map<ChangeListener, WeakMap<RaftEngine, () => void>>();
 
-  constructor(private readonly held: ReadonlyMap<ShardId, { readonly engine: RaftEngine }>) {}
+  constructor(
+    private readonly held: ReadonlyMap<ShardId, { readonly engine: RaftEngine }>,
+    private readonly sources: Sources,
+  ) {}
 
   subscribe(listener: ChangeListener): () => void {
     const endings = new WeakMap<RaftEngine, () => void>();
-    for (const { engine } of this.held.values()) endings.set(engine, listen(engine, listener));
+    for (const { engine } of this.held.values()) endings.set(engine, this.listen(engine, listener));
     this.listeners.set(listener, endings);
     return () => {
       this.listeners.delete(listener);
@@ -217,15 +222,21 @@ class OwnChanges implements ChangeFeed {
 
   /** Call it for each new replica. */
   add(engine: RaftEngine): void {
-    for (const [listener, endings] of this.listeners) endings.set(engine, listen(engine, listener));
+    for (const [listener, endings] of this.listeners) endings.set(engine, this.listen(engine, listener));
   }
-}
 
-function listen(engine: RaftEngine, listener: ChangeListener): () => void {
-  return engine.changes.subscribe({
-    changed: (commit) => {
-      if (engine.isApplyingOwnEntry) listener.changed(commit);
-    },
-    missed: () => listener.missed(),
-  });
+  /** Only keyspace notifications listen here. While they are on, any replica may have to take over a stream of them. */
+  private listen(engine: RaftEngine, listener: ChangeListener): () => void {
+    const stopKeeping = this.sources.noticesOf(engine).keep();
+    const unsubscribe = engine.changes.subscribe({
+      changed: (commit) => {
+        if (engine.isApplyingOwnEntry) listener.changed(commit);
+      },
+      missed: () => listener.missed(),
+    });
+    return () => {
+      stopKeeping();
+      unsubscribe();
+    };
+  }
 }

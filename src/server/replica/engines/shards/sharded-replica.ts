@@ -81,6 +81,7 @@ export class ShardedReplica implements NodeReplica {
       all: this.routes,
       placements: this.placements,
       trimmer: this.trimmer,
+      sources,
       electionMs: this.electionMs,
       requestMs: settings.requestTimeoutMs,
     });

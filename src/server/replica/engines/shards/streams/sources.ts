@@ -2,7 +2,6 @@
 
 import { ErrorReply, type Reply } from '../../../../../base/resp/reply.js';
 import type { Change } from '../../../../store/changes/change.js';
-import { noticesOf } from '../../../../store/changes/key-events.js';
 import { DATABASE_COUNT } from '../../../../store/keyspace/keyspace.js';
 import { encodeLock } from '../../../../store/locks/lock.js';
 import { type Host, randomFirstNumber } from '../../../contract/host.js';
@@ -15,12 +14,14 @@ import {
 } from '../../../contract/stream.js';
 import { Watchers } from '../../../shared/watch/watchers.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
+import { NoticeSource } from './notice-source.js';
 
 /** An entry with more changes is reported as one that may have changed any key. */
 const KEYS_MAX = 1000;
 
 export class Sources {
   private readonly watchers = new WeakMap<RaftEngine, Watchers>();
+  private readonly notices = new WeakMap<RaftEngine, NoticeSource>();
   private lastStreamId: number | null = null;
 
   constructor(private readonly host: Pick<Host, 'after' | 'defer' | 'random'>) {}
@@ -29,6 +30,12 @@ export class Sources {
   newStreamId(): number {
     this.lastStreamId = (this.lastStreamId ?? randomFirstNumber(this.host)) + 1;
     return this.lastStreamId;
+  }
+
+  noticesOf(engine: RaftEngine): NoticeSource {
+    const source = this.notices.get(engine) ?? new NoticeSource(engine.store, this.host);
+    this.notices.set(engine, source);
+    return source;
   }
 
   /** The returned function ends the source. */
@@ -44,17 +51,8 @@ export class Sources {
         missed,
       });
     }
-    if (request[0] === NOTICES_REQUEST[0]) {
-      return engine.changes.subscribe({
-        changed: ({ changes }) => {
-          for (const notice of noticesOf(changes)) {
-            if (sink.isFull()) return sink.giveUp();
-            sink.item(notice);
-          }
-        },
-        missed,
-      });
-    }
+    if (request[0] === NOTICES_REQUEST[0])
+      return this.noticesOf(engine).serve(typeof request[1] === 'number' ? request[1] : null, sink);
     return engine.changes.subscribe({
       changed: ({ changes }) => {
         const keys = changedKeys(changes);
