@@ -21,11 +21,11 @@ import { processesBeforeStart, stopGraceMs, stopNodes } from '../processes/stop-
 import { kindOf } from '../registry/cluster-kind.js';
 import {
   type ClusterRecord,
+  countedMembersOf,
   idsOf,
   neededMembersOf,
   nodeDataFolder,
   requireClusterRecord,
-  settledMembersOf,
   votingMembersOf,
 } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -144,7 +144,7 @@ async function chooseSurvivor(home: Home, record: ClusterRecord, wanted: string 
   const voters = votingMembersOf(withoutRemovedVoters(home, record)).filter((id) => intact.includes(id));
   return {
     ...own,
-    others: settledMembersOf(record)
+    others: countedMembersOf(record)
       .map(({ id }) => id)
       .filter(isOther),
     merged: kindOf(record).hasOneLog ? [] : (shards === undefined ? voters : intact).filter(isOther),
@@ -185,7 +185,7 @@ async function requireLostMajority(
   if (!isIntactMajority(home, record, intact)) return;
   throw new UserError(
     'HAS_MAJORITY',
-    `The data of ${intact.join(', ')} is intact, which is a majority: nothing has to be lost.`,
+    `The data of ${intact.filter((id) => id !== record.proxy).join(', ')} is intact, which is a majority: nothing has to be lost.`,
     `Run: conclave up${option} ; if that does not help: conclave doctor`,
   );
 }

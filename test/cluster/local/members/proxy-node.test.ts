@@ -72,7 +72,7 @@ test('a lost record is restored with its proxy', async () => {
 test('a recovered cluster gets a new proxy', async () => {
   const desk = await deskAfter(KEEPING, 'node kill all');
   desk.lose('n2', 'n3');
-  await desk.output('recover --from n1 --yes');
+  expect(await desk.output('recover --from n1 --yes')).toContain('node add 2');
   expect(desk.running()).toEqual(['n1', desk.record().proxy]);
 });
 
