@@ -159,7 +159,7 @@ function describeFewVoters(
   const replicas = record.sharding?.replicas ?? SERVING_VOTERS_MIN;
   if (!kindOf(record).hasOwnData || replicas < SERVING_VOTERS_MIN) return { problem, hint: anyway };
   const missing = SERVING_VOTERS_MIN - count;
-  const learners = record.learners ?? [];
+  const learners = record.learners?.filter((id) => id !== record.proxy) ?? [];
   const growth =
     learners.length >= missing ? `promote ${learners.slice(0, missing).join()}` : `add ${missing}`;
   return {

@@ -49,7 +49,9 @@ export async function requireAbleToLead(
     throw new UserError(
       'NO_VOTE',
       `${id} cannot lead, because it has no vote.`,
-      `Give it one first: conclave node promote ${id}${clusterOption(record)}`,
+      id === record.proxy
+        ? 'It is the proxy. Choose another node.'
+        : `Give it one first: conclave node promote ${id}${clusterOption(record)}`,
     );
   }
   const chosen = nodes.filter(({ member }) => member.id === id);

@@ -25,7 +25,9 @@ test('with shards, the proxy has no replicas', async () => {
 
 test('words for nodes leave the proxy alone, unless they bring it back', async () => {
   const desk = await deskAfter(`${KEEPING} --nodes 2`);
-  expect(await desk.outcomes('node restart all --rolling')).toBe('n2 restarted, n1 restarted');
+  expect((await desk.fails('node restart all --rolling', 'RESTART_REFUSED')).hint).toContain('node add 1');
+  expect(await desk.outcomes('node restart all')).toBe('n1 restarted, n2 restarted');
+  await desk.output('wait --for healthy');
   expect(await desk.outcomes('node demote followers')).toMatch(/^n\d demoted$/);
   expect(await desk.outcomes('node promote all')).not.toContain('p1');
   expect(await desk.outcomes('node pause all')).toBe('n1 paused, n2 paused');
@@ -52,7 +54,7 @@ test.for(['up', 'doctor --fix'])('%s repairs the proxy', async (repair) => {
   await desk.output('node kill p1');
   desk.lose('p1');
   await desk.output(repair);
-  expect([desk.running(), desk.record().proxy, await desk.findings()]).toEqual([['n1', 'p2'], 'p2', []]);
+  expect([desk.members(), desk.record().proxy, await desk.findings()]).toEqual([['n1', 'p2'], 'p2', []]);
 });
 
 test('a new cluster whose proxy cannot start is taken back', async () => {
@@ -73,7 +75,7 @@ test('a recovered cluster gets a new proxy', async () => {
   const desk = await deskAfter(KEEPING, 'node kill all');
   desk.lose('n2', 'n3');
   expect(await desk.output('recover --from n1 --yes')).toContain('node add 2');
-  expect(desk.running()).toEqual(['n1', desk.record().proxy]);
+  expect(await desk.column('role')).toEqual(['leader', 'learner']);
 });
 
 test('upgrade restarts the proxy too', async () => {
