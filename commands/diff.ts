@@ -10,7 +10,7 @@ import { patternBytes } from '../src/contracts/faults/command-rule.js';
 import type { KeyDifference, Point } from '../src/contracts/past/past.js';
 import { LIMIT_FLAG } from '../src/ui/cli/flags/shared-flags.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
-import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
+import { choiceFlags, matchOf } from '../src/ui/cli/keys/choice-flags.js';
 import { comparisonToJson, differenceToJson } from '../src/ui/cli/past/diff-json.js';
 import { DifferencePrinter, headline, prefixTable } from '../src/ui/cli/past/diff-text.js';
 import { PastCommand, spanFlags } from '../src/ui/cli/past/past-command.js';
@@ -35,14 +35,15 @@ If more than ${LIMITS.text.keys} keys differ, it counts them by prefix instead, 
 
   static override flags = {
     ...spanFlags,
-    match: matchFlag('Compare only keys'),
+    ...choiceFlags('Compare only keys'),
     limit: wholeFlag(1)({ ...LIMIT_FLAG, description: 'Show the first so many keys.' }),
     all: boolean({ description: 'Show all keys and elements that differ.', exclusive: ['limit'] }),
   };
 
   async run(): Promise<unknown> {
     const { flags } = await this.parse(Diff);
-    const { all, db: database, limit, match, until } = flags;
+    const { all, db: database, limit, until } = flags;
+    const match = matchOf(flags);
     if (flags.since === undefined && this.context.lastDiffs === undefined)
       throw usageError('USAGE', 'The flag --since is missing.', `Give it ${POINT_FORMS}.`);
     const backend = await this.wokenBackend(flags);

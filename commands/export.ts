@@ -1,18 +1,15 @@
 /** `conclave export`. */
 
-import { string } from '@oclif/core/flags';
 import { usageError } from '../src/base/errors/user-error.js';
-import { toBinary } from '../src/base/text/binary-text.js';
 import { formatCount } from '../src/base/text/count.js';
 import { toPrintableText } from '../src/base/text/printable.js';
 import { copiesKeys } from '../src/cluster/api/operation.js';
 import { runExport } from '../src/cluster/transfer/data/run-export.js';
-import { patternBytes } from '../src/contracts/faults/command-rule.js';
 import { DataCommand } from '../src/ui/cli/backup/data-command.js';
 import { incompleteOutput, StandardOutput } from '../src/ui/cli/backup/standard-output.js';
 import { fileArgument } from '../src/ui/cli/flags/value-flags.js';
+import { choiceFlags, choiceOf, onlyDatabaseFlag } from '../src/ui/cli/keys/choice-flags.js';
 import { literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
-import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
 import { momentToJson, pointFlag } from '../src/ui/cli/points/point.js';
 import { momentText } from '../src/ui/terminal/revision-text.js';
 import { outputEnded } from '../src/ui/terminal/standard-streams.js';
@@ -39,12 +36,8 @@ The file appears only once it is complete, and replaces an older one, whose perm
   };
 
   static override flags = {
-    prefix: string({
-      description: 'Export only keys that start with this text.',
-      helpValue: 'TEXT',
-      exclusive: ['match'],
-    }),
-    match: matchFlag('Export only keys'),
+    ...choiceFlags('Export only keys'),
+    ...onlyDatabaseFlag,
     'as-of': pointFlag('Export the keys as they were at this point'),
   };
 
@@ -59,8 +52,8 @@ The file appears only once it is complete, and replaces an older one, whose perm
         'The commands cannot be written beside other output.',
         'Name a file instead of "-".',
       );
-    const { match, prefix = '' } = flags;
-    const choice = match === undefined ? { prefix: toBinary(prefix) } : { pattern: patternBytes(match) };
+    const { db: database, prefix = '' } = flags;
+    const choice = { ...choiceOf(flags), database };
     const backend = await this.wokenBackend(flags);
     const target = isStreamed ? new StandardOutput('export') : args.file;
     const exported = await this.transfer(flags, (options) =>

@@ -8,8 +8,7 @@ import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { FollowLimits, followFlags } from '../src/ui/cli/flags/follow-limits.js';
 import { ignoredGlobals } from '../src/ui/cli/flags/ignored-flags.js';
 import { durationFlag, reading } from '../src/ui/cli/flags/value-flags.js';
-import { databaseFlag } from '../src/ui/cli/keys/key-flags.js';
-import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
+import { choiceFlags, matchOf, onlyDatabaseFlag } from '../src/ui/cli/keys/choice-flags.js';
 import { compileFilter, parseCommandNames } from '../src/ui/cli/monitor/command-filter.js';
 import { commandToJson, formatCommand } from '../src/ui/cli/monitor/command-text.js';
 import { skippingWhileUnread } from '../src/ui/cli/monitor/skipping-output.js';
@@ -33,7 +32,7 @@ Exits with code 0 after --limit commands, or after --time if there is no --limit
 
   static override flags = {
     ...ignoredGlobals({ timeout: [['monitor continues until Ctrl-C, --limit or --time.', () => true]] }),
-    match: matchFlag('Show only commands with keys'),
+    ...choiceFlags('Show only commands with keys'),
     commands: custom<readonly string[]>({ parse: reading(parseCommandNames) })({
       description: 'Show only these commands, separated by commas.',
       helpValue: 'COMMANDS',
@@ -42,7 +41,7 @@ Exits with code 0 after --limit commands, or after --time if there is no --limit
       description: 'Show only clients whose name, address or :PORT matches this pattern.',
       helpValue: 'GLOB',
     }),
-    db: { ...databaseFlag.db, description: 'Show only commands on this database (default: all).' },
+    ...onlyDatabaseFlag,
     errors: boolean({ description: 'Show only commands that got an error.' }),
     'slower-than': durationFlag({
       description:
@@ -56,7 +55,7 @@ Exits with code 0 after --limit commands, or after --time if there is no --limit
 
   async run(): Promise<void> {
     const { flags } = await this.parse(Monitor);
-    const isWanted = compileFilter({ ...flags, slowerThanMs: flags['slower-than'] });
+    const isWanted = compileFilter({ ...flags, match: matchOf(flags), slowerThanMs: flags['slower-than'] });
     const backend = await this.wokenBackend({ ...flags, timeout: undefined });
     const limits = new FollowLimits(flags);
     const followed = new Set<string>();

@@ -7,8 +7,8 @@ import { patternBytes } from '../src/contracts/faults/command-rule.js';
 import { tableColumnsOf } from '../src/ui/cli/command-context.js';
 import { LIMIT_FLAG } from '../src/ui/cli/flags/shared-flags.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
+import { choiceFlags, matchOf } from '../src/ui/cli/keys/choice-flags.js';
 import { literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
-import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
 import { PastCommand, spanFlags } from '../src/ui/cli/past/past-command.js';
 import { revisionsText, revisionsToJson } from '../src/ui/cli/past/revisions-text.js';
 import { undoAdvice } from '../src/ui/cli/past/undo-advice.js';
@@ -29,7 +29,7 @@ Long commands are cut off. To see a value as it was, use "conclave get KEY --as-
     key: string({ ignoreStdin: true, description: 'Key to look for, in all databases.' }),
   };
   static override flags = {
-    match: matchFlag('List the changes of all keys'),
+    ...choiceFlags('List the changes of all keys'),
     ...spanFlags,
     limit: wholeFlag(
       1,
@@ -43,9 +43,14 @@ Long commands are cut off. To see a value as it was, use "conclave get KEY --as-
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Revisions);
-    const { db: database, limit, match, since, until } = flags;
+    const { db: database, limit, prefix, since, until } = flags;
+    const match = matchOf(flags);
     if (args.key !== undefined && match !== undefined)
-      throw usageError('USAGE', 'A key and --match cannot be combined.', 'Leave out one of them.');
+      throw usageError(
+        'USAGE',
+        `A key and ${prefix === undefined ? '--match' : '--prefix'} cannot be combined.`,
+        'Leave out one of them.',
+      );
     const key = args.key === undefined ? undefined : toBinary(args.key);
     const pattern = match === undefined ? undefined : patternBytes(match);
     const backend = await this.wokenBackend(flags);
@@ -54,7 +59,13 @@ Long commands are cut off. To see a value as it was, use "conclave get KEY --as-
     );
     this.print(revisionsText(found, key, this.paint, tableColumnsOf(this.context)));
     if (found.revisions.length === 0)
-      this.remark(literalRemark(args.key ?? '', 'key', (glob) => `Use --match ${glob}`));
+      this.remark(
+        literalRemark(
+          args.key ?? prefix ?? '',
+          prefix === undefined ? 'key' : 'prefix',
+          (glob) => `Use --match ${glob}`,
+        ),
+      );
     const place = { cluster: backend.name, match, ownsTerminal: this.context.ownsTerminal };
     // Applications delete keys all the time, so among all keys only a flush is likely to be a mistake.
     const isChosen = key !== undefined || match !== undefined;

@@ -6,10 +6,11 @@ import { formatCount, formatNumber, listed } from '../src/base/text/count.js';
 import { toPrintable } from '../src/base/text/printable.js';
 import { hasWork, type Rewound, runRewind } from '../src/cluster/transfer/data/run-rewind.js';
 import { patternBytes } from '../src/contracts/faults/command-rule.js';
+import { parseKeyPrefix } from '../src/contracts/faults/kinds/command.js';
 import type { Comparison, Point, Revision } from '../src/contracts/past/past.js';
 import { DataCommand } from '../src/ui/cli/backup/data-command.js';
 import { yesFlag } from '../src/ui/cli/flags/ignored-flags.js';
-import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
+import { choiceFlags, matchOf } from '../src/ui/cli/keys/choice-flags.js';
 import { rewindCommand, typedCommand, undoAdvice } from '../src/ui/cli/past/undo-advice.js';
 import { momentToJson, POINT_FORMS, parsePoint } from '../src/ui/cli/points/point.js';
 import { momentText } from '../src/ui/terminal/revision-text.js';
@@ -34,11 +35,11 @@ All keys change in one step, so applications can keep running. What they write b
     }),
   };
 
-  static override flags = { match: matchFlag('Rewind only keys'), yes: yesFlag() };
+  static override flags = { ...choiceFlags('Rewind only keys', parseKeyPrefix), yes: yesFlag() };
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Rewind);
-    const { match } = flags;
+    const match = matchOf(flags);
     const backend = await this.wokenBackend(flags);
     const commandFor = (revision: number): string => rewindCommand(revision, backend.name, match);
     const place = { cluster: backend.name, match, ownsTerminal: this.context.ownsTerminal };

@@ -3,16 +3,15 @@
 import { string } from '@oclif/core/args';
 import { boolean } from '@oclif/core/flags';
 import { usageError } from '../src/base/errors/user-error.js';
-import { toBinary, toJsonField } from '../src/base/text/binary-text.js';
+import { toJsonField } from '../src/base/text/binary-text.js';
 import { formatNumber } from '../src/base/text/count.js';
 import { formatJson, toPrintable } from '../src/base/text/printable.js';
 import type { KeyChoice, KeyReader, ReadKey } from '../src/cluster/api/keys.js';
-import { patternBytes } from '../src/contracts/faults/command-rule.js';
 import { LIMIT_FLAG } from '../src/ui/cli/flags/shared-flags.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
+import { choiceFlags, choiceOf } from '../src/ui/cli/keys/choice-flags.js';
 import { KeyCommand, readingFlags } from '../src/ui/cli/keys/key-flags.js';
 import { clusterWords, literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
-import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
 import {
   collectionToJson,
   elementText,
@@ -54,7 +53,7 @@ export default class Scan extends KeyCommand {
   static override args = {
     prefix: string({
       ignoreStdin: true,
-      description: 'List only keys that start with this text.',
+      description: 'Short for --prefix.',
     }),
   };
 
@@ -66,7 +65,7 @@ export default class Scan extends KeyCommand {
       description: 'Maximum number of keys; if there are more, the selection is arbitrary.',
     }),
     all: boolean({ description: 'List all keys as they arrive, unsorted.', exclusive: ['limit'] }),
-    match: matchFlag('List only keys'),
+    ...choiceFlags('List only keys'),
     values: boolean({ description: 'Include the values.' }),
   };
 
@@ -77,15 +76,16 @@ export default class Scan extends KeyCommand {
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Scan);
-    const { prefix = '' } = args;
+    if (args.prefix !== undefined && flags.prefix !== undefined)
+      throw usageError('USAGE', 'The prefix is given twice.', 'Leave out the argument or --prefix.');
+    const prefix = args.prefix ?? flags.prefix ?? '';
     if (prefix !== '' && flags.match !== undefined)
       throw usageError(
         'USAGE',
         'A prefix and --match cannot be combined.',
         'Begin the pattern with the prefix.',
       );
-    const choice =
-      flags.match === undefined ? { prefix: toBinary(prefix) } : { pattern: patternBytes(flags.match) };
+    const choice = choiceOf({ ...flags, prefix });
     const limit = flags.all ? Number.POSITIVE_INFINITY : flags.limit;
     const { asOf, complete, count, items } = await this.withReader(flags, async (cluster, moment) => ({
       asOf: moment && { asOf: momentToJson(moment) },
@@ -101,7 +101,7 @@ export default class Scan extends KeyCommand {
           (pattern) => `Run: conclave scan --match ${pattern}${clusterWords(flags)}`,
         ),
       );
-    if (prefix === '0' || (count === 0 && /^\d+$/.test(prefix))) {
+    if (args.prefix === '0' || (count === 0 && /^\d+$/.test(args.prefix ?? ''))) {
       const [all, redis] = this.context.ownsTerminal
         ? [
             `conclave scan${clusterWords(flags)}`,

@@ -1,12 +1,13 @@
 /** `conclave watch`. */
 
 import { string } from '@oclif/core/args';
-import { boolean, string as stringFlag } from '@oclif/core/flags';
+import { boolean } from '@oclif/core/flags';
 import { Supervisor } from '../src/base/process/supervisor.js';
 import { formatJson } from '../src/base/text/printable.js';
 import type { KeyChange, WatchState } from '../src/cluster/api/changes.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
 import { FollowLimits, followFlags } from '../src/ui/cli/flags/follow-limits.js';
+import { choiceFlags } from '../src/ui/cli/keys/choice-flags.js';
 import { atFlag, databaseFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { clusterWords, literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import { runForChange } from '../src/ui/cli/watch/change-program.js';
@@ -18,16 +19,17 @@ export default class Watch extends KeyCommand {
   static override description =
     `Prints every change once, in commit order: its revision, its type (put, delete, expire, flush or swap), the key and, for a string, the value. The changes of a transaction have the same revision. If a node fails or is cut off, the watch resumes on another. With --json, each line is an object; bytes that are not UTF-8 are in "keyBase64" and "valueBase64".
 
-With shards, a prefix without a hash tag covers all of them, and each has its own revisions and order. A line then begins with SHARD:REVISION, and JSON has "shard" and "position". The position, a revision for each shard, is the value for --from; it is also printed at the end, and is in CONCLAVE_WATCH_POSITION.
+With shards, a prefix or pattern that does not fix a hash tag covers all of them, and each has its own revisions and order. A line then begins with SHARD:REVISION, and JSON has "shard" and "position". The position, a revision for each shard, is the value for --from; it is also printed at the end, and is in CONCLAVE_WATCH_POSITION.
 
 With a command after "--", runs it for one change after the other instead. It gets the value on standard input, and CONCLAVE_WATCH_REVISION, CONCLAVE_WATCH_TYPE and CONCLAVE_WATCH_KEY in its environment.
 
 Exits with code 0 after --limit changes, or after --time if there is no --limit. Exits with 1 if --time ends before --limit is reached or while no node answers (TIMEOUT), the next changes are no longer in the history (COMPACTED) or the engine is paxos, with 130 on Ctrl-C, and with the code of the command if that fails. A command that is running when --time ends may finish.`;
   static override usage =
-    'watch (KEY | --prefix TEXT) [--from REVISION | --initial] [--limit COUNT] [--time TIME] [--db DATABASE] [--at NODE] [-- COMMAND...]';
+    'watch (KEY | --prefix TEXT | --match GLOB) [--from REVISION | --initial] [--limit COUNT] [--time TIME] [--db DATABASE] [--at NODE] [-- COMMAND...]';
   static override examples = [
     '<%= config.bin %> watch greeting',
     '<%= config.bin %> watch --prefix config/ --initial --json',
+    "<%= config.bin %> watch --match 'user:*:name'",
     '<%= config.bin %> watch --prefix job: --from 120 --limit 10',
     '<%= config.bin %> watch deploy:done --initial --limit 1 --time 30s',
     "<%= config.bin %> watch config/nginx --initial -- sh -c 'cat > site.conf && nginx -s reload'",
@@ -38,7 +40,7 @@ Exits with code 0 after --limit changes, or after --time if there is no --limit.
   static override flags = {
     ...atFlag,
     ...databaseFlag,
-    prefix: stringFlag({ description: 'Watch all keys that start with this text.', helpValue: 'TEXT' }),
+    ...choiceFlags('Watch all keys'),
     from: fromFlag({
       description:
         'Begin with the changes of this revision, or at a position across shards (default: the next one).',
@@ -54,13 +56,13 @@ Exits with code 0 after --limit changes, or after --time if there is no --limit.
   async run(): Promise<void> {
     const { own, command } = splitWords(this.argv);
     const { args, flags } = await this.parse(Watch, own);
-    const scope = scopeOf(args.key, flags.prefix);
+    const scope = scopeOf(args.key, flags);
     if (command !== null) checkProgram(command, this.context.ownsTerminal);
     this.remark(
       literalRemark(
         args.key ?? flags.prefix ?? '',
         'key' in scope ? 'key' : 'prefix',
-        (_, prefix) => `To follow more keys: conclave watch --prefix ${prefix}${clusterWords(flags)}`,
+        (pattern) => `To follow more keys: conclave watch --match ${pattern}${clusterWords(flags)}`,
       ),
     );
     const { from, initial } = flags;

@@ -11,7 +11,7 @@ import { testFlagCoverage } from './flag-coverage.js';
 import { testExport, testImport, testReset } from './keys/files.js';
 import { testAsOf, testGet, testScan, testWatch } from './keys/reading.js';
 import { testAt, testCluster, testDatabase, testFence, testStale, testTimeout } from './keys/shared-flags.js';
-import { testDel, testEdit, testExec, testIncr, testPut } from './keys/writing.js';
+import { testDel, testEdit, testEvict, testExec, testIncr, testPut } from './keys/writing.js';
 
 const conclave = new Conclave();
 
@@ -33,6 +33,7 @@ describe('earlier values', () => testAsOf(conclave));
 describe('put', () => testPut(conclave));
 describe('get', () => testGet(conclave));
 describe('del', () => testDel(conclave));
+describe('fault evict', () => testEvict(conclave));
 describe('incr', () => testIncr(conclave));
 describe('edit', () => testEdit(conclave));
 describe('exec', () => testExec(conclave));

@@ -71,6 +71,11 @@ export function compileGlob(pattern: BinaryString): Glob {
   };
 }
 
+/** The text with which all matches of the pattern begin. */
+export function literalPrefixOf(pattern: BinaryString): BinaryString {
+  return pattern.slice(0, firstWildcardIn(pattern)).replaceAll(/\\(.)/gs, '$1');
+}
+
 function firstWildcardIn(pattern: BinaryString): number {
   for (let at = 0; at < pattern.length; at += 1) {
     const code = pattern.charCodeAt(at);

@@ -32,7 +32,11 @@ export type WatchState =
   /** The node was left, and another is being looked for. */
   | { readonly kind: 'lost'; readonly reason: string };
 
-export type ChangesRequest = ({ readonly key: BinaryString } | { readonly prefix: BinaryString }) & {
+/** Nodes send the changes of a key or a prefix. Of the latter, the client keeps those that match `pattern`, if there is one. */
+export type WatchScope =
+  { readonly key: BinaryString } | { readonly prefix: BinaryString; readonly pattern?: BinaryString };
+
+export type ChangesRequest = WatchScope & {
   /** By default, that of the keys. */
   readonly database?: number | undefined;
   /** The first revision that is wanted. By default, the next one. Across shards, one for each: see `KeyChange.position`. */

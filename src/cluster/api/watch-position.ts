@@ -1,5 +1,6 @@
 /** How far a watcher has come: turns the pushes of one node after another into changes, and says how to resume. */
 import { CHANGE_TYPES, type WatchPushKind } from '../../base/resp/changes.js';
+import { compileNameGlob, type Glob } from '../../base/resp/glob.js';
 import { type BinaryString, ErrorReply, PushReply, type Reply } from '../../base/resp/reply.js';
 import type { GroupRequest, KeyChange } from './changes.js';
 
@@ -16,8 +17,11 @@ export class WatchPosition {
   private history: string | null = null;
   /** Held back until they are complete, because another node would send those of another revision. */
   private initial: (readonly Reply[])[] = [];
+  private readonly matches: Glob;
 
-  constructor(private readonly request: GroupRequest) {}
+  constructor(private readonly request: GroupRequest) {
+    this.matches = compileNameGlob(('prefix' in request ? request.pattern : undefined) ?? '*');
+  }
 
   /** The command for a new connection, on which the database is selected. */
   resume(): readonly BinaryString[] {
@@ -44,14 +48,14 @@ export class WatchPosition {
       return { kind, changes: [] };
     }
     if (kind !== 'changes' && kind !== 'progress') return INVALID;
-    const changes = changesOf(revision, Array.isArray(content) ? content : []);
+    const changes = changesOf(revision, Array.isArray(content) ? content : [], this.matches);
     if (changes === null) return INVALID;
     this.revision = revision;
     return { kind, changes };
   }
 
   private begin(revision: number, history: string): WatchStep {
-    const keys = changesOf(revision, this.initial.flat());
+    const keys = changesOf(revision, this.initial.flat(), this.matches);
     if (keys === null) return INVALID;
     this.initial = [];
     this.revision = revision;
@@ -64,7 +68,9 @@ export class WatchPosition {
 }
 
 /** Null if one of them is no change. */
-function changesOf(revision: number, items: readonly Reply[]): KeyChange[] | null {
+function changesOf(revision: number, all: readonly Reply[], matches: Glob): KeyChange[] | null {
+  // The others are dropped first, because a position passes a revision only with the change that is marked as its last.
+  const items = all.filter((item) => !Array.isArray(item) || typeof item[1] !== 'string' || matches(item[1]));
   const changes: KeyChange[] = [];
   for (const item of items) {
     const [name, key, value]: readonly Reply[] = Array.isArray(item) ? item : [];

@@ -101,3 +101,8 @@ export function exactPattern(key: BinaryString): string {
   if (text !== null && toPrintable(literal) === text) return text;
   return literal.replaceAll(/[^ -~]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
 }
+
+/** The pattern for the keys that start with this text. */
+export function prefixPattern(prefix: string): string {
+  return `${exactPattern(toBinary(prefix))}*`;
+}

@@ -19,6 +19,8 @@ export interface Eviction {
   readonly takesAll: boolean;
   /** A glob, as typed. */
   readonly pattern: string;
+  /** All databases if left out. */
+  readonly database?: number;
 }
 
 type ProcessAction = 'kill' | 'stop' | 'pause' | 'start' | 'resume' | 'restart' | 'power-loss' | 'slow-node';

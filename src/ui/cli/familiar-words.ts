@@ -117,7 +117,7 @@ export const FAMILIAR_WORDS: readonly (readonly [typed: string, ...commands: str
   ['get --prefix|--from-key, get KEY --from-key', 'scan --values'],
   ['get KEY --print-value-only', 'get KEY'],
   ['get KEY VALUE', 'exec MGET KEY VALUE', 'scan PREFIX --values'],
-  ['del KEY --prefix', 'scan KEY', 'del --match GLOB'],
+  ['del KEY --prefix', 'del --prefix KEY'],
   ['watch KEY --prefix --rev COUNT', 'watch --prefix KEY --from COUNT'],
   ['watch KEY --prefix --rev', 'watch --prefix KEY --from REVISION'],
   ['watch KEY --prefix', 'watch --prefix KEY'],

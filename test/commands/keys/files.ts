@@ -23,6 +23,14 @@ export function testExport(conclave: Conclave): void {
     expect(readFileSync(file, 'utf8')).toBe('SET item:1 a\nSET item:2 b\n');
   });
 
+  test('export --db writes only that database, and keeps its number', async () => {
+    const file = fileWith('');
+    await output('put item:9 z --db 9');
+    await output('export --prefix item: --db 9', file);
+    await output('del item:9 --db 9');
+    expect(readFileSync(file, 'utf8')).toBe('SELECT 9\nSET item:9 z\n');
+  });
+
   test('export --match writes the keys that match, and --json counts them', async () => {
     const file = fileWith('');
     expect(await json('export --match item?', file)).toMatchObject({ cluster: 'default', file, keys: 1 });

@@ -54,6 +54,11 @@ export function testScan(conclave: Conclave): void {
     expect(await output('scan user*')).toBe('user*\n');
   });
 
+  test('scan --prefix is the same as its argument', async () => {
+    expect(await output('scan --prefix user*')).toBe('user*\n');
+    expect(await failure('scan user --prefix user')).toMatchObject({ exit: 2, code: 'USAGE' });
+  });
+
   test('scan --match takes a pattern in place of the prefix', async () => {
     expect(await output('scan --match u*r?')).toBe('user*\nusers\n');
     expect(await failure('scan user --match *')).toMatchObject({ exit: 2, code: 'USAGE' });
@@ -121,6 +126,14 @@ export function testWatch(conclave: Conclave): void {
     expect(await output(`${watch} --prefix job: --from ${revision} --limit 2`)).toMatch(
       /^\d+\tput\tjob:2\tsecond\n\d+\tdelete\tjob:2\n$/,
     );
+  });
+
+  test('watch --match leaves out the other keys, also of the initial ones', async () => {
+    expect(await output(`${watch} --match j*2 --from ${revision} --limit 2`)).toMatch(
+      /^\d+\tput\tjob:2\tsecond\n\d+\tdelete\tjob:2\n$/,
+    );
+    await output('exec MSET w*:1:age 3 w*:1:name kim');
+    expect(await output(`${watch} --match w\\*:*:name --initial --limit 1`)).toMatch(/:name\tkim\n$/);
   });
 
   test('watch --time fails if too few changes have come by then', { timeout: 30_000 }, async () => {

@@ -65,8 +65,16 @@ export function testDel(conclave: Conclave): void {
     expect(await output('scan old:')).toBe('old:kept\n');
   });
 
+  test('del --prefix takes its text literally, needs --yes, and refuses to be empty', async () => {
+    await output('exec MSET p?:1 a p?:2 b px:kept c');
+    expect(await failure('del --prefix p?:')).toMatchObject({ exit: 2, code: 'CONFIRMATION_NEEDED' });
+    expect(await failure('del --yes --prefix', '')).toMatchObject({ exit: 2, code: 'BAD_PATTERN' });
+    expect(await output('del --prefix p?: --yes')).toBe('2\n');
+    expect(await output('get px:kept')).toBe('c');
+  });
+
   test('del needs either keys or a pattern', async () => {
-    for (const line of ['del', 'del a --match b'])
+    for (const line of ['del', 'del a --match b', 'del a --prefix b', 'del --match a --prefix b'])
       expect(await failure(line)).toMatchObject({ exit: 2, code: 'USAGE' });
   });
 }
@@ -139,5 +147,20 @@ export function testExec(conclave: Conclave): void {
   test('exec --at is answered by that node', async () => {
     for (const id of ['n1', 'n2', 'n3'])
       expect((await output(`exec --raw --at ${id} RAFT STATUS`)).split('\n', 2)).toEqual(['id', id]);
+  });
+}
+
+export function testEvict(conclave: Conclave): void {
+  const { failure, json, output } = commandLines(conclave);
+
+  test('fault evict takes only the keys of --match, --prefix and --db', async () => {
+    for (const db of [7, 8]) await output(`exec --db ${db} MSET e?:1 a ex:1 b`);
+    for (const wrong of [
+      ['--prefix', ''],
+      ['--prefix', 'e', '--key', 'e*'],
+    ])
+      expect(await failure('fault evict --all', ...wrong)).toMatchObject({ exit: 2 });
+    expect(await json('fault evict --all --prefix e?: --db 7')).toMatchObject({ fault: { evicted: 1 } });
+    expect(await json('fault evict --all --match e?:1')).toMatchObject({ fault: { evicted: 3 } });
   });
 }

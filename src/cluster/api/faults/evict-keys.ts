@@ -14,6 +14,7 @@ const KEYS_AT_ONCE = 200;
 export async function evictKeys(backend: Backend, eviction: Eviction, timeoutMs: number): Promise<number> {
   let count = 0;
   for (let database = 0; database < DATABASE_COUNT; database += 1) {
+    if (database !== (eviction.database ?? database)) continue;
     const keys = await backend.keys({
       nodes: null,
       consistency: 'linearizable',

@@ -50,13 +50,15 @@ export interface Exported {
 export async function runExport(
   backend: Backend,
   target: string | BackupSink,
-  choice: KeyChoice,
+  choice: KeyChoice & { readonly database?: number | undefined },
   options: Omit<LoadingOptions, 'cluster'>,
   asOf?: Point,
 ): Promise<Exported> {
   if (asOf === undefined) requireRestored(backend);
-  const matches: Glob =
+  const hasName: Glob =
     'pattern' in choice ? compileNameGlob(choice.pattern) : (key) => key.startsWith(choice.prefix);
+  const matches: KeyFilter = ({ database, key }) =>
+    database === (choice.database ?? database) && hasName(key);
   const file = typeof target === 'string' ? await NewFile.create(target) : target;
   let scratch: FileHandle | undefined;
   try {
@@ -72,7 +74,7 @@ export async function runExport(
     }
     await file.finish();
     const warnings = [
-      ...naming('Locks are not keys, so the file leaves them out', locks),
+      ...naming('Locks are not keys, so the file leaves them out', locks.filter(hasName)),
       ...naming(
         'No command sets how long a consumer has been idle, so the file lacks that for these streams',
         sorter.withConsumers,
@@ -89,6 +91,8 @@ export async function runExport(
   }
 }
 
+type KeyFilter = (key: Pick<ArchivedKey, 'database' | 'key'>) => boolean;
+
 interface Reading {
   readonly locks?: readonly BinaryString[];
   readonly moment?: Moment;
@@ -96,30 +100,29 @@ interface Reading {
 
 function readPresent(
   backend: Backend,
-  matches: Glob,
+  matches: KeyFilter,
   sorter: KeySorter,
   { onProgress, signal, timeoutMs }: Omit<DataOptions, 'cluster'>,
 ): Promise<Reading> {
   const access = { nodes: null, timeoutMs, signal };
   return withOwnKeys(backend, access, signal, async (keys) => {
     const clocks = clusterClocks(backend, keys, timeoutMs);
-    const reading = clusterSource(copiesOf(backend, keys, access), clocks).read(
-      ({ key }) => matches(key),
-      (read, about) => onProgress?.(readingText(read, about)),
+    const reading = clusterSource(copiesOf(backend, keys, access), clocks).read(matches, (read, about) =>
+      onProgress?.(readingText(read, about)),
     );
     const check = copyCheck(backend.name, keys);
     for await (const records of reading) {
       await check(records);
       await sorter.add(records, Date.now());
     }
-    return { locks: (await keys.locks.list()).map(({ name }) => name).filter(matches) };
+    return { locks: (await keys.locks.list()).map(({ name }) => name) };
   });
 }
 
 function readPast(
   backend: Backend,
   point: Point,
-  matches: Glob,
+  matches: KeyFilter,
   sorter: KeySorter,
   options: Omit<LoadingOptions, 'cluster'>,
 ): Promise<Reading> {
@@ -128,10 +131,7 @@ function readPast(
     let read = 0;
     for (let bytes = await past.copy(); bytes !== null; bytes = await past.copy()) {
       const records = readRecords(bytes);
-      await sorter.add(
-        records.filter(({ key }) => matches(key)),
-        moment.timeMs,
-      );
+      await sorter.add(records.filter(matches), moment.timeMs);
       read += records.filter(endsKey).length;
       options.onProgress?.(readingText(read, Math.max(read, keyCount)));
     }

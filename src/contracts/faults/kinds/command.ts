@@ -233,6 +233,12 @@ export function parseKeyPattern(text: string): string {
   );
 }
 
+/** For what deletes or changes keys. An empty prefix is more often an unset variable than a wish to strike all keys. */
+export function parseKeyPrefix(text: string): string {
+  if (text !== '') return text;
+  throw usageError('BAD_PATTERN', 'The prefix is empty.', "If you mean all keys, use --match '*'.");
+}
+
 export function patternProblem(text: string): string | null {
   if (text === '') return 'is empty';
   if (text.length > PATTERN_LENGTH_MAX) return `is longer than ${PATTERN_LENGTH_MAX} characters`;

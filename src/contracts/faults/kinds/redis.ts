@@ -1,10 +1,13 @@
 /** The failures of a Redis server, which conclave does not have by itself. */
 
 import { parseChoice } from '../../../base/errors/did-you-mean.js';
-import { parseDuration } from '../../../base/text/duration.js';
-import type { FaultCluster, FaultKind, Rules } from '../fault-kind.js';
+import { usageError } from '../../../base/errors/user-error.js';
+import { DATABASE_COUNT } from '../../../base/resp/limits.js';
+import { parseDuration, parseWhole } from '../../../base/text/duration.js';
+import { prefixPattern } from '../command-rule.js';
+import type { Eviction, FaultCluster, FaultKind, Rules } from '../fault-kind.js';
 import type { RedisRule } from '../redis-rule.js';
-import { parseKeyPattern } from './command.js';
+import { parseKeyPattern, parseKeyPrefix } from './command.js';
 
 export const failover: FaultKind<Rules> = {
   name: 'failover',
@@ -38,14 +41,23 @@ export const loading: FaultKind<Rules> = {
 export const evict: FaultKind<Rules> = {
   name: 'evict',
   summary: 'Delete the keys that have a time to live, as a Redis that is short of memory does.',
-  details: 'It covers all databases. The keys are gone for good: healing does not bring them back.',
-  examples: ['evict', "evict --all --key 'cache:*'"],
+  details: 'The keys are gone for good: healing does not bring them back.',
+  examples: ['evict', "evict --all --match 'cache:*'"],
   arguments: [],
   options: {
     all: { description: 'Also delete keys without a time to live.', value: null },
-    key: {
+    match: {
       description: 'Only keys that match this pattern.',
       value: { name: 'GLOB', parse: parseKeyPattern },
+    },
+    key: { description: 'The same as --match.', value: { name: 'GLOB', parse: parseKeyPattern } },
+    prefix: {
+      description: 'Only keys that start with this text.',
+      value: { name: 'TEXT', parse: parseKeyPrefix },
+    },
+    db: {
+      description: 'Only this database (default: all).',
+      value: { name: 'DATABASE', parse: parseDatabase },
     },
   },
   isInstant: true,
@@ -54,9 +66,25 @@ export const evict: FaultKind<Rules> = {
     parts: new Map(),
     slot: 'evict',
     lastsMs: 0,
-    eviction: { takesAll: options.has('all'), pattern: options.get('key') ?? '*' },
+    eviction: evictionOf(options),
   }),
 };
+
+function parseDatabase(text: string): number {
+  return parseWhole(text, 0, DATABASE_COUNT - 1);
+}
+
+function evictionOf(options: ReadonlyMap<string, string>): Eviction {
+  const [first, second] = ['match', 'key', 'prefix'].filter((name) => options.has(name));
+  if (second !== undefined)
+    throw usageError('USAGE', `--${first} and --${second} cannot be combined.`, 'Leave out one of them.');
+  const database = options.get('db');
+  return {
+    takesAll: options.has('all'),
+    pattern: options.get('match') ?? options.get('key') ?? prefixPattern(options.get('prefix') ?? ''),
+    ...(database !== undefined && { database: parseDatabase(database) }),
+  };
+}
 
 export const IMITATED_SYSTEMS = ['redis'] as const;
 

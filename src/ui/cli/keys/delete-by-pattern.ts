@@ -1,4 +1,4 @@
-/** Runs `del --match`: counts the keys, asks, and deletes them with a progress line. */
+/** Runs `del --match` and `del --prefix`: counts the keys, asks, and deletes them with a progress line. */
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
@@ -8,13 +8,14 @@ import { quote } from '../../../base/text/printable.js';
 import { explainClientError, isOperatingError } from '../../../cluster/api/client-error.js';
 import { clusterChanged } from '../../../cluster/api/clusters.js';
 import { countMatching, deleteMatching } from '../../../cluster/api/key-deletion.js';
-import type { Keys } from '../../../cluster/api/keys.js';
+import type { KeyChoice, Keys } from '../../../cluster/api/keys.js';
 import type { Fence } from '../../../cluster/api/locks.js';
-import { patternBytes } from '../../../contracts/faults/command-rule.js';
 import { type Access, withKeys } from '../cluster-access.js';
 
 interface Deletion {
-  readonly match: string;
+  readonly choice: KeyChoice;
+  /** The pattern or the prefix, for the question. */
+  readonly typed: string;
   readonly fence: Fence | undefined;
   /** Throws to cancel. Null if the user has already agreed. */
   readonly confirm: ((question: string) => Promise<void>) | null;
@@ -23,12 +24,11 @@ interface Deletion {
 /** Returns how many keys were deleted. */
 export async function deleteByPattern(
   access: Access,
-  { confirm, fence, match }: Deletion,
+  { choice, confirm, fence, typed }: Deletion,
   progress: Progress,
 ): Promise<number> {
   const { backend, context } = access;
   const { clusterId, name } = backend;
-  const choice = { pattern: patternBytes(match) };
   const run = (work: (keys: Keys, signal: AbortSignal) => Promise<number>): Promise<number> =>
     context
       .interruptible((signal) =>
@@ -41,7 +41,7 @@ export async function deleteByPattern(
     if (count === 0) return 0;
     const database = access.database ?? context.database;
     const place = `${database === 0 ? '' : `database ${database} of `}cluster "${name}"`;
-    const question = `${quote(match)} matches ${formatCount(count, 'key')} in ${place}. Delete ${count === 1 ? 'it' : 'them'}?`;
+    const question = `${'prefix' in choice ? 'The prefix ' : ''}${quote(typed)} matches ${formatCount(count, 'key')} in ${place}. Delete ${count === 1 ? 'it' : 'them'}?`;
     await confirm(question);
     if (context.clusters.open(name).clusterId !== clusterId) throw clusterChanged(name);
   }

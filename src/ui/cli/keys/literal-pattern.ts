@@ -4,16 +4,15 @@ import { visible } from '../../../base/text/printable.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import type { KeyFlags } from './key-flags.js';
 
-/** Empty unless `text` has a wildcard. `advice` gets the text, and its part before the first wildcard, quoted for a shell. */
+/** Empty unless `text` has a wildcard. `advice` gets the text, quoted for a shell. */
 export function literalRemark(
   text: string,
   what: 'key' | 'prefix',
-  advice: (pattern: string, prefix: string) => string,
+  advice: (pattern: string) => string,
 ): string {
-  const at = text.search(/[*?]|\[.+\]/);
-  if (at < 0) return '';
-  const [pattern, prefix] = [shellWord(text), shellWord(text.slice(0, at))];
-  return visible(`${pattern} is taken as a ${what}, not as a pattern. ${advice(pattern, prefix)}\n`);
+  if (!/[*?]|\[.+\]/.test(text)) return '';
+  const pattern = shellWord(text);
+  return visible(`${pattern} is taken as a ${what}, not as a pattern. ${advice(pattern)}\n`);
 }
 
 /** The flags that repeat the choice of a cluster and its database in advice; empty if none was made. */

@@ -3,13 +3,13 @@ import type { Backend } from '../../../cluster/api/backend.js';
 import { type Past, withPast } from '../../../cluster/api/past.js';
 import { DataCommand } from '../backup/data-command.js';
 import type { GlobalFlags } from '../base-command.js';
-import { databaseFlag } from '../keys/key-flags.js';
+import { onlyDatabaseFlag } from '../keys/choice-flags.js';
 import { pointFlag } from '../points/point.js';
 
 export const spanFlags = {
   since: pointFlag('Begin after this point'),
   until: pointFlag('End at this point instead of now'),
-  db: { ...databaseFlag.db, description: 'Look only at this database (default: all).' },
+  ...onlyDatabaseFlag,
 };
 
 interface Run {

@@ -3,11 +3,15 @@ import { custom } from '@oclif/core/flags';
 import { usageError } from '../../../base/errors/user-error.js';
 import { checkCommand } from '../../../base/process/run-program.js';
 import { WATCH_PREFIX_BYTES_MAX } from '../../../base/resp/changes.js';
+import { literalPrefixOf } from '../../../base/resp/glob.js';
 import { KEY_BYTES_MAX } from '../../../base/resp/limits.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toBinary } from '../../../base/text/binary-text.js';
 import { parseWhole } from '../../../base/text/duration.js';
+import type { WatchScope } from '../../../cluster/api/changes.js';
+import { patternBytes } from '../../../contracts/faults/command-rule.js';
 import { reading } from '../flags/value-flags.js';
+import type { ChoiceFlags } from '../keys/choice-flags.js';
 
 const EXAMPLE = 'Example: conclave watch --prefix config/ -- ./reload.sh';
 
@@ -28,15 +32,22 @@ export function splitWords(words: readonly string[]): { own: string[]; command: 
     : { own: words.slice(0, at), command: words.slice(at + 1) };
 }
 
-export function scopeOf(
-  key: string | undefined,
-  prefix: string | undefined,
-): { readonly key: BinaryString } | { readonly prefix: BinaryString } {
-  if (key !== undefined && prefix !== undefined)
-    throw usageError('USAGE', 'Name either one key or --prefix. A command comes after "--".', EXAMPLE);
+export function scopeOf(key: string | undefined, { match, prefix }: ChoiceFlags): WatchScope {
+  if (key !== undefined && (match ?? prefix) !== undefined) {
+    const flag = match === undefined ? '--prefix' : '--match';
+    throw usageError('USAGE', `Name either one key or ${flag}. A command comes after "--".`, EXAMPLE);
+  }
+  if (match !== undefined) {
+    const pattern = patternBytes(match);
+    return { prefix: literalPrefixOf(pattern).slice(0, WATCH_PREFIX_BYTES_MAX), pattern };
+  }
   if (key !== undefined) return { key: within(key, 'key', KEY_BYTES_MAX) };
   if (prefix !== undefined) return { prefix: within(prefix, 'prefix', WATCH_PREFIX_BYTES_MAX) };
-  throw usageError('USAGE', 'Name a key, or use --prefix.', 'To watch all keys: conclave watch --prefix ""');
+  throw usageError(
+    'USAGE',
+    'Name a key, or use --prefix or --match.',
+    'To watch all keys: conclave watch --prefix ""',
+  );
 }
 
 export function checkProgram(command: readonly string[], ownsTerminal: boolean): void {

@@ -95,7 +95,7 @@ test('the lines of redis-cli and etcdctl work, or lead to the right command', as
     'exec cluster nodes': 'connected\n',
     'get --prefix': 'conclave scan --values',
     'get --keys-only -w json --prefix a': 'conclave scan a --cluster',
-    'del n --prefix': 'conclave scan n --cluster',
+    'del n --prefix': 'conclave del --prefix n --cluster',
     'watch a --prefix': 'conclave watch --prefix a',
     'endpoint status': '"conclave status"',
     txn: 'MULTI',
