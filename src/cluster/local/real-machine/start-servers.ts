@@ -1,5 +1,6 @@
 /** Starts the processes of nodes and endpoints. They write to their logs by themselves, since they outlive this process. */
 
+import { spawnSync } from 'node:child_process';
 import { appendFileSync, closeSync, openSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -30,9 +31,19 @@ const ALLOCATOR_SETTINGS = [
   `glibc.malloc.mmap_threshold=${256 * 1024}`,
   `glibc.malloc.trim_threshold=${32 * 1024 * 1024}`,
 ].join(':');
+/** The exit code of Node.js for a flag that it does not know. */
+const BAD_OPTION_CODE = 9;
 const ENDPOINT_START_MS_MAX = 30_000;
 /** Reading certificates takes longer than all else at a start. */
 const WITHOUT_CERTIFICATES = { NODE_EXTRA_CA_CERTS: undefined };
+
+/** Node.js does not promise the flags of V8, and does not start with one that it lacks. It checks them even for `--version`, which is quick. */
+function acceptedFlags(flags: readonly string[]): readonly string[] {
+  const accepts = (tried: readonly string[]): boolean =>
+    spawnSync(process.execPath, [...tried, '--version'], { env: {}, stdio: 'ignore' }).status !==
+    BAD_OPTION_CODE;
+  return accepts(flags) ? flags : flags.filter((flag) => accepts([flag]));
+}
 
 export function startNode(
   { file, flags, logFile, onLog, usesTls }: NodeOrder,
@@ -40,7 +51,7 @@ export function startNode(
 ): StartedProcess {
   const { GLIBC_TUNABLES = ALLOCATOR_SETTINGS } = process.env;
   const { child, ending, identity } = withLog(logFile, (log) =>
-    startOwnProcess(process.execPath, [...NODE_FLAGS, ...flags, script, file], {
+    startOwnProcess(process.execPath, [...acceptedFlags(NODE_FLAGS), ...flags, script, file], {
       stdio: onLog ? ['ignore', 'pipe', 'pipe'] : ['ignore', log, log],
       // A node in the foreground sees this channel close, even if this process is killed.
       ipc: onLog !== undefined,
