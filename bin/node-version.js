@@ -1,12 +1,12 @@
 /** Refuses versions of Node.js that are too old. */
 
 /** For `zlib.crc32`. The same as `engines` in package.json. */
-export const TO_RUN = { purpose: 'conclave', minor20: 15, minor22: 2 };
+const TO_RUN = { purpose: 'conclave', minor20: 15, minor22: 2 };
 /** For the bundler. */
-export const TO_BUILD = { purpose: 'Building conclave', minor20: 19, minor22: 12 };
+const TO_BUILD = { purpose: 'Building conclave', minor20: 19, minor22: 12 };
 
 /** Ends the process unless its Node.js is recent enough. */
-export function requireNode(process, { purpose, minor20, minor22 }) {
+function requireNode(process, { purpose, minor20, minor22 }) {
   const [major, minor] = process.versions.node.split('.').map(Number);
   if (major > 22 || (major === 22 && minor >= minor22) || (major === 20 && minor >= minor20)) return;
   const needed = major <= 20 ? `20.${minor20}` : `22.${minor22}`;
@@ -15,3 +15,5 @@ export function requireNode(process, { purpose, minor20, minor22 }) {
   );
   process.exit(1);
 }
+
+module.exports = { requireNode, TO_BUILD, TO_RUN };

@@ -1,17 +1,13 @@
 #!/usr/bin/env node
-import module from 'node:module';
-import { requireNode, TO_RUN } from './node-version.js';
-import { leaveDeletedFolder } from './working-directory.js';
+// The files of this folder are CommonJS, because Node.js takes longer to start an ES module.
+const { requireNode, TO_RUN } = require('./node-version.js');
+const { leaveDeletedFolder } = require('./working-directory.js');
 
 requireNode(process, TO_RUN);
 leaveDeletedFolder(process);
-// Node.js has it since 22.8.
-module.enableCompileCache?.();
-// Imported late, because an old Node.js cannot load them.
-if (process.argv[2] === '__complete') await import('../dist/cli/complete.js');
-else {
-  const { setUserDefaults } = await import('../dist/cli/unknown-user.js');
-  const removeUserDefaults = setUserDefaults(process.env);
-  const { execute } = await import('../dist/cli/execute.js');
-  await execute({ dir: import.meta.url, removeUserDefaults });
-}
+// These are loaded late, because an old Node.js cannot parse them.
+if (process.argv[2] === '__complete') {
+  // Node.js has it since 22.8.
+  require('node:module').enableCompileCache?.();
+  void import('../dist/cli/complete.js');
+} else void require('../dist/cli/launch.cjs').launch();

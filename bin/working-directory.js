@@ -1,8 +1,8 @@
 /** Handles a deleted working directory, in which `process.cwd()` throws. Many libraries call it. */
-import { isAbsolute } from 'node:path';
+const { isAbsolute } = require('node:path');
 
 /** Changes to the root folder, unless CONCLAVE_HOME is relative to the deleted folder. */
-export function leaveDeletedFolder(process) {
+function leaveDeletedFolder(process) {
   try {
     process.cwd();
   } catch {
@@ -17,3 +17,5 @@ export function leaveDeletedFolder(process) {
     process.chdir('/');
   }
 }
+
+module.exports = { leaveDeletedFolder };

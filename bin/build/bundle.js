@@ -100,7 +100,11 @@ async function bundle(folder, inputs, formats, plugins = []) {
   const [draft, old] = [`${output}.new-${process.pid}`, `${output}.old-${process.pid}`];
   const modules = [];
   for (const input of inputs) {
-    const made = await rolldown({ ...INPUT, input, plugins });
+    const made = await rolldown({
+      ...INPUT,
+      input,
+      plugins: typeof plugins === 'function' ? plugins(input) : plugins,
+    });
     for (const format of [typeof formats === 'function' ? formats(input) : formats].flat()) {
       const written = await made.write({
         dir: draft,
@@ -167,6 +171,7 @@ const copying = (folder, names) => ({
 /** It starts faster than an ES module, and its bytecode can be cached. */
 const COMMON_JS = {
   format: 'cjs',
+  exports: 'named',
   strict: true,
   entryFileNames: '[name].cjs',
   chunkFileNames: 'chunks/[name]-[hash].cjs',
@@ -174,7 +179,24 @@ const COMMON_JS = {
 };
 const helpers = Object.entries(HELPERS).map(([name, source]) => ({ [name]: source }));
 /** It runs before the libraries of the commands load, so it shares no chunk with them. */
-const unknownUser = { 'unknown-user': 'src/base/system/unknown-user.ts' };
+const launch = { launch: 'src/ui/cli/launch.ts' };
+const ink = { ink: 'src/ui/dashboard/terminal/ink-packages.ts' };
+const INK_PACKAGES = ['ink', 'react', 'react/jsx-runtime'];
+/** A plugin that leaves Ink out of the commands, and lists the files that need it: see `launch.ts`. */
+const withoutInk = {
+  name: 'without-ink',
+  resolveId: (name) => (INK_PACKAGES.includes(name) ? { id: name, external: true } : null),
+  generateBundle(_, chunks) {
+    const needy = new Set(INK_PACKAGES);
+    for (const name of needy)
+      for (const { fileName, imports } of Object.values(chunks))
+        if (imports?.includes(name)) needy.add(fileName);
+    const files = [...needy].filter((name) => name in chunks);
+    for (const file of files)
+      if (chunks[file].isEntry) this.error(`${file} must load Ink late, with import().`);
+    this.emitFile({ type: 'asset', fileName: 'needs-ink.json', source: JSON.stringify(files) });
+  },
+};
 
 const LUA = fileURLToPath(import.meta.resolve('wasmoon-lua5.1/dist/liblua5.1.wasm'));
 /** A plugin that adds NAME.js, which starts NAME.cjs through the code cache. All releases recognize servers by those names. */
@@ -183,7 +205,7 @@ const launchers = {
   generateBundle() {
     this.emitFile({ type: 'asset', fileName: 'package.json', source: '{ "type": "commonjs" }\n' });
     for (const name of Object.keys(SERVERS)) {
-      const source = `require('./code-cache.cjs').requireCached(__dirname + '/${name}.cjs', __dirname + '/../code-cache');\n`;
+      const source = `new (require('./code-cache.cjs').CachedBundle)(__dirname).require(__dirname + '/${name}.cjs');\n`;
       this.emitFile({ type: 'asset', fileName: `${name}.js`, source });
     }
   },
@@ -243,11 +265,17 @@ const libraries = Object.entries(LIBRARIES).map(([name, source]) => ({ [name]: s
 const BOTH_FORMATS = [{ format: 'esm' }, { format: 'cjs', entryFileNames: '[name].cjs', strict: true }];
 const modules = [
   LUA,
-  ...(await bundle('cli', [cli, WORKERS, unknownUser, ...helpers], (input) => ({
-    ...SMALLER,
-    ...(input === cli && FEWER_FILES),
-    ...(helpers.includes(input) && COMMON_JS),
-  }))),
+  ...(await bundle(
+    'cli',
+    [cli, WORKERS, launch, ink, ...helpers],
+    (input) => ({
+      ...SMALLER,
+      ...(input === cli && { ...COMMON_JS, ...FEWER_FILES }),
+      ...(input === launch && { ...COMMON_JS, dynamicImportInCjs: true }),
+      ...(helpers.includes(input) && COMMON_JS),
+    }),
+    (input) => (input === cli ? [withoutInk] : []),
+  )),
   ...(await bundle(
     'node',
     Object.entries({ ...SERVERS, 'code-cache': 'src/base/system/code-cache.ts' }).map(([name, source]) => ({

@@ -1,21 +1,33 @@
 /**
- * Compares `conclave get` with an empty Node.js program. Goal: at most 3 times as long. Unset NODE_EXTRA_CA_CERTS first: Node.js
- * 20 reads those certificates at every start, so both take longer and the ratio looks better than it is.
+ * Measures how long short commands take, from their start to their end. Unset NODE_EXTRA_CA_CERTS first: Node.js 20 reads those certificates at every start.
+ *
+ * `npm run benchmark -- get [--before OTHER/bin/run.js]` compares them with an empty Node.js program, or with the same commands of another build.
  */
-import { BenchmarkCluster, median, program, summary, timed } from './harness.js';
+import { parseArgs } from 'node:util';
+import { BenchmarkCluster, median, program, report, timed } from './harness.js';
 
-const ROUNDS = 20;
+const ROUNDS = 30;
+const LINES = ['get key', 'put key value', 'status', '--help'];
+
+const { before } = parseArgs({ args: process.argv.slice(3), options: { before: { type: 'string' } } }).values;
 
 await BenchmarkCluster.run(async (cluster) => {
   await cluster.conclave('up', '--nodes', '3');
   await cluster.conclave('put', 'key', 'value');
-  const getTimes: number[] = [];
-  const emptyTimes: number[] = [];
-  for (let round = 0; round < ROUNDS; round += 1) {
-    getTimes.push(await timed(() => cluster.conclave('get', 'key')));
-    emptyTimes.push(await timed(() => program(process.execPath, ['-e', '0'])));
+  const environment = { ...process.env, CONCLAVE_HOME: cluster.home.folder };
+  for (const line of LINES) {
+    const words = line.split(' ');
+    const rivals = [[cluster.launcher, ...words], before === undefined ? ['-e', '0'] : [before, ...words]];
+    const times = rivals.map((): number[] => []);
+    for (let round = 0; round < ROUNDS; round += 1)
+      for (const [at, rival] of rivals.entries())
+        times[at]?.push(await timed(() => program(process.execPath, rival, environment)));
+    const [own = 0, other = 0] = times.map(median);
+    report(
+      `${line}, and ${before ?? 'node -e 0'}`,
+      [own, other],
+      'ms',
+      before === undefined ? 'at most 4' : 'at most 1',
+    );
   }
-  console.log(`conclave get: ${summary(getTimes, 'ms')}`);
-  console.log(`node -e 0:    ${summary(emptyTimes, 'ms')}`);
-  console.log(`ratio: ${(median(getTimes) / median(emptyTimes)).toFixed(2)}`);
 });

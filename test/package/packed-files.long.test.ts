@@ -1,8 +1,9 @@
 /** What `npm pack` ships: everything that runs, and nothing that only developers need. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { join, posix } from 'node:path';
-import { parseSync } from 'oxc-parser';
+import { parseSync, Visitor } from 'oxc-parser';
 import { expect, test } from 'vitest';
 import { filesIn, type Link, linksOf, pagesNamedIn, ROOT } from '../examples/pages.js';
 
@@ -14,8 +15,8 @@ const manifest: {
 } = JSON.parse(readFileSync(join(ROOT, 'oclif.manifest.json'), 'utf8'));
 const packed = packedFiles();
 
-/** Ink loads it for those who develop Ink; it is left out on purpose. */
-const LEFT_OUT = /node_modules\/ink\/build\/devtools\.js$/;
+/** Ink and oclif load the first two only for those who develop them. The commands get the others from `launch.ts`. */
+const LEFT_OUT = /node_modules\/ink\/build\/devtools\.js$|^(typescript|ink|react|react\/jsx-runtime)$/;
 
 function packedFiles(): ReadonlySet<string> {
   const args = ['pack', '--dry-run', '--json', '--ignore-scripts'];
@@ -36,7 +37,7 @@ function everythingImportedBy(entries: readonly string[]): { files: Set<string>;
   for (const file of files) {
     for (const name of importsOf(file)) {
       if (name.startsWith('.')) files.add(posix.join(posix.dirname(file), name));
-      else if (!name.startsWith('node:')) packages.add(name);
+      else if (!isBuiltin(name)) packages.add(name);
     }
   }
   return { files, packages };
@@ -44,7 +45,16 @@ function everythingImportedBy(entries: readonly string[]): { files: Set<string>;
 
 function importsOf(file: string): string[] {
   const text = readFileSync(join(ROOT, file), 'utf8');
-  const { staticImports, staticExports, dynamicImports } = parseSync(file, text).module;
+  const { module, program } = parseSync(file, text);
+  const { staticImports, staticExports, dynamicImports } = module;
+  const required: string[] = [];
+  const finder = new Visitor({
+    CallExpression({ arguments: [name], callee }) {
+      if (callee.type === 'Identifier' && callee.name === 'require' && name?.type === 'Literal')
+        required.push(String(name.value));
+    },
+  });
+  if (/^(bin|dist\/cli)\//.test(file)) finder.visit(program);
   const names = [
     ...staticImports.map((one) => one.moduleRequest.value),
     ...staticExports.flatMap(({ entries }) => entries.flatMap((entry) => entry.moduleRequest?.value ?? [])),
@@ -52,6 +62,7 @@ function importsOf(file: string): string[] {
       const [, literal] = /^["'`]([^"'`$]+)["'`]$/.exec(text.slice(start, end)) ?? [];
       return literal ?? [];
     }),
+    ...required,
   ];
   return names.filter((name) => !LEFT_OUT.test(name));
 }
@@ -63,7 +74,7 @@ const targetsOf = (entry: object | string): string[] =>
 const started = readdirSync(join(ROOT, 'src'), { recursive: true, encoding: 'utf8' })
   .filter((file) => file.endsWith('.ts'))
   .flatMap((file) => [
-    ...readFileSync(join(ROOT, 'src', file), 'utf8').matchAll(/builtFile\('(\w+)', '([\w-]+\.js)'\)/g),
+    ...readFileSync(join(ROOT, 'src', file), 'utf8').matchAll(/builtFile\('(\w+)', '([\w-]+\.c?js)'\)/g),
   ])
   .map(([, folder, name]) => `dist/${folder}/${name}`);
 const entries = [
@@ -73,6 +84,7 @@ const entries = [
   ...targetsOf(exports).filter((file) => file.endsWith('js')),
   ...targetsOf(imports),
   ...started,
+  'dist/cli/execute.cjs',
   'dist/slides/page.js',
   'dist/timeline/page.js',
   ...commands,
@@ -123,7 +135,9 @@ test('every link of a packed page leads to something that is packed', () => {
 });
 
 test('sources, tests and files that nothing imports are not packed', () => {
-  const programs = [...packed].filter((file) => /\.(js|ts|tsx)$/.test(file) && !file.endsWith('.d.ts'));
+  const programs = [...packed].filter(
+    (file) => /\.(js|ts|tsx)$|^dist\/cli\/.*\.cjs$/.test(file) && !file.endsWith('.d.ts'),
+  );
   const unused = programs.filter((file) => !imported.files.has(file) && !file.startsWith('examples/'));
   expect(unused).toEqual([]);
 });

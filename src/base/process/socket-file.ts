@@ -7,9 +7,10 @@
 import { randomBytes } from 'node:crypto';
 import { chmodSync, closeSync, openSync, renameSync, statSync, symlinkSync, unlinkSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
+import { createRequire } from 'node:module';
 import { createConnection, createServer } from 'node:net';
 import { join } from 'node:path';
-import { Worker } from 'node:worker_threads';
+import type * as Threads from 'node:worker_threads';
 import { attempt, systemErrorCode } from '../errors/user-error.js';
 import { fitsSocketAddress, temporaryFolderForSocket } from '../system/socket-path.js';
 import { isInUse } from './process-identity.js';
@@ -134,6 +135,8 @@ export function isListeningSync(folder: string, name: string): boolean {
     try {
       const answer = new Int32Array(new SharedArrayBuffer(4));
       const workerData = { address, answer, nobodyListens: NOBODY_LISTENS };
+      // Few commands get here, and all of them would pay for loading this module.
+      const { Worker }: typeof Threads = createRequire(import.meta.url)('node:worker_threads');
       new Worker(CONNECT_IN_THREAD, { eval: true, env: {}, execArgv: [], workerData })
         .on('error', () => undefined)
         .unref();

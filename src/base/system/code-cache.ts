@@ -1,10 +1,20 @@
 /**
- * Loads CommonJS bundles with the bytecode of an earlier start, because compiling takes a large part of the start of a node. The
+ * Loads CommonJS bundles with the bytecode of an earlier start, because compiling takes a large part of the start of a node or a command. The
  * cache of Node.js itself needs 22.1, and is saved at the exit, which a killed node never reaches.
  */
-import { mkdirSync, readFileSync, statSync } from 'node:fs';
+import {
+  accessSync,
+  constants,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
-import { basename, dirname, join } from 'node:path';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
 import { replaceFile } from './replace-file.js';
@@ -12,51 +22,108 @@ import { replaceFile } from './replace-file.js';
 /** V8 compiles a function at its first call, so the cache is saved once the program has done some work. */
 const SAVE_AFTER_MS = 150;
 const CHECKSUM_BYTES = 4;
+/** The files of other versions go after this time. Those that are still in use are then made again. */
+const KEPT_MS = 7 * 24 * 3600 * 1000;
+/** V8 rejects bytecode from another version or other flags, so each has its own file. */
+const VARIANT = crc32([process.version, process.arch, process.env.NODE_OPTIONS, ...process.execArgv].join());
 
-const modules = new Map<string, { exports: unknown }>();
+/** A folder in `dist`, with a bundle and its chunks. */
+export class CachedBundle {
+  private readonly modules = new Map<string, { exports: unknown }>();
+  private readonly cacheFolder: string | null;
+  private readonly requirePackage: (name: string) => unknown;
+  private readonly unsaved: (() => void)[] = [];
+
+  /** `instead` may return what `require` is to return for a file. */
+  constructor(
+    private readonly folder: string,
+    private readonly instead: (file: string) => unknown = () => undefined,
+  ) {
+    this.cacheFolder = chooseCacheFolder(dirname(folder));
+    this.requirePackage = createRequire(folder + sep);
+    process.once('exit', () => this.save());
+  }
+
+  /** Sets the exports of a package that the bundle requires. */
+  provide(name: string, exports: unknown): void {
+    this.modules.set(name, { exports });
+  }
+
+  require(file: string): unknown {
+    const known = this.modules.get(file)?.exports ?? this.instead(file);
+    if (known !== undefined) return known;
+    const loaded = { exports: {} };
+    this.modules.set(file, loaded);
+    const requireAny = (name: string): unknown => {
+      const path = name.startsWith('.') ? resolve(dirname(file), name) : name;
+      return path.startsWith(this.folder + sep) || this.modules.has(path)
+        ? this.require(path)
+        : this.requirePackage(name);
+    };
+    this.compile(file).runInThisContext()(loaded.exports, requireAny, loaded, file, dirname(file));
+    return loaded.exports;
+  }
+
+  private compile(file: string): Script {
+    const source = readFileSync(file);
+    const code = `(function (exports, require, module, __filename, __dirname) {${source}\n})`;
+    if (this.cacheFolder === null) return new Script(code, { filename: file });
+    // The bytecode holds the path for stack traces.
+    const cacheFile = join(this.cacheFolder, `${basename(file)}.${crc32(file, VARIANT)}`);
+    const sourceChecksum = crc32(source, crc32(file));
+    const cachedData = readCache(cacheFile, sourceChecksum);
+    const script = new Script(code, { filename: file, cachedData });
+    const isMissing = cachedData === undefined || script.cachedDataRejected;
+    if (isMissing && this.unsaved.push(() => writeCache(cacheFile, sourceChecksum, script)) === 1)
+      setTimeout(() => this.save(), SAVE_AFTER_MS).unref();
+    return script;
+  }
+
+  private save(): void {
+    const writes = this.unsaved.splice(0);
+    if (writes.length === 0 || this.cacheFolder === null) return;
+    try {
+      removeOldFiles(this.cacheFolder);
+      for (const write of writes) write();
+    } catch {
+      // On a disk that is full, the next start compiles again.
+    }
+  }
+}
 
 /**
- * Like `require`, for a bundle and its chunks. Only the owner of the bundle uses `cacheFolder`, so no one runs the bytecode of
- * another user, and root leaves no files in the installation of a user.
+ * In the installation if that is the user's own and can be written, and otherwise among the temporary files. So no one runs the bytecode of
+ * another user, and root leaves no files in the installation of a user. Null if there is no such place.
  */
-export function requireCached(file: string, cacheFolder: string): unknown {
-  const known = modules.get(file);
-  if (known !== undefined) return known.exports;
-  const loaded = { exports: {} };
-  modules.set(file, loaded);
-  const requirePackage = createRequire(file);
-  const requireAny = (name: string): unknown =>
-    name.startsWith('.') ? requireCached(join(dirname(file), name), cacheFolder) : requirePackage(name);
-  compile(file, cacheFolder).runInThisContext()(loaded.exports, requireAny, loaded, file, dirname(file));
-  return loaded.exports;
+function chooseCacheFolder(installation: string): string | null {
+  const uid = process.getuid?.();
+  const inInstallation = (): string | null =>
+    statSync(installation).uid === uid ? join(installation, 'code-cache') : null;
+  for (const candidate of [inInstallation, () => join(tmpdir(), `conclave-code-cache-${uid}`)]) {
+    try {
+      const folder = candidate();
+      if (folder === null) continue;
+      mkdirSync(folder, { recursive: true, mode: 0o755 });
+      const status = lstatSync(folder);
+      accessSync(folder, constants.W_OK);
+      if (status.isDirectory() && status.uid === uid && (status.mode & 0o022) === 0) return folder;
+    } catch {
+      // The next place may do.
+    }
+  }
+  return null;
 }
 
-function compile(file: string, cacheFolder: string): Script {
-  const source = readFileSync(file);
-  const code = `(function (exports, require, module, __filename, __dirname) {${source}\n})`;
-  if (!isOwn(file)) return new Script(code, { filename: file });
-  // V8 rejects bytecode from another version or other flags, so each has its own file.
-  const variant = crc32(
-    [process.version, process.arch, process.env.NODE_OPTIONS, ...process.execArgv].join(),
-  );
-  const cacheFile = join(cacheFolder, `${basename(file)}.${variant}`);
-  // The bytecode holds the path for stack traces.
-  const sourceChecksum = crc32(source, crc32(file));
-  const cachedData = readCache(cacheFile, sourceChecksum);
-  const script = new Script(code, { filename: file, cachedData });
-  if (cachedData === undefined || script.cachedDataRejected)
-    setTimeout(() => saveCache(cacheFile, sourceChecksum, script), SAVE_AFTER_MS).unref();
-  return script;
-}
-
-function isOwn(file: string): boolean {
-  return statSync(file).uid === process.getuid?.();
+function removeOldFiles(folder: string): void {
+  for (const name of readdirSync(folder)) {
+    const changedMs = statSync(join(folder, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    if (Date.now() - changedMs > KEPT_MS) rmSync(join(folder, name), { force: true });
+  }
 }
 
 /** V8 notices neither damage nor a changed source of the same length, so the checksum covers both. */
 function readCache(file: string, sourceChecksum: number): Buffer | undefined {
   try {
-    if (!isOwn(file)) return undefined;
     const content = readFileSync(file);
     const bytecode = content.subarray(0, -CHECKSUM_BYTES);
     return content.readUInt32LE(bytecode.length) === crc32(bytecode, sourceChecksum) ? bytecode : undefined;
@@ -65,14 +132,9 @@ function readCache(file: string, sourceChecksum: number): Buffer | undefined {
   }
 }
 
-function saveCache(file: string, sourceChecksum: number, script: Script): void {
-  try {
-    mkdirSync(dirname(file), { recursive: true });
-    const bytecode = script.createCachedData();
-    const content = Buffer.concat([bytecode], bytecode.length + CHECKSUM_BYTES);
-    content.writeUInt32LE(crc32(bytecode, sourceChecksum), bytecode.length);
-    replaceFile(file, content, { mode: 0o644, flag: 'wx' });
-  } catch {
-    // On a disk that is full or read-only, the next start compiles again.
-  }
+function writeCache(file: string, sourceChecksum: number, script: Script): void {
+  const bytecode = script.createCachedData();
+  const content = Buffer.concat([bytecode], bytecode.length + CHECKSUM_BYTES);
+  content.writeUInt32LE(crc32(bytecode, sourceChecksum), bytecode.length);
+  replaceFile(file, content, { mode: 0o644, flag: 'wx' });
 }

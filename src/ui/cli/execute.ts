@@ -1,6 +1,5 @@
-/** Runs the command line; called by bin/run.js. */
+/** Runs the command line; called by `launch.ts`. */
 
-import { fileURLToPath } from 'node:url';
 import { flush } from '@oclif/core/flush';
 import { handle } from '@oclif/core/handle';
 import { run } from '@oclif/core/run';
@@ -11,9 +10,9 @@ import { describeError, formatReport } from './error-report.js';
 import { commandFirst } from './flags/global-flags.js';
 import { userDefaults } from './user-defaults.js';
 
-/** `dir`: the URL of bin/run.js. */
+/** `root`: the folder of the package. */
 export async function execute(options: {
-  readonly dir: string;
+  readonly root: string;
   readonly removeUserDefaults: () => void;
 }): Promise<void> {
   guardStandardStreams();
@@ -21,11 +20,10 @@ export async function execute(options: {
   // The commands are built already, whatever NODE_ENV says.
   settings.enableAutoTranspile = false;
   userDefaults.remove = options.removeUserDefaults;
-  const root = fileURLToPath(new URL('..', options.dir));
   // The help and the hook for unknown commands read the words from here, too.
   process.argv = [...process.argv.slice(0, 2), ...commandFirst(process.argv.slice(2))];
   try {
-    await run(process.argv.slice(2), { root, devPlugins: false, userPlugins: false });
+    await run(process.argv.slice(2), { root: options.root, devPlugins: false, userPlugins: false });
     flush();
   } catch (error) {
     if (!(error instanceof Error)) throw error;

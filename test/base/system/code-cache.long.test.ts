@@ -1,32 +1,39 @@
 /** The cache of bytecode, in real processes, since V8 also caches scripts within a process. */
 import { execFileSync } from 'node:child_process';
 import {
+  chmodSync,
   chownSync,
   existsSync,
-  mkdtempSync,
+  mkdirSync,
   readdirSync,
   readFileSync,
-  rmSync,
   statSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { builtFile } from '../../../src/base/system/built-file.js';
+import { temporaryFolder } from '../../temporary-folder.js';
 
-/** The timer outlasts the one that saves the cache. */
-const LAUNCHER = `const [, loader, file, cache] = process.argv;
-process.stdout.write(require(loader).requireCached(file, cache));
-setTimeout(() => {}, 160);`;
+const LAUNCHER = `const [, loader, folder] = process.argv;
+process.stdout.write(new (require(loader).CachedBundle)(folder).require(folder + '/program.cjs'));`;
+const IS_ROOT = process.getuid?.() === 0;
 
 function newProgram() {
-  const folder = mkdtempSync(join(tmpdir(), 'conclave-code-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const [file, cache] = [join(folder, 'program.cjs'), join(folder, 'cache')];
+  const [installation, temporary] = [temporaryFolder(), temporaryFolder()];
+  const folder = join(installation, 'bundle');
+  const file = join(folder, 'program.cjs');
+  mkdirSync(folder);
   writeFileSync(file, 'module.exports = "first"');
-  const words = ['-e', LAUNCHER, builtFile('node', 'code-cache.cjs'), file, cache];
-  return { file, cache, run: () => execFileSync(process.execPath, words, { encoding: 'utf8', env: {} }) };
+  const words = ['-e', LAUNCHER, builtFile('node', 'code-cache.cjs'), folder];
+  return {
+    file,
+    installation,
+    cache: join(installation, 'code-cache'),
+    spare: join(temporary, `conclave-code-cache-${process.getuid?.()}`),
+    run: () => execFileSync(process.execPath, words, { encoding: 'utf8', env: { TMPDIR: temporary } }),
+  };
 }
 
 test('bytecode is kept until it is damaged or its source changes', () => {
@@ -45,15 +52,39 @@ test('bytecode is kept until it is damaged or its source changes', () => {
   expect(run()).toBe('other');
 });
 
-test('a program runs although its cache cannot be written', () => {
-  const { cache, run } = newProgram();
+test('bytecode goes among the temporary files if the installation cannot take it', () => {
+  const { cache, run, spare } = newProgram();
   writeFileSync(cache, 'not a folder');
   expect(run()).toBe('first');
+  expect(readdirSync(spare)).toHaveLength(1);
 });
 
-test.runIf(process.getuid?.() === 0)('root leaves no cache in the installation of another user', () => {
-  const { cache, file, run } = newProgram();
-  chownSync(file, 12_345, 12_345);
+test('a folder that others can write to is not used', () => {
+  const { cache, run, spare } = newProgram();
+  for (const folder of [cache, spare]) {
+    mkdirSync(folder);
+    chmodSync(folder, 0o777);
+  }
   expect(run()).toBe('first');
-  expect(existsSync(cache)).toBe(false);
+  expect([...readdirSync(cache), ...readdirSync(spare)]).toEqual([]);
 });
+
+test('the bytecode of other versions is removed after a while', () => {
+  const { cache, run } = newProgram();
+  mkdirSync(cache);
+  for (const name of ['old', 'recent']) writeFileSync(join(cache, name), '');
+  utimesSync(join(cache, 'old'), 0, 0);
+  run();
+  expect(readdirSync(cache)).toEqual([expect.stringMatching(/^program/), 'recent']);
+});
+
+test.runIf(IS_ROOT)(
+  'root uses neither the installation of another user, nor a folder that one has made',
+  () => {
+    const { cache, installation, run, spare } = newProgram();
+    mkdirSync(spare);
+    for (const folder of [installation, spare]) chownSync(folder, 12_345, 12_345);
+    expect(run()).toBe('first');
+    expect([existsSync(cache), readdirSync(spare)]).toEqual([false, []]);
+  },
+);

@@ -18,7 +18,7 @@ interface Pending {
 }
 
 /** Worker threads are started from a file. */
-const workerFile = (): string => builtFile('cli', 'simulation-worker.js');
+const workerFile = (): string => builtFile('cli', 'simulation-worker.cjs');
 
 /** Runs create many short-lived objects. A larger young generation reduces copying. */
 const YOUNG_GENERATION_MEBIBYTES = 64;

@@ -1,0 +1,33 @@
+/**
+ * Loads the commands through the cache of bytecode, for bin/run.js. That cache takes only CommonJS, but Ink awaits its layout engine at the top
+ * level. So Ink and React are an ES module of their own, which is loaded before the first file that needs it.
+ */
+
+import { readFileSync } from 'node:fs';
+import module from 'node:module';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { builtFile } from '../../base/system/built-file.js';
+import { CachedBundle } from '../../base/system/code-cache.js';
+import { setUserDefaults } from '../../base/system/unknown-user.js';
+import type { execute } from './execute.js';
+
+export function launch(): Promise<void> {
+  const removeUserDefaults = setUserDefaults(process.env);
+  const folder = builtFile('cli');
+  const needsInk: readonly string[] = JSON.parse(readFileSync(join(folder, 'needs-ink.json'), 'utf8'));
+  let isInkLoaded = false;
+  const bundle: CachedBundle = new CachedBundle(folder, (file) => {
+    if (isInkLoaded || !needsInk.some((name) => file.endsWith(name))) return undefined;
+    // Node.js has a cache for ES modules since 22.8.
+    (module as { enableCompileCache?(): void }).enableCompileCache?.();
+    // Such a file is only ever loaded by `import()`, whose result may be a promise.
+    return import(pathToFileURL(builtFile('cli', 'ink.js')).href).then(({ packages }) => {
+      isInkLoaded = true;
+      for (const [name, exports] of Object.entries(packages)) bundle.provide(name, exports);
+      return bundle.require(file);
+    });
+  });
+  const loaded = bundle.require(join(folder, 'execute.cjs')) as { readonly execute: typeof execute };
+  return loaded.execute({ root: dirname(dirname(folder)), removeUserDefaults });
+}
