@@ -27,6 +27,12 @@ const SALT = createHash('sha1')
   .update(process.version)
   .digest('hex');
 
+/**
+ * ts-jest reads a new file from this map instead of its argument, and Jest's own map must keep the originals. Jest creates a
+ * transformer for each test file, but ts-jest keeps the first map that it gets, so a process has only one.
+ */
+const cacheFS = new Map<string, string>();
+
 /** Without a transformer, newer versions of Jest have Node.js strip the types. */
 const NO_TRANSFORMER: Transformer = {
   process(source, file) {
@@ -59,8 +65,6 @@ function withOriginalLines(output: Output): Output {
 }
 
 function combine(rules: readonly TransformRule[], transformers: readonly Transformer[]): Transformer {
-  // ts-jest reads a new file from `cacheFS` instead of its argument. Jest's own map must keep the originals.
-  const cacheFS = new Map<string, string>();
   const delegateOf = (file: string, given: { configString?: string }) => {
     const at = rules.findIndex(([pattern]) => new RegExp(pattern).test(file));
     const [, path = '', transformerConfig = {}] = rules[at] ?? [];
