@@ -15,7 +15,10 @@ const ttlMs = 4000;
 beforeEach(useFakeClock);
 
 /** `calls`: the node and the words of each request after the handshake. */
-async function clusterOf(...behaviours: Behaviour[]): Promise<{ keys: ClusterKeys; calls: string[][] }> {
+async function clusterWithin(
+  timeoutMs: number,
+  behaviours: Behaviour[],
+): Promise<{ keys: ClusterKeys; calls: string[][] }> {
   const calls: string[][] = [];
   const nodes = await Promise.all(
     behaviours.map((behaviour, place) => {
@@ -32,7 +35,7 @@ async function clusterOf(...behaviours: Behaviour[]): Promise<{ keys: ClusterKey
     members: () => members,
     password: null,
     consistency: 'linearizable',
-    timeoutMs: 10_000,
+    timeoutMs,
   } as const;
   const keys = new ClusterKeys({ ...options, host: processHost }, ENGINES.raft);
   onTestFinished(async () => {
@@ -41,6 +44,8 @@ async function clusterOf(...behaviours: Behaviour[]): Promise<{ keys: ClusterKey
   });
   return { keys, calls };
 }
+
+const clusterOf = (...behaviours: Behaviour[]) => clusterWithin(10_000, behaviours);
 
 async function until(holds: () => boolean): Promise<void> {
   while (!holds()) await nextTurn();
@@ -176,4 +181,16 @@ test('a release that no node confirms rejects, and the next call tries again', a
   await lock.release();
   expect(new Set(calls.map((call) => call[2]))).toEqual(new Set(['RELEASE']));
   expect(await keys.locks.releaseAll()).toEqual([]);
+});
+
+test.each([
+  ['a lock', (keys: ClusterKeys) => keys.locks.acquire('job', { ttlMs: 60_000 })],
+  ['a watch', (keys: ClusterKeys) => keys.watchChanges({ key: 'job' })[Symbol.asyncIterator]().next()],
+])('%s that no node answers gives up soon after the timeout', async (_, begin) => {
+  const { keys, calls } = await clusterWithin(1000, [() => undefined]);
+  const startedMs = performance.now();
+  const failing = begin(keys);
+  await until(() => calls.length > 0);
+  await expect(whileTimePasses<unknown>(failing)).rejects.toMatchObject({ code: 'TIMEOUT' });
+  expect(performance.now() - startedMs).toSatisfy((tookMs: number) => tookMs >= 1000 && tookMs < 1400);
 });

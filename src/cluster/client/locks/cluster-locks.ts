@@ -19,6 +19,8 @@ const LATE_GRANTS_MAX = 5;
 const OBSERVE_MS = 2000;
 /** One who gives up waiting is not kept for long by a cluster that does not answer. */
 const LEAVE_MS_MAX = 1000;
+/** After the timeout has passed, leaving may take only this share of it. */
+const LEAVE_SHARE = 0.1;
 const OVERTAKEN_MS = 100;
 const HOST_LENGTH_MAX = 64;
 
@@ -107,8 +109,12 @@ export class ClusterLocks implements Locks {
   private async take(claim: Claim, options: AcquireOptions, signal: AbortSignal): Promise<Lease | null> {
     const grant = await waitForTurn(this.connections, claim, options, signal).catch(
       async (error: unknown) => {
+        const { timeoutMs } = this.connections.options;
+        const leaveMs = signal.aborted
+          ? LEAVE_MS_MAX
+          : Math.min(LEAVE_MS_MAX, Math.ceil(LEAVE_SHARE * timeoutMs));
         // The release may overtake the call that was given up, which is on another connection.
-        if ((await this.leaveQueue(claim)) === 0 && signal.aborted) {
+        if ((await this.leaveQueue(claim, leaveMs)) === 0 && signal.aborted) {
           await pause(this.connections.host, OVERTAKEN_MS);
           await this.leaveQueue(claim);
         }
@@ -129,8 +135,8 @@ export class ClusterLocks implements Locks {
   }
 
   /** Null if it failed: the lease of the waiter then runs out by itself. */
-  private leaveQueue(claim: Claim): Promise<Reply> {
-    return this.leave(claim, LEAVE_MS_MAX).catch(() => null);
+  private leaveQueue(claim: Claim, timeoutMs = LEAVE_MS_MAX): Promise<Reply> {
+    return this.leave(claim, timeoutMs).catch(() => null);
   }
 
   private leave(claim: Claim, timeoutMs: number): Promise<Reply> {
@@ -223,8 +229,8 @@ async function waitForTurn(
   let lateGrants = 0;
   for (;;) {
     const leftMs = Math.max(0, Math.ceil(endMs - pool.host.nowMs()));
-    const tellsSoon = !isQueued && onQueued !== undefined;
-    const blockingMs = Math.min(leftMs, renewalMsOf(claim), tellsSoon ? UNNOTICED_MS : leftMs);
+    // A call that blocks looks like a cluster that does not answer, so the first one is short, and the timeout holds.
+    const blockingMs = Math.min(leftMs, renewalMsOf(claim), isQueued ? leftMs : UNNOTICED_MS);
     // A cluster that is down from the start is an error. One who is queued already sits out a failure.
     const timeoutMs = pool.options.timeoutMs + (isQueued ? leftMs : 0);
     const command = blockingMs === 0 ? acquire : [...acquire, 'WAIT', String(blockingMs)];
@@ -238,7 +244,7 @@ async function waitForTurn(
       if (lateGrants === LATE_GRANTS_MAX) throw leaseTooShort(ttlMs);
     } else if (pool.host.nowMs() >= endMs) return null;
     else {
-      if (tellsSoon) onQueued();
+      if (!isQueued) onQueued?.();
       isQueued = true;
       lateGrants = 0;
     }

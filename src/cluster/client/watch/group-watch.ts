@@ -1,6 +1,7 @@
 /** Follows the changes of one shard, or of a cluster without shards, on one node after another. */
 
 import { sentence, UserError } from '../../../base/errors/user-error.js';
+import { remainingMsOf, replyTimeout } from '../../../base/host/client-host.js';
 import { pause } from '../../../base/host/waiting.js';
 import { WATCH_PROGRESS_MS } from '../../../base/resp/changes.js';
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
@@ -104,7 +105,7 @@ export class GroupWatch {
     const hasTriedAll = open.every(({ id }) => this.failures.has(id));
     // A slow consumer may have used up the time.
     const isLate =
-      host.timeouts.leftMs(this.sinceMs, timeoutMs, host.awaitingReply) < 0 &&
+      host.timeouts.leftMs(this.sinceMs, timeoutMs, host.awaitingReply) < 1 &&
       (hasTriedAll || this.position.revision === null);
     if (failure !== null && (open.length === 0 || isLate || failure.code === 'NOT_SUPPORTED')) throw failure;
     // Aborting ends the pause early.
@@ -114,9 +115,10 @@ export class GroupWatch {
     try {
       // The watch selects its own database, and a refusal of that is final.
       const handshake = { ...handshakeOf(this.options), database: 0, shard };
-      connection = await connectToAny(open, { ...handshake, timeoutMs, signal });
+      connection = await connectToAny(open, { ...handshake, timeoutMs: this.stepMs(), signal });
       const { database = 0 } = this.request;
-      const selected = database === 0 ? null : await connection.call(['SELECT', `${database}`], timeoutMs);
+      const selected =
+        database === 0 ? null : await connection.call(['SELECT', `${database}`], this.stepMs());
       if (selected instanceof ErrorReply) throw failureOf(selected, connection.address);
     } catch (error) {
       connection?.close();
@@ -126,6 +128,12 @@ export class GroupWatch {
     }
     if (signal.aborted) connection.close();
     else this.follow(connection);
+  }
+
+  /** The timeout of the next step. Until the watch has begun, all steps share one. */
+  private stepMs(): number {
+    const { host, timeoutMs } = this.options;
+    return this.position.revision === null ? remainingMsOf(host, this.sinceMs, timeoutMs) : timeoutMs;
   }
 
   private follow(connection: NodeConnection): void {
@@ -141,7 +149,14 @@ export class GroupWatch {
       () => leave(new ClientError('TIMEOUT', `${name} has gone silent`, HINT)),
       { excuses: (cause, node) => cause === 'stall' || host.awaitingReply(cause, node) },
     );
+    // Without a quorum, a node holds back its first reply for longer than a short timeout.
+    const late = new ClientError('TIMEOUT', `${name} did not begin the watch in time`, HINT);
+    const beginning =
+      this.position.revision === null
+        ? replyTimeout(host, this.stepMs(), () => leave(this.lastFailure ?? late))
+        : null;
     const received = (reply: Reply): void => {
+      beginning?.cancel();
       silence.restart();
       const refusal = this.receive(reply, address);
       if (refusal !== null) leave(refusal);
@@ -149,6 +164,7 @@ export class GroupWatch {
     };
     this.connection = connection;
     connection.follow(this.position.resume(), received, () => {
+      beginning?.cancel();
       silence.cancel();
       this.connection = null;
       if (failure !== null && !this.signal.aborted) this.failed([address], failure);
