@@ -13,7 +13,7 @@ import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { chooseEvents } from '../src/ui/cli/logs/event-choice.js';
 import { streamEvents } from '../src/ui/cli/logs/event-stream.js';
 import { formatEvent } from '../src/ui/cli/logs/event-text.js';
-import { sinceFlag } from '../src/ui/cli/logs/log-text.js';
+import { sinceFlag } from '../src/ui/cli/points/point.js';
 
 /** Only the processes matter, so a node that hangs must not delay the first event. */
 const LOOK_MS = 100;
@@ -73,7 +73,9 @@ With shards, an event names its shard. Elections and commits without one are tho
 
   async run(): Promise<readonly ClusterEvent[] | undefined> {
     const { args, flags } = await this.parse(Events);
-    const { limit, since: sinceMs = 0, type: types = [] } = flags;
+    const { limit, since, type: types = [] } = flags;
+    const sinceMs = since?.timeMs ?? 0;
+    if (since?.reading !== undefined) this.warning(since.reading);
     const backend = this.backend(flags);
     const timeoutMs = this.timeoutMs(flags);
     const shard = shardOf(flags.shard, backend);

@@ -8,7 +8,8 @@ import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { ignoredGlobals, without } from '../src/ui/cli/flags/ignored-flags.js';
 import { LIMIT_FLAG } from '../src/ui/cli/flags/shared-flags.js';
 import { reading, wholeFlag } from '../src/ui/cli/flags/value-flags.js';
-import { formatLogLine, parsePattern, sinceFlag } from '../src/ui/cli/logs/log-text.js';
+import { formatLogLine, parsePattern } from '../src/ui/cli/logs/log-text.js';
+import { sinceFlag } from '../src/ui/cli/points/point.js';
 
 export default class Logs extends BaseCommand {
   static override summary = "Print the nodes' logs.";
@@ -45,9 +46,10 @@ export default class Logs extends BaseCommand {
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Logs);
     const backend = this.backend(flags);
+    if (flags.since?.reading !== undefined) this.warning(flags.since.reading);
     const filter: LogFilter = {
       pattern: flags.grep,
-      sinceMs: flags.since,
+      sinceMs: flags.since?.timeMs,
       limit: flags.limit,
       onOmitted: (node, file) => this.warning(`Older lines of ${node} are left out. They are in ${file}`),
     };

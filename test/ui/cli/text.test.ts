@@ -13,7 +13,7 @@ import type { NodeLogLine } from '../../../src/cluster/api/observer.js';
 import { chooseTiming } from '../../../src/cluster/local/start/election-timing.js';
 import { commandIn, suggest } from '../../../src/ui/cli/command-not-found.js';
 import { describeError } from '../../../src/ui/cli/error-report.js';
-import { formatLogLine, parsePattern, parseSince } from '../../../src/ui/cli/logs/log-text.js';
+import { formatLogLine, parsePattern } from '../../../src/ui/cli/logs/log-text.js';
 
 const plain = (_: string, text: string): string => text;
 
@@ -179,7 +179,5 @@ test('log lines show time, node, level, message and fields', () => {
   };
   expect(formatLogLine(line, plain)).toBe('02:03:04.005  n1  WARN   slow disk  ms=12  why="two words"');
   expect(formatLogLine({ ...line, level: null }, plain)).toBe('n1  raw');
-  expect(parseSince('5s', 10_000)).toBe(5000);
-  expect(parseSince('2024-01-01T00:00:00Z', 0)).toBe(Date.UTC(2024, 0, 1));
   expect(() => parsePattern('(')).toThrow(expect.objectContaining({ code: 'BAD_PATTERN' }));
 });

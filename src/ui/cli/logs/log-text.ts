@@ -1,14 +1,11 @@
 /** Formats log lines: time, node, level, message and other fields. */
 
-import { custom } from '@oclif/core/flags';
 import { errorMessage, usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
 import { timeOfDay } from '../../../base/system/date-time.js';
-import { parseDuration } from '../../../base/text/duration.js';
 import type { Paint, Style } from '../../../base/text/paint.js';
 import { visible } from '../../../base/text/printable.js';
 import type { LogLevel, NodeLogLine } from '../../../cluster/api/observer.js';
-import { reading } from '../flags/value-flags.js';
 
 const COLOURS: Readonly<Record<LogLevel, Style>> = {
   fatal: 'red',
@@ -26,19 +23,6 @@ export function parsePattern(text: string): RegExp {
   } catch (error) {
     throw usageError('BAD_PATTERN', `${quoted(text)} is not a regular expression: ${errorMessage(error)}.`);
   }
-}
-
-export const sinceFlag = custom<number>({
-  parse: reading((text) => parseSince(text, Date.now())),
-  description:
-    'Show only what happened since this time: an age such as 5m, or a date such as 2026-03-01T14:02.',
-  helpValue: 'TIME',
-});
-
-/** Parses a date, or an age relative to `nowMs`. Returns milliseconds since the epoch. */
-export function parseSince(text: string, nowMs: number): number {
-  const date = /^\d{4}-/.test(text) ? Date.parse(text) : Number.NaN;
-  return Number.isNaN(date) ? nowMs - parseDuration(text) : date;
 }
 
 /** Without a line break. Lines that the logger did not write are shown unchanged after the name of the node. */

@@ -3,14 +3,15 @@ import { custom } from '@oclif/core/flags';
 import type { OptionFlag } from '@oclif/core/interfaces';
 import { usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
-import { durationOf } from '../../../base/text/duration.js';
+import { durationOf, parseDuration } from '../../../base/text/duration.js';
 import type { Moment, Point } from '../../../contracts/past/past.js';
 import { reading } from '../flags/value-flags.js';
 import { DAY_MS, occurrencesOf, shownAt, withOffset } from './local-time.js';
 
 type TimePoint = Extract<Point, { readonly timeMs: number }>;
 
-export const POINT_FORMS = 'a revision (1234), a time ago (5m), or a time of day or date (14:02, 2026-03-01)';
+const TIME_FORMS = 'a time ago (5m), or a time of day or date (14:02, 2026-03-01)';
+export const POINT_FORMS = `a revision (1234), ${TIME_FORMS}`;
 
 const DATE = String.raw`(?<year>\d{4})-(?<month>\d\d)-(?<day>\d\d)`;
 const TIME = String.raw`(?<hour>[01]?\d|2[0-3]):(?<minute>[0-5]\d)(?::(?<second>[0-5]\d(?:\.\d+)?))?`;
@@ -24,6 +25,24 @@ export function pointFlag(action: string): OptionFlag<Point | undefined> {
     description: `${action}: ${POINT_FORMS}.`,
     helpValue: 'POINT',
   });
+}
+
+/** For logs and events, which have no revisions. */
+export const sinceFlag = custom<TimePoint>({
+  parse: reading((text) => parseSince(text, Date.now())),
+  description: `Show only what happened since then: a number of seconds ago (90), ${TIME_FORMS}.`,
+  helpValue: 'TIME',
+});
+
+/** Scripts rely on two differences from a point: a plain number means seconds, and a date without a time begins in UTC. */
+export function parseSince(given: string, nowMs: number): TimePoint {
+  const text = given.trim();
+  if (TIME_OF_DAY.test(text)) return timeOf(text, nowMs);
+  const dateMs = /^\d{4}-/.test(text) ? Date.parse(text) : Number.NaN;
+  if (!Number.isNaN(dateMs)) return { timeMs: dateMs };
+  const age = text.replace(/ ago$/i, '');
+  if (!Number.isNaN(durationOf(age))) return { timeMs: nowMs - parseDuration(age) };
+  throw usageError('BAD_DURATION', `${quoted(given)} is not a duration or a time.`, `Give ${TIME_FORMS}.`);
 }
 
 /** Times are local unless they name a zone. A time of day means the last time that a clock showed it. Throws a usage error. */

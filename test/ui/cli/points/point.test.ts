@@ -1,6 +1,6 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { dateTime } from '../../../../src/base/system/date-time.js';
-import { parsePoint } from '../../../../src/ui/cli/points/point.js';
+import { parsePoint, parseSince } from '../../../../src/ui/cli/points/point.js';
 
 const local = (day: number, ...time: number[]): number => new Date(2026, 2, day, ...time).getTime();
 const NOW_MS = local(10, 15, 30);
@@ -84,4 +84,14 @@ describe('around a change of daylight saving time', () => {
   ])('%s at %s is refused, because it was skipped', (text, now) => {
     expect(() => inNewYork(text, now)).toThrow('does not exist on 2026-03-08');
   });
+});
+
+test('--since of logs and events takes a time of day, and keeps the meanings of numbers and dates', () => {
+  const nowMs = new Date(2026, 0, 15, 14, 30).getTime();
+  for (const text of ['14:02', '14:02:30', '15:00', '5s', '5m ago'])
+    expect(parseSince(text, nowMs), text).toEqual(parsePoint(text, nowMs));
+  expect(parseSince('90', nowMs)).toEqual({ timeMs: nowMs - 90_000 });
+  for (const text of ['2024-01-01', '2024-01-01T00:00:00Z'])
+    expect(parseSince(text, 0)).toEqual({ timeMs: Date.UTC(2024, 0, 1) });
+  expect(() => parseSince('25:00', nowMs)).toThrow(expect.objectContaining({ code: 'BAD_DURATION' }));
 });
