@@ -5,6 +5,7 @@ import { PORT_MAX, PORT_MIN } from '../src/contracts/settings/cluster-settings.j
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { attachRequest, formatAttachResult, parseEndpoints } from '../src/ui/cli/clusters/attach-text.js';
 import { settingFlag } from '../src/ui/cli/clusters/setting-flags.js';
+import { tableColumnsOf } from '../src/ui/cli/command-context.js';
 import { ignored, type Rule } from '../src/ui/cli/flags/ignored-flags.js';
 import { fileFlag, reading, wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 
@@ -108,7 +109,13 @@ Exits with code 1 if no member of etcd can be used. With --foreground, it does s
       this.clusters.attach(request, { timeoutMs: this.timeoutMs(flags), signal }),
     );
     this.print(
-      formatAttachResult(request, result, this.paint, clusterOption(this.clusters.named(request.name))),
+      formatAttachResult(
+        request,
+        result,
+        this.paint,
+        clusterOption(this.clusters.named(request.name)),
+        tableColumnsOf(this.context),
+      ),
     );
     return result;
   }

@@ -61,6 +61,28 @@ test('status waits up to --timeout for a node of its --cluster', async () => {
   expect(tookMs).toBeCloseTo(250, -2);
 });
 
+test.each<[number, ...string[]]>([
+  [0, 'up', 'node kill n3'],
+  [1, 'up', 'node kill n2,n3'],
+  [1, 'up', 'down'],
+  [0, 'up --engine paxos', 'node kill n3'],
+  [1, 'up --engine paxos', 'node pause n2,n3'],
+  [0, 'up --shards 3', 'node kill n3', 'wait --for leader'],
+  [1, 'up --shards 3 --replicas 1', 'node kill n3'],
+])('status --check prints the same, and exits with %i after "%s" and "%s"', async (code, ...lines) => {
+  const desk = await deskAfter(...lines);
+  const { stdout } = await desk.type('status');
+  expect(await desk.type('status --check')).toMatchObject({ code, stdout, stderr: '' });
+});
+
+test('status --check fails without the endpoint, also with --json, and refuses --watch', async () => {
+  const desk = await deskAfter('up --nodes 1 --port 4000', 'status --check');
+  desk.system.listenerOn(4000)?.signal('SIGKILL');
+  const { code, stdout } = await desk.type('status --check --json');
+  expect([code, JSON.parse(stdout).quorum]).toEqual([1, true]);
+  expect((await desk.type('status --check --watch')).code).toBe(2);
+});
+
 test('status --watch prints a change', async () => {
   const desk = await deskAfter('up --nodes 1');
   const lines = await desk.follow('status --watch --json', () => desk.node('n1').signal('SIGKILL'));

@@ -1,7 +1,7 @@
 /** The status of a cluster, as `status --json` prints it. Always live; nothing is cached. */
 
 import { type Applying, describeApplying } from '../../contracts/report/applying.js';
-import type { EngineName } from '../../contracts/report/engines.js';
+import { ENGINES, type EngineName } from '../../contracts/report/engines.js';
 import type { Health } from '../../contracts/report/etcd-report.js';
 import type { LongScript } from '../../contracts/report/long-script.js';
 import type { PaxosFigures } from '../../contracts/report/paxos-report.js';
@@ -241,4 +241,28 @@ export interface Leadership {
 /** No node runs, and none has crashed. */
 export function isStopped({ nodes }: { readonly nodes: readonly Pick<NodeStatus, 'process'>[] }): boolean {
   return nodes.length > 0 && nodes.every(({ process }) => process === 'stopped');
+}
+
+export function isServing({ leader, quorum }: ShardStatus): boolean {
+  return quorum && leader !== null;
+}
+
+/** Whether an application could read and write any key now. Nodes may be missing, as long as the others do without them. */
+export function canServe(status: ClusterStatus): boolean {
+  const {
+    endpoint,
+    engine,
+    leader,
+    leaderUnknown = false,
+    longScripts,
+    nodes,
+    quorum,
+    sharding,
+    shards,
+  } = status;
+  const isLed = !ENGINES[engine].hasLeader || leader !== null || leaderUnknown;
+  // An alarm of any member makes etcd refuse writes.
+  const isBlocked = longScripts !== undefined || nodes.some(({ etcd }) => (etcd?.alarms.length ?? 0) > 0);
+  const hasAllShards = sharding === undefined || shards.every(isServing);
+  return quorum && isLed && hasAllShards && !isBlocked && endpoint?.reachable !== false;
 }

@@ -4,7 +4,7 @@ import { usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
 import { splitList } from '../../../base/text/list.js';
 import type { Paint } from '../../../base/text/paint.js';
-import { type AttachRequest, type AttachResult, clusterOption } from '../../../cluster/api/clusters.js';
+import type { AttachRequest, AttachResult } from '../../../cluster/api/clusters.js';
 import type { CommandContext } from '../command-context.js';
 import { formatAdvice } from './findings-text.js';
 import { readGivenPassword, warnOfReaders } from './given-password.js';
@@ -95,7 +95,8 @@ export function formatAttachResult(
   { clientPassword, isGatewayKept, name }: AttachRequest,
   { advice = [], port, problems, status }: AttachResult,
   paint: Paint,
-  option: string = clusterOption({ name }),
+  option: string,
+  width: number,
 ): string {
   const warnings = problems.map(({ endpoint, reason }) =>
     paint('yellow', `${endpoint} cannot be used: ${reason}.\n`),
@@ -104,7 +105,7 @@ export function formatAttachResult(
   const login =
     clientPassword === undefined ? '' : `They need the password, which this prints: conclave env${option}\n`;
   const use = isGatewayKept ? `Applications can connect to redis://127.0.0.1:${port}\n${login}` : '';
-  return `Attached "${name}".\n${warnings.join('')}${use}\n${formatStatus(status, paint)}${formatAdvice(advice)}\nTry: ${commands.map((one) => paint('cyan', one)).join('\n     ')}\n`;
+  return `Attached "${name}".\n${warnings.join('')}${use}\n${formatStatus(status, paint, option, width)}${formatAdvice(advice)}\nTry: ${commands.map((one) => paint('cyan', one)).join('\n     ')}\n`;
 }
 
 /** Undefined for standard input and other descriptors, which mean something else in the gateway's process. */

@@ -3,7 +3,12 @@ import { sentence } from '../../../base/errors/user-error.js';
 import { type Paint, visibleWidth } from '../../../base/text/paint.js';
 import { formatTable } from '../../../base/text/table.js';
 import { nameShards, shardsLack } from '../../../cluster/api/sharding.js';
-import type { ClusterStatus, NodeProcessState, ShardStatus } from '../../../cluster/api/status.js';
+import {
+  type ClusterStatus,
+  isServing,
+  type NodeProcessState,
+  type ShardStatus,
+} from '../../../cluster/api/status.js';
 
 const WIDTH_MAX = 80;
 const GAP = '    ';
@@ -17,10 +22,6 @@ const COLUMNS = [
   { title: 'COMMIT', alignRight: true },
   { title: 'REPLICAS' },
 ];
-
-export function isServing({ leader, quorum }: ShardStatus): boolean {
-  return quorum && leader !== null;
-}
 
 export function describeServing({ shards }: ClusterStatus, paint: Paint): string {
   const serving = shards.filter(isServing).length;

@@ -1,9 +1,8 @@
 /** The progress line of the commands that start nodes. */
 
 import type { Progress } from '../../../base/system/progress.js';
-import { type ClusterStatus, settledNodesOf } from '../../../cluster/api/status.js';
+import { type ClusterStatus, isServing, settledNodesOf } from '../../../cluster/api/status.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
-import { isServing } from './shards-text.js';
 
 /** Without a terminal, a line is written this often, and only while nodes apply their logs. */
 export const START_PROGRESS_LINE_MS = 3000;

@@ -4,6 +4,7 @@ import { formatCount, megabytes } from '../../../base/text/count.js';
 import { durationText, formatUptime } from '../../../base/text/duration.js';
 import type { Paint, Style } from '../../../base/text/paint.js';
 import { type Column, fitsWidth, formatFittingTable } from '../../../base/text/table.js';
+import { wrapWords } from '../../../base/text/text-width.js';
 import { clusterOption } from '../../../cluster/api/clusters.js';
 import { bracketed } from '../../../cluster/api/environment.js';
 import { describeGateways } from '../../../cluster/api/gateways.js';
@@ -16,6 +17,7 @@ import {
   describeMode,
   describeOutOfSight,
   endpointState,
+  isServing,
   isStopped,
   killScriptCommand,
   type NodeProcessState,
@@ -29,7 +31,7 @@ import { describeLongScript } from '../../../contracts/report/long-script.js';
 import { roundsPerOperation } from '../../../contracts/report/paxos-report.js';
 import { isLongPause } from '../../../contracts/report/process-report.js';
 import { roleName } from '../../../contracts/report/role-name.js';
-import { describeServing, formatShards, isServing, shardProblems } from './shards-text.js';
+import { describeServing, formatShards, shardProblems } from './shards-text.js';
 
 /** A column with a value that only one engine has. */
 interface EngineColumn extends Column {
@@ -131,7 +133,11 @@ export function formatStatus(
     [...FIRST_COLUMNS, ...columns, ...LAST_COLUMNS],
     status.nodes.map((node) => formatNode(node, status, columns, paint)),
     width,
-    EXPENDABLE_COLUMNS,
+    // The members of an attached etcd have nothing in these columns, so they go first.
+    [
+      ...(status.nodes.every(({ peerPort }) => peerPort === null) ? ['PID', 'UP'] : []),
+      ...EXPENDABLE_COLUMNS,
+    ],
   );
   const notes = [
     ...longScriptNotes(status, option),
@@ -153,7 +159,8 @@ export function formatStatus(
     notes.push(
       `Applications are not served: ${describeEndpoint(status.endpoint)}. Run: conclave up${option}`,
     );
-  notes.push(...(status.warnings ?? []), ...(status.unknown ?? []));
+  for (const text of [...(status.warnings ?? []), ...(status.unknown ?? [])])
+    notes.push(...wrapWords(text, width));
   const paragraph =
     notes.length === 0 ? '' : `\n${notes.map((text) => `${paint('yellow', text)}\n`).join('')}`;
   const mode = describeMode(status);

@@ -3,6 +3,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { painter } from '../../../../src/base/text/paint.js';
 import type { Finding, ListedCluster, UpRequest, UpResult } from '../../../../src/cluster/api/clusters.js';
 import type { NodeStatus } from '../../../../src/cluster/api/status.js';
+import { canServe } from '../../../../src/cluster/api/status.js';
 import { LocalClusters } from '../../../../src/cluster/local/local-clusters.js';
 import { realHome } from '../../../../src/cluster/local/real-machine/real-machine.js';
 import { formatClusters } from '../../../../src/ui/cli/clusters/cluster-list-text.js';
@@ -32,6 +33,27 @@ describe('status', () => {
     expect(text).toMatch(/^n1 +running, isolated, recovering +leader +1 +0 +0 +0 /m);
     expect(text).toMatch(/^n2 +no answer /m);
     expect(text).toMatch(/^n3 +crashed +- +- +- +- +- .* - +-$/m);
+  });
+
+  test('of an attached etcd fits 80 columns, and passes the check unless it has an alarm', async () => {
+    const local = await (await ClusterInProcess.start()).describe();
+    const attached = (alarms: string[]) => ({
+      ...local,
+      engine: 'etcd' as const,
+      leader: null,
+      leaderUnknown: true as const,
+      unknown: ['The health of first, second is unknown: no endpoint of the gateway leads there, or so.'],
+      nodes: local.nodes.map((node) => ({
+        ...node,
+        id: `etcd-member-${node.id}`,
+        peerPort: null,
+        etcd: { version: '3.5.30', dbSizeBytes: 2 ** 20, alarms },
+      })),
+    });
+    const text = formatStatus(attached([]), paint, '', 80);
+    expect(text.split('\n').filter(({ length }) => length > 80)).toEqual([]);
+    expect(text).toContain('3.5.30');
+    expect([[], ['NOSPACE']].map(attached).map(canServe)).toEqual([true, false]);
   });
 
   test('lists several faults of a node below the table', async () => {
