@@ -4,6 +4,7 @@ import { boolean } from '@oclif/core/flags';
 import { controlOf } from '../../src/cluster/api/backend.js';
 import type { RollingListener } from '../../src/cluster/api/control.js';
 import type { GlobalFlags } from '../../src/ui/cli/base-command.js';
+import { groupNote } from '../../src/ui/cli/clusters/action-notes.js';
 import {
   formatOutcome,
   NodeActionCommand,
@@ -61,6 +62,7 @@ If a step is refused, or a node exits or makes no progress for --timeout, it say
     const nodes = await this.context
       .interruptible((signal) => controlOf(backend).restartRolling(selector, { timeoutMs, signal }, listener))
       .finally(() => progress.clear());
+    this.remark(groupNote(backend, this.action, selector, nodes));
     return { cluster: backend.name, nodes };
   }
 }

@@ -98,6 +98,23 @@ test('node restart stops the nodes together, and with --rolling one at a time, t
   await desk.fails('node restart n2 --rolling', 'RESTART_REFUSED');
 });
 
+test('node restart all mentions --rolling only where that would have kept the cluster serving', async () => {
+  const desk = await deskAfter('up');
+  expect((await desk.type('node restart all')).stderr).toContain('conclave node restart all --rolling\n');
+  expect((await desk.type('node restart n2')).stderr).toBe('');
+  expect((await (await deskAfter('up --nodes 2')).type('node restart all')).stderr).toBe('');
+});
+
+test('with shards, an action on a leader says on standard error which group that has led', async () => {
+  expect((await (await deskAfter('up')).type('node kill leader')).stderr).toBe('');
+  const desk = await deskAfter('up --shards 2');
+  expect((await desk.type('node restart leader:key=a')).stderr).toMatch(/^n\d led shard 1.\n$/);
+  expect(await desk.type('node kill leader')).toMatchObject({
+    stdout: expect.stringMatching(/^n\d killed\n$/),
+    stderr: expect.stringMatching(/^n\d led the metadata group.*\n +conclave node kill leader:key=KEY\n$/),
+  });
+});
+
 test('node start --accept-loss gives up the end of a log only after a confirmation, or with --yes', async () => {
   const desk = await deskAfter('up --nodes 1');
   // The log's own module removes the note, without the machine.

@@ -154,7 +154,7 @@ export interface TestCluster extends ClusterAccess {
   leader(shardOrKey?: number | string): Promise<string>;
   waitFor(condition: WaitCondition): Promise<void>;
 
-  /** Ends processes without warning, as a crash or power failure would. Returns the names of the nodes, like the next five. */
+  /** Ends processes without warning, as a crash would. Returns the names of the nodes, like the next five. */
   kill(nodes: Selector): Promise<readonly string[]>;
   /** Suspends processes: they keep their connections, but neither send nor answer. */
   pause(nodes: Selector): Promise<readonly string[]>;

@@ -6,6 +6,7 @@ import type { ClusterStatus } from '../../../cluster/api/status.js';
 import { SELECTOR_WORDS } from '../../../contracts/report/node-names.js';
 import type { ShardMove } from '../../../contracts/shards/moves.js';
 import { BaseCommand, type GlobalFlags } from '../base-command.js';
+import { groupNote, rollingNote } from './action-notes.js';
 import { formatFailures } from './failures-text.js';
 import { START_PROGRESS_LINE_MS, showStart } from './start-progress.js';
 
@@ -50,6 +51,7 @@ export abstract class NodeActionCommand extends BaseCommand {
       .finally(() => progress.clear());
     for (const node of nodes) this.print(formatOutcome(node));
     this.remark(formatFailures(nodes.flatMap(({ failure }) => failure ?? [])));
+    this.remark(groupNote(backend, this.action, selector, nodes) + rollingNote(backend, selector, nodes));
     return { cluster: backend.name, nodes };
   }
 }
