@@ -29,7 +29,8 @@ export const ringOptionFlags = {
   }),
   hash: option({
     options: HASH_NAMES,
-    description: 'Hash function (default: murmur3). ketama places keys like libketama, crc32 like textbooks.',
+    description:
+      'Hash function (default: murmur3). crc32 places keys like textbooks, and ketama like the npm package hashring. libketama rounds differently, so for some weights and numbers of nodes, a few keys have other owners there: each of 7 equal nodes has 156 tokens here, and 160 in libketama.',
   })(),
 };
 
