@@ -70,6 +70,12 @@ describe.each(KINDS)('with %s %s', (flag, value) => {
     ]);
   });
 
+  test('monitor --prefix shows only commands on keys that start with it', async () => {
+    const { outcome } = await monitor('--prefix', 'm?:', '--limit', '1');
+    for (const key of ['mx:a', 'm?:a']) await conclave.output('exec', '--at', 'n1', 'GET', key);
+    expect((await outcome).stdout).toContain('m?:a');
+  });
+
   test('names a script alike for EVAL and EVALSHA, on a node that has not seen its text', async () => {
     const [loader, client] = [await connect((role) => role !== 'follower'), await connect()];
     const text = '--[[\n  Counts a visit.\n]]\nreturn 1';

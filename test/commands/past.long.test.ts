@@ -252,6 +252,18 @@ test('a rewind of some keys leaves the others, and keeps times to live under a w
   );
 });
 
+test('revisions --prefix, diff --prefix and rewind --prefix take their text literally', async () => {
+  const point = String(await mark());
+  await conclave.output('exec', 'MSET', 'p?:a', '1', 'px:a', '1');
+  const keys = [{ key: 'p?:a' }];
+  const choice = ['--prefix', 'p?:'];
+  expect(await conclave.json('revisions', '--since', point, ...choice)).toMatchObject({ revisions: keys });
+  expect(await conclave.json('diff', '--since', point, ...choice)).toMatchObject({ keys });
+  expect(await conclave.failure('rewind', point, '--yes', '--prefix', '')).toMatchObject({ exit: 2 });
+  expect(await conclave.json('rewind', point, '--yes', ...choice)).toMatchObject({ deleted: 1 });
+  expect(await conclave.output('get', 'px:a')).toBe('1');
+});
+
 test('a write of unknown outcome also says how to finish its operation', async () => {
   const backend = new LocalClusters(home).open('default');
   const operation = { kind: 'reset', command: 'conclave reset' } as const;
