@@ -64,3 +64,9 @@ test.each(Object.entries(KEY_FLAGS))('--%s takes a %s everywhere', (name, helpVa
   for (const { flags, id } of commands)
     if (name in flags) expect(flags[name], id).toMatchObject({ helpValue });
 });
+
+test('--since takes a time of day everywhere, and its help says what a plain number means', () => {
+  const descriptions = commands.flatMap(({ flags }) => flags.since?.description ?? []);
+  expect(descriptions.length).toBeGreaterThan(2);
+  for (const text of descriptions) expect(text).toMatch(/(revision|seconds ago) \(\d+\).*time of day/);
+});
