@@ -105,7 +105,7 @@ export function formatAttachResult(
   const login =
     clientPassword === undefined ? '' : `They need the password, which this prints: conclave env${option}\n`;
   const use = isGatewayKept ? `Applications can connect to redis://127.0.0.1:${port}\n${login}` : '';
-  return `Attached "${name}".\n${warnings.join('')}${use}\n${formatStatus(status, paint, option, width)}${formatAdvice(advice)}\nTry: ${commands.map((one) => paint('cyan', one)).join('\n     ')}\n`;
+  return `Attached "${name}".\n${warnings.join('')}${use}\n${formatStatus(status, paint, option, width)}${formatAdvice(advice, width)}\nTry: ${commands.map((one) => paint('cyan', one)).join('\n     ')}\n`;
 }
 
 /** Undefined for standard input and other descriptors, which mean something else in the gateway's process. */

@@ -2,6 +2,7 @@
 
 import { listed } from '../../../base/text/count.js';
 import type { Paint } from '../../../base/text/paint.js';
+import { wrapWords } from '../../../base/text/text-width.js';
 import type { Advice, Finding, SlowSyncs } from '../../../cluster/api/clusters.js';
 import { PROJECT_FILE } from '../../../cluster/api/settings.js';
 
@@ -23,8 +24,9 @@ export function formatSlowSyncs(slow: readonly SlowSyncs[]): string {
   return `Note: each write to ${clusters} waits about ${syncMs} ms for the disk to sync. To sync in the background, set "sync": false in ${PROJECT_FILE}, or add --no-sync at the next start. A power failure can then lose about the last second.\n`;
 }
 
-export function formatAdvice(advice: readonly Advice[]): string {
-  return advice.map(({ message }) => `\nNote: ${message}\n`).join('');
+export function formatAdvice(advice: readonly Advice[], width = Number.POSITIVE_INFINITY): string {
+  const text = advice.map(({ message }) => `\nNote: ${message}\n`).join('');
+  return text.replaceAll(/^Note: .*/gm, (line) => wrapWords(line, width).join('\n'));
 }
 
 function formatRemedy({ command, remedy, fixed }: Finding): string {
