@@ -23,6 +23,8 @@ async function open(options: HostOptions = {}) {
   const [session] = (host.server as unknown as { sessions: Set<Session> }).sessions;
   if (session === undefined) throw new Error('the link was not accepted');
   const { server } = session;
+  // The test ends a turn, and not the clock of a busy machine.
+  const allows = vi.spyOn(server.loop, 'allows').mockReturnValue(true);
   return {
     engine,
     link,
@@ -31,7 +33,7 @@ async function open(options: HostOptions = {}) {
     send: (...requests: readonly string[]) =>
       link.emit('data', Buffer.concat(requests.map((request) => encodeRequest(request.split(' '))))),
     pause: () => server.pause.begin('ALL', 3_600_000),
-    endTurn: () => vi.spyOn(server.loop, 'allows').mockReturnValue(false),
+    endTurn: () => allows.mockReturnValue(false),
     inject: (type: 'cut' | 'reset') =>
       host.faults.begin([{ text: type, slot: type, parts: [{ of: 'clients', rule: { type } }] }], null),
     heal: () => host.faults.end(() => true),
@@ -131,7 +133,7 @@ describe('the gates', () => {
     const allows = endTurn();
     send('SET k 1');
     expect(session.state).toBe('waiting:turn');
-    allows.mockRestore();
+    allows.mockReturnValue(true);
     session.resume();
     expect(session.state).toBe('closing');
   });
