@@ -13,23 +13,27 @@ beforeAll(async () => {
 
 afterAll(() => conclave.remove());
 
-terminalTest('status --watch shows a paused node, and ends on Ctrl-C', async () => {
-  const terminal = new PseudoTerminal(['status', '--watch'], {
-    env: { CONCLAVE_HOME: conclave.home.folder },
-  });
-  try {
-    await terminal.waitFor(/n1 +\S running/);
-    await conclave.output('node', 'pause', 'n1');
-    await terminal.waitFor(/n1 +\S paused/);
-    await conclave.output('node', 'resume', 'n1');
-    await terminal.waitFor(/n1 +\S running/);
-    terminal.send(ctrl('C'));
-    expect(await terminal.exited).toBe(130);
-    expect(terminal.leftovers).toEqual([]);
-  } finally {
-    await terminal.close();
-  }
-});
+terminalTest(
+  'status --watch shows a paused node in place, also with CI=true, and ends on Ctrl-C',
+  async () => {
+    const terminal = new PseudoTerminal(['status', '--watch'], {
+      env: { CONCLAVE_HOME: conclave.home.folder, CI: 'true' },
+    });
+    try {
+      await terminal.waitFor(/n1 +\S running/);
+      await conclave.output('node', 'pause', 'n1');
+      await terminal.waitFor(/n1 +\S paused/);
+      await conclave.output('node', 'resume', 'n1');
+      await terminal.waitFor(/n1 +\S running/);
+      terminal.send(ctrl('C'));
+      expect(await terminal.exited).toBe(130);
+      expect(terminal.everything.match(/q quit/g)).toHaveLength(1);
+      expect(terminal.leftovers).toEqual([]);
+    } finally {
+      await terminal.close();
+    }
+  },
+);
 
 terminalTest('Ctrl-Z suspends status --watch, and fg draws it again', async () => {
   const terminal = new PseudoTerminal(['status', '--watch'], {

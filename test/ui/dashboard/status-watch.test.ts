@@ -1,13 +1,13 @@
 /** The view of `status --watch`: the header and the nodes of the dashboard. */
-import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
-import { StatusWatch } from '../../../src/ui/dashboard/status-watch.js';
-import { createElement, renderToString } from '../ink.js';
+import { watchLines } from '../../../src/ui/dashboard/status-watch.js';
+import { themeFor } from '../../../src/ui/dashboard/view/theme.js';
 import { HEALTHY, LEADERLESS, reported } from './cluster.js';
 import { Desk } from './hand-fed-source.js';
 
-function frameOf({ store }: Desk): string {
-  return stripVTControlCharacters(renderToString(createElement(StatusWatch, { store }), { columns: 80 }));
+function frameOf({ store }: Desk, rows = 24): string {
+  const lines = watchLines(store, themeFor({ LC_ALL: 'C.UTF-8' }), { columns: 80, rows });
+  return lines.map((line) => line.map(({ text }) => text).join('')).join('\n');
 }
 
 test('a frame fits 80 columns and 7 lines', async () => {
@@ -29,4 +29,10 @@ test('it shows no leader under Paxos', async () => {
   expect(frame).toMatch(/^default paxos {3}quorum 3\/3 {3}chosen 300/);
   expect(frame).toMatch(/n1 +● running +9 +3 +100 +1\.04/);
   expect(frame).not.toMatch(/leader|term/i);
+});
+
+test('a low terminal keeps a row for the cursor, and the frame says what is left out', async () => {
+  const desk = new Desk();
+  await desk.feed(...HEALTHY);
+  expect(frameOf(desk, 6).split('\n').slice(4)).toEqual(['q quit   no room for 2 more rows']);
 });

@@ -13,7 +13,7 @@ const LEAVE = `${ESCAPE}?2004l${ESCAPE}?2026l${ESCAPE}0m${ESCAPE}?7h${ESCAPE}?25
 /** Restores the terminal before the process is suspended. */
 export function suspendScreen(input: NodeJS.ReadStream, output: NodeJS.WriteStream): void {
   setRawMode(input, false);
-  write(output, LEAVE);
+  writeNow(output, LEAVE);
 }
 
 /**
@@ -23,7 +23,7 @@ export function resumeScreen(input: NodeJS.ReadStream, output: NodeJS.WriteStrea
   // Node skips a mode that it believes is set, but the shell may have changed it.
   setRawMode(input, false);
   setRawMode(input, true);
-  write(output, ENTER);
+  writeNow(output, ENTER);
   // Makes Node read the terminal size again, since it may have changed.
   process.kill(process.pid, 'SIGWINCH');
 }
@@ -45,16 +45,16 @@ export function enterAlternateScreen(
     process.removeListener('uncaughtExceptionMonitor', restore);
     close();
     setRawMode(input, false);
-    write(output, LEAVE);
+    writeNow(output, LEAVE);
   };
   // Runs before the stack trace of an exception is printed, which would be lost with the screen.
   process.on('uncaughtExceptionMonitor', restore);
   process.on('exit', restore);
-  write(output, ENTER);
+  writeNow(output, ENTER);
   return restore;
 }
 
-function setRawMode(input: NodeJS.ReadStream, isRaw: boolean): void {
+export function setRawMode(input: NodeJS.ReadStream, isRaw: boolean): void {
   try {
     if (input.isTTY) input.setRawMode(isRaw);
   } catch {
@@ -63,7 +63,7 @@ function setRawMode(input: NodeJS.ReadStream, isRaw: boolean): void {
 }
 
 /** Writes synchronously, except to the streams of tests, which have no file descriptor. */
-function write(output: NodeJS.WriteStream & { readonly fd?: number }, text: string): void {
+export function writeNow(output: NodeJS.WriteStream & { readonly fd?: number }, text: string): void {
   try {
     if (typeof output.fd === 'number') writeSync(output.fd, text);
     else output.write(text);

@@ -31,7 +31,7 @@ export class FullScreen {
 
   /** Resolves with the signal that ended the component, or with null after `leave`. */
   async show(component: ReactElement, signal: AbortSignal): Promise<NodeJS.Signals | null> {
-    // With `debug`, Ink writes every frame in full, and the screen finds the lines that changed.
+    // With `debug`, Ink writes every frame in full, even with `CI` in the environment, and the screen finds the lines that changed.
     const options = { stdout: this.screen.frames, debug: true, exitOnCtrlC: false, patchConsole: false };
     this.component = component;
     this.app = render(component, options);

@@ -8,10 +8,12 @@ import { visibleWidth } from '../../../base/text/paint.js';
 import { CURSOR_MARK } from '../../../base/text/span.js';
 
 const ESCAPE = '\u001b[';
-/** Terminals with support for synchronized updates show everything between these two at once. */
-const BEGIN_UPDATE = `${ESCAPE}?2026h`;
-const END_UPDATE = `${ESCAPE}?2026l`;
 const ERASE_LINE = `${ESCAPE}K`;
+
+/** Terminals with support for synchronized updates show all of this text at once. */
+export function synchronized(text: string): string {
+  return `${ESCAPE}?2026h${text}${ESCAPE}?2026l`;
+}
 
 export class Screen {
   /** The output stream for Ink: the terminal, except that every write is a whole frame. */
@@ -27,7 +29,7 @@ export class Screen {
     this.frames = new Proxy(terminal, {
       get: (stream, name) => (name === 'write' ? this.write : Reflect.get(stream, name)),
     });
-    // A resize may move lines. Ink's own listener runs after this one and draws the next frame.
+    // A resize may move lines. The component's own listener runs after this one, and has the next frame drawn.
     terminal.on('resize', this.forget);
   }
 
@@ -69,7 +71,7 @@ export class Screen {
     this.painted = rows;
     if (changes === '') return;
     const text = changes.replace(CURSOR_MARK.start, '').replace(CURSOR_MARK.end, '');
-    this.terminal.write(`${BEGIN_UPDATE}${text}${this.placeCursor(rows)}${END_UPDATE}`);
+    this.terminal.write(synchronized(text + this.placeCursor(rows)));
   }
 
   /** Input methods draw their unfinished text at the real cursor. */

@@ -1,13 +1,7 @@
 /** The size of the terminal, updated on resize. */
 import { useStdout } from 'ink';
 import { useEffect, useState } from 'react';
-
-export interface TerminalSize {
-  readonly columns: number;
-  readonly rows: number;
-}
-
-const UNKNOWN: TerminalSize = { columns: 80, rows: 24 };
+import { sizeOf, type TerminalSize } from '../terminal/terminal-size.js';
 
 export function useTerminalSize(): TerminalSize {
   const { stdout } = useStdout();
@@ -21,8 +15,4 @@ export function useTerminalSize(): TerminalSize {
     };
   }, [stdout]);
   return size;
-}
-
-function sizeOf(stdout: NodeJS.WriteStream): TerminalSize {
-  return { columns: stdout.columns || UNKNOWN.columns, rows: stdout.rows || UNKNOWN.rows };
 }
