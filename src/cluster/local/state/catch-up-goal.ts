@@ -32,7 +32,8 @@ export class CatchUpGoal {
     if (report.recovering !== null) return `${report.id} is recovering`;
     const led = ledReportOf(report);
     if (led === null) return null;
-    if (leader === null || index === null) return 'there is no leader';
+    if (leader === null) return 'there is no leader';
+    if (index === null) return `the leader ${leader} has not committed its newest entries yet`;
     if (led.leader !== leader) return `${led.id} does not follow the leader`;
     return led.lastApplied < index ? `${led.id} has applied ${led.lastApplied} of ${index} entries` : null;
   }

@@ -56,7 +56,7 @@ export class PlainLines {
     // A sentence is not split, because a follower may report its leader a moment before the leader itself does.
     if (!news.some(({ orderMs }) => orderMs <= untilMs)) return [];
     for (const account of news) this.printed.add(account);
-    const sentence = { ...entryOf(news, []), leaderless: entry.leaderless };
+    const sentence = { ...entryOf(news, []), leaderless: entry.leaderless, isPlanned: entry.isPlanned };
     const { timeMs } = sentence;
     const text = sentenceOf(sentence);
     return [{ timeMs, value: { type: 'event', time: timeMs, text }, text }];

@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { Deadline } from '../../../../src/base/system/poll.js';
+import { CatchUpGoal } from '../../../../src/cluster/local/state/catch-up-goal.js';
 import { NodeProgress } from '../../../../src/cluster/local/state/node-progress.js';
 import type { ObservedNode } from '../../../../src/cluster/local/state/observed-node.js';
 import { summarize } from '../../../../src/cluster/local/state/status.js';
@@ -19,6 +20,16 @@ it('status names the node that is applying the log of a shard, and no other', ()
   );
   expect(left).toEqual([['n4', 900]]);
   expect(formatStatus(status, (_, text) => text)).toMatch(/n4 is applying its log \(entry \d+ of \d+\)/);
+});
+
+it('a wait does not call a leader missing while its newest entries are not committed', () => {
+  const nodes = observed().map((node) => ({
+    ...node,
+    report: { ...node.report!, commitIndex: 5 },
+  }));
+  const goal = new CatchUpGoal();
+  goal.update(nodes);
+  expect(goal.lackOf(nodes[1]!.report)).toBe('the leader n1 has not committed its newest entries yet');
 });
 
 /** The second in which a wait of three seconds gives up. */

@@ -101,7 +101,7 @@ describe('a restart', () => {
     const started = event({ type: 'nodeStarted', node: 'n1', term: null, lastLogIndex: 9 }, 4000);
     const state = paxosStateAfter(...LEADERLESS, started, again(0, 4100, 99), again(1, 4200, 99));
     expect(state.timeline.entries.map(sentenceOf)).toEqual([
-      'n1 went down: its process has ended',
+      'n1 ended, and has a new process',
       'n1 started',
       'n1 restarted its counters at 0; totals keep the 100 operations chosen before',
       'n1 skipped the ballots it had reserved, from 9 to 100001',

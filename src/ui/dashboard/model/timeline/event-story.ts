@@ -65,7 +65,7 @@ function draftOf(event: ClusterEvent): Draft | null {
         noticed: { afterMs: event.time - STARTING_MS_MAX, mayHaveLed: false },
       };
     case 'nodeStopping':
-      return { ...plain(event, 'trouble'), lost: event.node };
+      return { ...plain(event, 'stop'), lost: event.node };
     default:
       return plain(event, TONES[eventTone(event)]);
   }

@@ -37,11 +37,14 @@ export function processChange(before: NodeState, after: NodeState): Account | nu
       mayHaveLed: isSudden && isLeading,
     },
   });
-  if (before.pid !== null && pid !== null && before.pid !== pid)
-    return note('exited', 'trouble', `${id} went down: its process has ended`);
+  if (before.pid !== null && pid !== null && before.pid !== pid) {
+    // Nobody has looked between the two processes, so only the node's own last words can tell how the first one ended.
+    const ended = note('replaced', 'trouble', `${id} ended, and has a new process`);
+    return { ...ended, toText: (parts) => (parts.isPlanned ? `${id} stopped` : ended.toText(parts)) };
+  }
   if (before.process === process || before.process === 'unknown') return null;
-  if (process === 'crashed') return note('exited', 'trouble', `${id} crashed: its process is gone`);
-  if (process === 'stopped') return note('exited', 'trouble', `${id} stopped`);
+  if (process === 'crashed') return note('crashed', 'trouble', `${id} crashed: its process is gone`);
+  if (process === 'stopped') return note('stopped', 'stop', `${id} stopped`);
   if (process === 'paused') return note('paused', 'trouble', `${id} is paused: its process is frozen`);
   return before.process === 'paused' ? note('resumed', 'good', `${id} resumed`) : null;
 }

@@ -1,6 +1,6 @@
 /** The data of the timeline. Each sentence combines the accounts of all nodes that report the same event. */
 
-export type Tone = 'election' | 'leader' | 'trouble' | 'good' | 'action' | 'quiet';
+export type Tone = 'election' | 'leader' | 'trouble' | 'stop' | 'good' | 'action' | 'quiet';
 
 /** One report of a node's event, a process change, or an action taken in the dashboard. */
 export interface Account {
@@ -46,6 +46,8 @@ export interface SentenceParts {
   readonly refusals: readonly string[];
   /** Whether the event itself was reported, and not just a node's part in it. */
   readonly hasMain: boolean;
+  /** Whether it is part of a stop in order, or of a transfer of leadership. */
+  readonly isPlanned: boolean;
   /** How long the cluster had no leader; null if unknown or irrelevant. */
   readonly leaderless: Leaderless | null;
 }

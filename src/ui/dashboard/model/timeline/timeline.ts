@@ -5,6 +5,7 @@
  */
 import type { ClusterEvent } from '../../../../contracts/trace/events.js';
 import { storyOf } from './event-story.js';
+import { plannedTone } from './planned-change.js';
 import { beforeItsEffects } from './process-change.js';
 import type { Account, Leaderless, Timeline, TimelineEntry } from './timeline-entry.js';
 
@@ -51,10 +52,12 @@ export function entryOf(accounts: readonly Account[], before: readonly TimelineE
   const main = accounts.find(({ isMain }) => isMain);
   const { key, kind, orderMs } = first;
   const { tone, toText } = main ?? first;
+  const planned = plannedTone(first, before);
   return {
     key,
     kind,
-    tone,
+    tone: planned ?? tone,
+    isPlanned: planned !== null,
     toText,
     accounts,
     timeMs: Math.min(first.timeMs, orderMs),

@@ -9,7 +9,7 @@ import type { Tone } from '../../model/timeline/timeline-entry.js';
 import type { Theme } from '../theme.js';
 
 /** The tones that are marked; at the same column, later ones win. */
-const MARKED: readonly Tone[] = ['action', 'leader', 'trouble'];
+const MARKED: readonly Tone[] = ['action', 'leader', 'stop', 'trouble'];
 
 /** Null if the dashboard does not show a replay. */
 export function scrubberLine({ frozen, playback }: ViewState, theme: Theme, width: number): Line | null {
@@ -54,6 +54,7 @@ function barOf(
 
 function markOf(tone: Tone, glyphs: Glyphs): Span {
   if (tone === 'leader') return { text: glyphs.leader, colour: 'green' };
+  if (tone === 'stop') return { text: glyphs.stopped, colour: 'yellow' };
   return tone === 'trouble'
     ? { text: glyphs.crashed, colour: 'red' }
     : { text: glyphs.separator, colour: 'cyan' };

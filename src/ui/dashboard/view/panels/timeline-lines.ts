@@ -13,6 +13,7 @@ const COLOURS: Readonly<Partial<Record<Tone, Colour>>> = {
   election: ROLE_COLOURS.candidate,
   leader: ROLE_COLOURS.leader,
   trouble: 'red',
+  stop: 'yellow',
   good: 'green',
   action: 'cyan',
 };
@@ -51,6 +52,7 @@ function signsOf(glyphs: Theme['glyphs']): Readonly<Record<Tone, string>> {
     election: glyphs.pointer,
     leader: glyphs.leader,
     trouble: glyphs.crashed,
+    stop: glyphs.stopped,
     good: glyphs.running,
     action: glyphs.selected,
     quiet: glyphs.absent,

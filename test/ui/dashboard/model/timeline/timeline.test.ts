@@ -310,10 +310,33 @@ describe('the order of cause and effect', () => {
       ]);
     });
 
+    it('reads like no crash after a stop in order, even if nobody has looked between the two processes', () => {
+      const next = { ...reported('n1', report(), 'running', NOON_MS + 900), pid: 4243 };
+      const { entries } = stateAfter(
+        ...HEALTHY,
+        event({ type: 'nodeStopping', node: 'n1', term: 3 }, 50),
+        event({ type: 'transferStarted', node: 'n1', term: 3, target: 'n2' }, 60),
+        event({ type: 'leaderChanged', node: 'n3', term: 4, leader: null }, 70),
+        lost('n2', 'n1', 100),
+        started('n1', 700),
+        next,
+        lost('n2', 'n1', 5000),
+      ).timeline;
+      expect(entries.map((entry) => [entry.tone, sentenceOf(entry)])).toEqual([
+        ['stop', 'n1 is stopping'],
+        ['election', 'n1 started transferring leadership to n2 in term 3'],
+        ['election', 'n3 has no leader in term 4'],
+        ['stop', 'n1 stopped'],
+        ['quiet', LOST],
+        ['good', 'n1 started in term 1; its log ends at entry 4'],
+        ['trouble', LOST],
+      ]);
+    });
+
     it('is told even if the next process already runs', () => {
       const next = { ...reported('n1', report(), 'running', NOON_MS + 900), pid: 4243 };
       expect(story(...HEALTHY, lost('n2', 'n1', 100), started('n1', 700), next)).toEqual([
-        'n1 went down: its process has ended',
+        'n1 ended, and has a new process',
         LOST,
         'n1 started in term 1; its log ends at entry 4',
       ]);
