@@ -6,13 +6,14 @@ import { usageError } from '../../src/base/errors/user-error.js';
 import { requireStandardInput } from '../../src/base/input/standard-input.js';
 import { toBinary } from '../../src/base/text/binary-text.js';
 import { formatCount } from '../../src/base/text/count.js';
+import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import type { Ring } from '../../src/protocols/ring/index.js';
 import { tableColumnsOf } from '../../src/ui/cli/command-context.js';
 import { givenFlags } from '../../src/ui/cli/flags/given-flags.js';
 import { clusterOf, type Invocation, ignored, without } from '../../src/ui/cli/flags/ignored-flags.js';
 import { wholeFlag } from '../../src/ui/cli/flags/value-flags.js';
 import { LineFormatter } from '../../src/ui/cli/ring/lookup-stream.js';
-import { formatPlaced, place, placedToJson } from '../../src/ui/cli/ring/lookup-text.js';
+import { formatPlaced, place, placedToJson, standInText } from '../../src/ui/cli/ring/lookup-text.js';
 import { RingCommand, ringFlags, ringGlobalFlags } from '../../src/ui/cli/ring/ring-command.js';
 import { ShardLookup } from '../../src/ui/cli/ring/shard-lookup.js';
 
@@ -75,7 +76,16 @@ With -, reads keys from standard input, one per line, and prints one line for ea
     const source =
       status === null ? this.ring(flags) : new ShardLookup(status, givenFlags(flags, raw).replicas);
     if (!args.keys.includes(STANDARD_INPUT)) {
-      this.lookUp(source, args.keys.map(toBinary), flags.replicas);
+      const keys = args.keys.map(toBinary);
+      this.lookUp(source, keys, flags.replicas);
+      // Scripts never wait for the nodes.
+      if (
+        !(source instanceof ShardLookup) &&
+        flags.nodes === undefined &&
+        this.context.showsTables &&
+        !this.jsonEnabled()
+      )
+        this.remarkDownOwners(source, keys, await this.backend(flags).describe());
       if (flags.nodes === undefined)
         this.context.onKeyUse?.({ kind: 'lookup', key: toBinary(args.keys[0] ?? '') });
       if (status === null) for (const key of args.keys) this.checkHashTag(key);
@@ -101,6 +111,12 @@ With -, reads keys from standard input, one per line, and prints one line for ea
     await this.follow((signal) =>
       lookupStandardInput({ line }, flags.raw, (text) => this.context.writeMessage(text), signal),
     );
+  }
+
+  private remarkDownOwners(ring: Ring, keys: readonly string[], { nodes }: ClusterStatus): void {
+    const down = nodes.filter(({ reachable }) => !reachable).map(({ id }) => id);
+    const text = standInText(ring, keys, down);
+    if (text !== '') this.remark(text);
   }
 
   private checkHashTag(key: string): void {

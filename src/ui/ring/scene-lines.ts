@@ -75,11 +75,17 @@ function waySentence(
 ): Line {
   const owner = ring.lookup(key);
   const former = before?.lookup(key) ?? owner;
-  return [
+  const belongsTo = (node: string): Line => [
     { text: `${glyphs.key} ${mark.label}`, bold: true },
     { text: ' belongs to ' },
-    { text: owner, bold: true, colour: colourOfNode(names, owner) },
-    { text: down.includes(former) ? ` while ${former} is down.` : ', which has the next ring token.' },
+    { text: node, bold: true, colour: colourOfNode(names, node) },
+  ];
+  // A node that is down remains a member, so `ring lookup` names it too.
+  if (down.includes(former))
+    return [...belongsTo(former), { text: `, which is down, so ${owner} stands in.`, colour: 'yellow' }];
+  return [
+    ...belongsTo(owner),
+    { text: ', which has the next ring token.' },
     { text: former === owner ? '' : ` It ${isPast ? 'moved' : 'moves'} from ${former}.`, colour: 'yellow' },
   ];
 }

@@ -51,3 +51,15 @@ export function formatPlaced(
     ['TOKEN', 'HASH'],
   );
 }
+
+/** A sentence for each key whose owner is down, unless no node is left to stand in. */
+export function standInText(ring: Ring, keys: readonly BinaryString[], down: readonly string[]): string {
+  const sentences = keys.map((key) => {
+    const [owner = '', ...others] = place(ring, key, ring.nodes.length).preferenceList;
+    const standIn = others.find((node) => !down.includes(node));
+    return down.includes(owner) && standIn !== undefined
+      ? `${toPrintable(key)} belongs to ${owner}, which is down, so ${standIn} stands in.\n`
+      : '';
+  });
+  return sentences.join('');
+}
