@@ -20,14 +20,16 @@ describe('the overview', () => {
       event({ type: 'voteReceived', node: 'n1', term: 3, voter: 'n2', preVote: false, granted: true }),
     );
     expect((await Shown.open(desk)).lines).toEqual([
-      expect.stringMatching(/^default raft {3}★ n1 leads {3}term 3 {3}quorum 3\/3 {3}commit 17 +0\/s$/),
+      expect.stringMatching(
+        /^default raft {3}★ n1 leads {3}term 3 {3}quorum 3\/3 {3}commit 17 +0 commits\/s$/,
+      ),
       '[1 overview]  2 log  3 links  4 timeline  5 ring  6 messages  7 changes  8 keys  9 app',
-      '  NODE   PROCESS       ROLE           TERM      COMMIT     APPLIED   BEHIND  TIMER      PORT      UP',
-      '▸ n1     ● running     ★ leader          3          17          17        0  beats 50   7401      1m',
-      '  n2     ● running       follower        3          17          17        0  ▰▰▰▰▰▰▰▰   7402      1m',
-      '  n3     ● running       follower        3          17          17        0  ▰▰▰▰▰▰▰▰   7403      1m',
+      '  NODE   PROCESS       ROLE           TERM      COMMIT     APPLIED   BEHIND  ELECTION TIMER    PORT',
+      '▸ n1     ● running     ★ leader          3          17          17        0  heartbeat 50ms    7401',
+      '  n2     ● running       follower        3          17          17        0  ▰▰▰▰▰▰▰▰          7402',
+      '  n3     ● running       follower        3          17          17        0  ▰▰▰▰▰▰▰▰          7403',
       '',
-      'LOG    1        10',
+      'LOG    1        10                                      one letter per entry: A = term 1, C = term 3',
       '▸ n1   AAAAAAAACCCCCCCCC                                                                  ends at 17',
       '  n2   AAAAAAAACCCCCCCCC                                                                  ends at 17',
       '  n3   AAAAAAAACCCCCCCCC                                                                  ends at 17',
@@ -286,7 +288,7 @@ describe('other views', () => {
     const [, next = ''] = /next in line: (n\d)/.exec(shown.text) ?? [];
     await desk.feed(reported(owner, null, 'crashed'));
     expect(shown.text).toMatch(new RegExp(`${owner} +✗ off the ring`));
-    expect(shown.text).toMatch(new RegExp(`belongs to ${next}.* It moves from ${owner}`));
+    expect(shown.text).toMatch(new RegExp(`belongs to ${owner}, which is down, so ${next} stands in`));
     expect(shown.text).not.toContain('WHAT IF');
   });
 

@@ -37,18 +37,20 @@ describe('the overview', () => {
     const { lines, text } = await Shown.open(desk, { columns: 110 });
     expect(lines).toEqual([
       expect.stringMatching(
-        /^default paxos {3}quorum 2\/3 {3}chosen 312 {3}rounds\/op 1\.00 {3}conflicts 13 {3}ballot 9 +█ +\d+\/s$/,
+        /^default paxos {3}quorum 2\/3 {3}chosen 312 {3}rounds\/op 1\.00 {3}conflicts 13 {3}ballot 9 +█ +\d+ chosen\/s$/,
       ),
       '[1 overview]  2 registers  3 links  4 timeline  5 ring  6 messages  7 locks  8 keys  9 app',
-      '  NODE   PROCESS        BALLOT     KEYS    CHOSEN  ROUNDS/OP  CONFLICTS   PROMISES   ACCEPTED   PORT      UP',
+      '  NODE   PROCESS        BALLOT     KEYS  PROPOSED  ROUNDS/OP  CONFLICTS   PROMISES   ACCEPTED   PORT      UP',
       '▸ n1     ● running           9        3       108       0.96          5        220        210   7401      1m',
       '  n2     ● running           9        3       104       1.00          4        220        210   7402      1m',
       '  n3     ✗ crashed           9        3       100       1.04          4        220        210   7403       -',
       '',
-      expect.stringMatching(/^CHOSEN +-80s +-70s +-60s +-50s +-40s +-30s +-20s +-10s {4}now$/),
+      expect.stringMatching(
+        /^OPS +-80s +-70s +-60s +-50s +-40s +-30s +-20s +-10s {4}now proposed per second$/,
+      ),
       expect.stringMatching(/^▸ n1 +█ +8, 1 lost$/),
-      expect.stringMatching(/^ {2}n2 +▄ +4 chosen$/),
-      expect.stringMatching(/^ {2}n3 +0 chosen$/),
+      expect.stringMatching(/^ {2}n2 +▄ +4 proposed$/),
+      expect.stringMatching(/^ {2}n3 +holds 3 keys$/),
       '',
       'LINKS  n1 n2 n3   TIMELINE',
       '  n1   ─  ●  ○    12:00:02.000  ✗ n3 crashed: its process is gone',

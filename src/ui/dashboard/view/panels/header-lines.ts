@@ -29,6 +29,9 @@ import { ROLE_COLOURS, type Theme } from '../theme.js';
 import { UNKNOWN } from './figure-text.js';
 
 const SPARK_COLUMNS_MAX = 30;
+/** Fewer bars show no trend. */
+const SPARK_COLUMNS_MIN = 5;
+const REQUESTS_LABEL = ' requests/s';
 const GAP = '   ';
 const NARROW_GAP = '  ';
 const FROZEN: Line = [{ text: 'FROZEN', inverse: true, bold: true }, { text: ' ' }];
@@ -98,13 +101,11 @@ function applicationLine(cluster: ClusterState, glyphs: Glyphs, width: number): 
     amount(compact(writesPerSecond), 'writes/s'),
   ];
   const left = joined([address, ...figures], width);
-  const room = width - widthOf(left) - GAP.length;
-  if (room <= 0) return left;
-  return spread(
-    left,
-    [{ text: sparkline(application.requests.slice(-room), glyphs), colour: 'cyan' }],
-    width,
-  );
+  const room = width - widthOf(left) - NARROW_GAP.length - REQUESTS_LABEL.length;
+  const requests = application.requests.slice(-room);
+  if (room < SPARK_COLUMNS_MIN || requests.every((count) => count === 0)) return left;
+  const spark: Span = { text: sparkline(requests, glyphs), colour: 'cyan' };
+  return spread(left, [spark, { text: REQUESTS_LABEL, dim: true }], width);
 }
 
 function clusterLine(state: ClusterState, glyphs: Glyphs, width: number, showsGroup: boolean): Line {
@@ -135,8 +136,16 @@ function clusterLine(state: ClusterState, glyphs: Glyphs, width: number, showsGr
   return choices.find(hasEssentials) ?? joined(essential, width, ' ');
 }
 
-function withDecisions(left: Line, { decisions, nowMs }: ClusterState, glyphs: Glyphs, width: number): Line {
-  const rate: Line = [{ text: `${compact(decisionsPerSecond(decisions, nowMs)).padStart(5)}/s`, bold: true }];
+function withDecisions(
+  left: Line,
+  { decisions, engine, nowMs }: ClusterState,
+  glyphs: Glyphs,
+  width: number,
+): Line {
+  const rate: Line = [
+    { text: compact(decisionsPerSecond(decisions, nowMs)).padStart(5), bold: true },
+    { text: ENGINES[engine].hasSharedLog ? ' commits/s' : ' chosen/s' },
+  ];
   if (widthOf(left) + widthOf(rate) >= width) return left;
   const room = width - widthOf(left) - widthOf(rate) - 4;
   const spark =

@@ -81,7 +81,7 @@ function gridSigns({ glyphs }: Theme): readonly string[] {
 function proposalSigns({ glyphs }: Theme): readonly string[] {
   const bars = [0, Math.floor(glyphs.levels.length / 2), glyphs.levels.length - 1];
   return [
-    `${bars.map((height) => glyphs.levels[height]).join('')}     operations chosen per second; highlighted if rounds were lost`,
+    `${bars.map((height) => glyphs.levels[height]).join('')}     its proposals chosen per second; highlighted if rounds were lost`,
     `7.n2    ballot 7 of proposer n2; ballots skip ahead after a restart`,
   ];
 }
@@ -93,6 +93,5 @@ function logSigns({ glyphs }: Theme): readonly string[] {
     `${glyphs.absent}       no entry     ${glyphs.compacted} in the snapshot     ${glyphs.overwritten} overwritten`,
     `${glyphs.barFull}${glyphs.barFull}${glyphs.barEmpty}     time left until the node starts an election`,
     `${glyphs.ownEntry}       the entry of your latest write`,
-    `beats   the interval of the leader's heartbeats, in ms`,
   ];
 }

@@ -5,7 +5,7 @@
 
 import { formatNumber } from '../../../../base/text/count.js';
 import type { Colour } from '../../../../base/text/paint.js';
-import { BLANK, type Line, merged, type Span, spread } from '../../../../base/text/span.js';
+import { BLANK, type Line, merged, type Span, spread, widthOf } from '../../../../base/text/span.js';
 import type { ClusterState } from '../../model/cluster-state.js';
 import { type Cell, entryIn, type Lane, lacksEntry, logLanes, type OwnEntry } from '../../model/log-lanes.js';
 import type { Theme } from '../theme.js';
@@ -36,7 +36,27 @@ export function laneLines(
     own === null
       ? [ruler(firstIndex, columns)]
       : markedRuler(own, firstIndex, theme, width - LANE_NAME_COLUMNS);
-  return [[{ text: 'LOG'.padEnd(LANE_NAME_COLUMNS), dim: true }, ...labels], ...rows];
+  const title: Line = [{ text: 'LOG'.padEnd(LANE_NAME_COLUMNS), dim: true }, ...labels];
+  // The view that has room for markers has a whole legend.
+  return [withMarkers ? title : withLegend(title, lanes, width), ...rows];
+}
+
+/** Explains the letters by the first and the last one in sight, in as many words as fit beside the ruler. */
+function withLegend(title: Line, lanes: readonly Lane[], width: number): Line {
+  const terms = lanes.flatMap(({ cells }) =>
+    cells.flatMap((cell) => ('term' in cell ? (cell.term ?? []) : [])),
+  );
+  if (terms.length === 0) return title;
+  const newest = Math.max(...terms);
+  const examples = [...new Set([Math.min(...terms), newest])].map(
+    (term) => `${letterOf(term)} = term ${term}`,
+  );
+  const text = [
+    `one letter per entry: ${examples.join(', ')}`,
+    `${letterOf(newest)} = entry of term ${newest}`,
+    ...examples.slice(-1),
+  ].find(({ length }) => widthOf(title) + length < width);
+  return text === undefined ? title : spread(title, [{ text, dim: true }], width);
 }
 
 /** Points at the column of the user's write, or to the left once later entries have pushed it out of sight. */
@@ -133,7 +153,7 @@ function ruler(firstIndex: number, columns: number): Span {
     text += text.length + label.length <= columns ? label : ' ';
     if (text.length < columns) text += ' ';
   }
-  return { text, dim: true };
+  return { text: text.trimEnd(), dim: true };
 }
 
 export const LANE_NAME_COLUMNS = 7;

@@ -1,7 +1,7 @@
 /** The table of nodes: state, progress, and time until each starts an election. */
 
 import { formatNumber, megabytes } from '../../../../base/text/count.js';
-import { durationText, formatUptime } from '../../../../base/text/duration.js';
+import { formatUptime } from '../../../../base/text/duration.js';
 import type { Line, Span } from '../../../../base/text/span.js';
 import { type FixedColumn, rowLine, tableWidth, titleLine } from '../../../../base/text/table.js';
 import { type PaxosFigures, roundsPerOperation } from '../../../../contracts/report/paxos-report.js';
@@ -36,6 +36,8 @@ interface Row {
 }
 
 const BAR_COLUMNS = 8;
+/** The width of `heartbeat 500ms`. */
+const TIMER_COLUMNS = 15;
 /** The width of `was follower` and `not a member`. */
 const ROLE_COLUMNS = 12;
 /** Left of the table, for the mark of the selected node. */
@@ -59,12 +61,17 @@ const LED_COLUMNS: readonly RankedColumn[] = [
   { rank: 3, title: 'BEHIND', width: 7, alignRight: true, cell: lagCell },
 ];
 
-const TIMER_COLUMN: RankedColumn = { rank: 4, title: 'TIMER', width: BAR_COLUMNS, cell: timerCell };
+const TIMER_COLUMN: RankedColumn = {
+  rank: 4,
+  title: 'ELECTION TIMER',
+  width: TIMER_COLUMNS,
+  cell: timerCell,
+};
 
 const PAXOS_COLUMNS: readonly RankedColumn[] = [
   paxosNumber(1, 'BALLOT', 7, ({ ballotCounter }) => ballotCounter),
-  paxosNumber(4, 'KEYS', 7, ({ keys }) => keys),
-  paxosNumber(1, 'CHOSEN', 8, ({ chosen }) => chosen),
+  paxosNumber(1, 'KEYS', 7, ({ keys }) => keys),
+  paxosNumber(1, 'PROPOSED', 8, ({ chosen }) => chosen),
   {
     rank: 2,
     title: 'ROUNDS/OP',
@@ -221,8 +228,7 @@ function timerCell({ state, node, glyphs }: Row): Span {
   const report = raftReport(node);
   if (report?.role === 'leader' && isPresent(node)) {
     const intervalMs = Math.max(report.heartbeatMs, report.idleHeartbeatMs);
-    const text = `beats ${shortMs(intervalMs)}`;
-    return { text: text.length <= BAR_COLUMNS ? text : durationText(intervalMs), dim: true };
+    return { text: `heartbeat ${shortMs(intervalMs)}`, dim: true };
   }
   const share = timeoutLeft(state, node, state.nowMs);
   if (share === null)
@@ -234,7 +240,7 @@ function timerCell({ state, node, glyphs }: Row): Span {
 
 function shortMs(ms: number): string {
   if (ms === 0) return UNKNOWN;
-  return ms >= 1000 ? `${ms / 1000}s` : String(ms);
+  return ms >= 1000 ? `${Math.round(ms / 100) / 10}s` : `${ms}ms`;
 }
 
 function memoryCell({ node }: Row): Span {

@@ -3,10 +3,10 @@
  * height of a bar is the number of operations chosen. It is highlighted if rounds lost to other ballots.
  */
 
-import { formatNumber } from '../../../../base/text/count.js';
+import { formatCount, formatNumber } from '../../../../base/text/count.js';
 import { type Line, merged, type Span, spread } from '../../../../base/text/span.js';
 import { columnPlot } from '../../../terminal/plot.js';
-import { type ClusterState, isPresent, type NodeState } from '../../model/cluster-state.js';
+import { type ClusterState, figuresOfNode, isPresent, type NodeState } from '../../model/cluster-state.js';
 import { proposalsBySecond, type SecondOfProposals } from '../../model/proposal-history.js';
 import type { Theme } from '../theme.js';
 import { LANE_NAME_COLUMNS, laneName, laneNoteColumns } from './lane-lines.js';
@@ -36,7 +36,8 @@ export function proposalLines(
     ];
     return noteColumns === 0 ? line : spread(line, [noteOf(node, seconds)], width);
   });
-  return [[{ text: 'CHOSEN '.padEnd(LANE_NAME_COLUMNS), dim: true }, ruler(columns)], ...rows];
+  const title: Line = [{ text: 'OPS'.padEnd(LANE_NAME_COLUMNS), dim: true }, ruler(columns)];
+  return [spread(title, [{ text: 'proposed per second', dim: true }], width), ...rows];
 }
 
 function barOf({ conflicts }: SecondOfProposals, text: string, isLive: boolean): Span {
@@ -45,13 +46,15 @@ function barOf({ conflicts }: SecondOfProposals, text: string, isLive: boolean):
     : { text, colour: 'cyan', dim: !isLive };
 }
 
-/** Totals of the seconds shown. */
+/** Totals of the seconds shown. A node that has proposed nothing is still an acceptor, so it shows its keys instead. */
 function noteOf(node: NodeState, seconds: readonly SecondOfProposals[]): Span {
-  if (node.report === null) return { text: 'no report yet', dim: true };
+  const figures = figuresOfNode(node);
+  if (figures === null) return { text: 'no report yet', dim: true };
   const chosen = seconds.reduce((total, second) => total + second.chosen, 0);
   const conflicts = seconds.reduce((total, second) => total + second.conflicts, 0);
+  if (chosen + conflicts === 0) return { text: `holds ${formatCount(figures.keys, 'key')}`, dim: true };
   return conflicts === 0
-    ? { text: `${formatNumber(chosen)} chosen`, dim: true }
+    ? { text: `${formatNumber(chosen)} proposed`, dim: true }
     : { text: `${formatNumber(chosen)}, ${formatNumber(conflicts)} lost`, colour: 'yellow' };
 }
 

@@ -50,6 +50,11 @@ it('sums up all nodes in 80 columns, and cuts a long name rather than a fact', (
   ]);
 });
 
+it('names the bars of the requests, and shows neither on an idle cluster', () => {
+  expect(header([used(1, 0, {}), used(1, 1000, { reads: 5 })])[0]).toMatch(/█ requests\/s$/);
+  expect(header([used(1, 0, {}), used(1, 1000, {})])[0]).toMatch(/0 writes\/s$/);
+});
+
 it('shows the mode of the last start', () => {
   const started = (mode: Mode): Observation => ({
     type: 'membership',
@@ -80,7 +85,7 @@ it('does not believe a single acceptor that has missed a deletion', () => {
 it('shows the rate of commits and no figures while an older node runs', () => {
   expect(header([...BUSY, used(3, 2000, 'unsupported')])).toEqual([
     expect.stringMatching(/^127.0.0.1:7401 +Restart the older nodes/),
-    expect.stringMatching(/commit 17 +0\/s$/),
+    expect.stringMatching(/commit 17 +0 commits\/s$/),
   ]);
 });
 
