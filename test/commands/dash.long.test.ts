@@ -245,6 +245,31 @@ terminalTest(
   },
 );
 
+terminalTest('lines that are typed during the start run, and edit opens the editor from the prompt', () =>
+  withDashboard(
+    async (terminal) => {
+      terminal.send('put early old\redit early\r');
+      await terminal.waitFor('editing');
+      terminal.send('new\r');
+      await terminal.waitFor(/: edit early\nOK/);
+      terminal.send('get early\r');
+      await terminal.waitFor(/: get early\nnew/);
+    },
+    { env: { VISUAL: `sh -c 'echo editing; read -r line; echo "$line" > "$0"'` } },
+  ),
+);
+
+terminalTest('ring lookup and the ring say the same about a key whose owner is down', () =>
+  withSteadyDashboard(3, async (terminal, steady) => {
+    await steady.output('node', 'kill', 'n1');
+    await terminal.waitFor(/n1 +✗ crashed/);
+    terminal.send('5:ring lookup user:10\r');
+    await terminal.waitFor(
+      /◆ (user:10 belongs to n1, which is down, so n2 stands in\.)$.*^user:10 +\d+ +\d+ +n1 .*^\1$/ms,
+    );
+  }),
+);
+
 terminalTest.each(Object.keys(SIGNALS) as (keyof typeof SIGNALS)[])('%s restores the terminal', (signal) =>
   withDashboard(async (terminal) => {
     await leader(terminal);

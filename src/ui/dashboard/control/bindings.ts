@@ -1,6 +1,7 @@
 /** Every key of the dashboard with its action, help text and hint. */
 
 import { ENGINES } from '../../../contracts/report/engines.js';
+import { pastedBy } from '../../terminal/key-input.js';
 import { VIEW_NAMES, VIEWS, type ViewPlace, viewsOf, viewTitles } from '../view/view-table.js';
 import { ACTING_BINDINGS } from './acting-bindings.js';
 import type { Binding, ViewBinding } from './binding.js';
@@ -277,10 +278,23 @@ function showNext(controller: Controller, step: 1 | -1): void {
 /** Explains why a key without a binding does nothing here; null if it is no key elsewhere either. */
 export function whyNot(key: string, can: Abilities): string | null {
   if (can.replay) return whyNotInReplay(key);
+  if (isReadOnly(can)) return actsOrTypes(key) ? READ_ONLY_REMARK : null;
   const has = ({ keys }: Binding): boolean => keys.includes(key);
   return can.isInferred && !bindings(can).some(has) && bindings({ ...can, isInferred: false }).some(has)
     ? "That key works only with conclave's own nodes. ? lists the keys."
     : null;
+}
+
+const READ_ONLY_REMARK = 'Read-only: to change the cluster or type commands, start without --readonly.';
+
+/** A replay cannot be changed either, but no flag has caused that. */
+export function isReadOnly({ act, replay }: Abilities): boolean {
+  return !act && !replay;
+}
+
+/** Every letter that is no key would begin a command. Ctrl-D deletes in the view of keys. */
+function actsOrTypes(key: string): boolean {
+  return /^\p{L}$/u.test(key) || [...PROMPT_KEYS, 'ctrl-d'].includes(key) || pastedBy(key) !== null;
 }
 
 function whyNotInReplay(key: string): string {

@@ -6,6 +6,7 @@ import { runLines } from '../../repl/prompt/loop.js';
 import { PanelEditor, type PromptState } from '../../repl/prompt/panel-editor.js';
 import type { Sink, UserTerminal } from '../../repl/session/run.js';
 import { inputOf, pastedBy } from '../../terminal/key-input.js';
+import type { LendTerminal } from '../../terminal/user-program.js';
 import type { AnsweredLine, CommandLine } from '../command-line.js';
 import { type ConsoleLine, Scrollback } from '../model/scrollback.js';
 import { Observable } from '../observable.js';
@@ -24,6 +25,8 @@ interface ConsoleListener {
   /** Called before each write of a line, and for its first other use of a key. */
   onKeyUse?(use: KeyUse): void;
   readonly onClusterChange?: UserTerminal['onClusterChange'];
+  /** For the editor of `edit`. */
+  readonly lend?: LendTerminal;
   onAnswer?(answered: AnsweredLine): void;
 }
 
@@ -199,7 +202,7 @@ export class Console extends Observable {
     // What a stream has printed until Ctrl-C should not take the screen afterwards.
     options.signal.addEventListener('abort', () => this.scrollback.beginAnswer());
     this.showsEnd = false;
-    const { clusterSwitch, onClusterChange } = this.listener;
+    const { clusterSwitch, lend, onClusterChange } = this.listener;
     let triesSwitch = false;
     const switchCluster = clusterSwitch
       ? (name: string): Promise<void> => {
@@ -207,7 +210,7 @@ export class Console extends Observable {
           return clusterSwitch.to(name, { isAtPrompt: true, hasInputAhead: this.editor.hasInputAhead });
         }
       : undefined;
-    const terminal = { confirm, onClusterChange, onKeyUse, switchCluster };
+    const terminal = { confirm, lend, onClusterChange, onKeyUse, switchCluster };
     const answer = await this.runInTurn(line, { ...options, terminal });
     // What follows `.cluster NAME` is meant for that cluster, even if the line is refused or mistyped.
     if (answer.ok === false && (triesSwitch || SETTING.test(line))) {

@@ -198,7 +198,7 @@ export class Controller extends Observable {
     else if (this.state.clusterList !== null) this.clusterList?.press(key);
     else if (this.state.typedLine !== null) this.field.press(key);
     else if (key === 'ctrl-c') this.parts.leave();
-    else if (pastedBy(key) !== null) this.openPrompt(key);
+    else if (pastedBy(key) !== null && this.commands !== null) this.openPrompt(key);
     else return false;
     return true;
   }
@@ -247,7 +247,10 @@ export class Controller extends Observable {
   /** The state on the screen: the newest, or a past one while frozen. */
   shown(): ClusterState {
     const { frozen } = this.state;
-    return frozen?.frames[frozen.position] ?? this.parts.store.current();
+    const newest = this.parts.store.current();
+    const past = frozen?.frames[frozen.position] ?? newest;
+    // A shard that was open at that time must not replace the grid.
+    return past.opened !== null && newest.opened === null ? { ...past, opened: null } : past;
   }
 
   /** Starts the replay once the whole run is known. */
@@ -287,7 +290,7 @@ export class Controller extends Observable {
   }
 
   show(view: View): void {
-    this.change({ view, overlay: null, scroll: 0, entry: null });
+    this.change({ view, overlay: null, scroll: 0, entry: null, showsMetadata: false });
   }
 
   toggle(overlay: 'help' | 'details'): void {
@@ -433,6 +436,7 @@ export class Controller extends Observable {
   private consoleFor(commandLine: CommandLine): Console {
     return new Console(commandLine, this.queue, {
       leave: () => this.leaveInTurn(),
+      lend: this.parts.terminal.lend,
       clusterSwitch: this.clusterSwitch,
       onKeyUse: (use) => this.mark(use),
       onClusterChange: (change) => this.parts.store.logCommand(change),
@@ -484,6 +488,7 @@ export class Controller extends Observable {
 
   private change(changes: Partial<ViewState>): void {
     this.state = { ...this.state, ...changes };
+    this.shards.follow();
     this.notifyListeners();
   }
 }

@@ -32,7 +32,7 @@ export function* withTextJoined(names: readonly string[], isTyping: () => boolea
 }
 
 /** A slow connection also delivers several keys at once, but those are few, or repeat, or open a line first. */
-function isText(names: readonly string[]): boolean {
+export function isText(names: readonly string[]): boolean {
   const opening = names.findIndex((name) => name === '/' || PROMPT_KEYS.includes(name));
   const keys = (opening < 0 ? names : names.slice(0, opening)).filter(isPrintable);
   if (keys.length > 1 && names.length >= BURST_BYTES_MIN) return true;

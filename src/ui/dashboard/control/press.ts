@@ -4,13 +4,20 @@ import type { ViewBinding } from './binding.js';
 import { activeBindings, whyNot } from './bindings.js';
 import type { Controller } from './controller.js';
 import type { Meaning } from './first-letters.js';
-import { withTextJoined } from './key-names.js';
+import { isText, withTextJoined } from './key-names.js';
 import { PARTITION_BINDINGS } from './partition-bindings.js';
 
 type Action = Pick<ViewBinding, 'intent' | 'run' | 'undo'>;
 
-/** Presses keys that have arrived together. */
-export function pressAll(controller: Controller, names: readonly string[], caption: Caption): void {
+/** Presses keys that have arrived together. `isTypedAhead`: they were typed before the dashboard opened. */
+export function pressAll(
+  controller: Controller,
+  names: readonly string[],
+  caption: Caption,
+  isTypedAhead = false,
+): void {
+  // At a closed prompt, those lines would be taken for a paste, and wait for a second Enter.
+  if (isTypedAhead && isText(names)) controller.openPrompt();
   let hasAsked = false;
   for (const key of withTextJoined(names, () => controller.isTyping)) {
     // The rest of a paste must not answer a question that no one has seen.

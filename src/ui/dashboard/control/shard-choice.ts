@@ -14,6 +14,9 @@ import { selectsShards, type ViewState } from './view-state.js';
 export type ShardPlace = 'closed' | 'opened' | 'elsewhere' | 'fixed';
 
 export class ShardChoice {
+  /** The user has opened a shard for all views. Otherwise, the selected one is open only while its log is shown. */
+  private isOpenedByUser = false;
+
   constructor(
     private readonly store: DashboardStore,
     private readonly view: ActingView,
@@ -23,6 +26,11 @@ export class ShardChoice {
   get isActive(): boolean {
     const ui = this.view.current();
     return ui.group === null && selectsShards(this.store.current(), ui);
+  }
+
+  /** Whether the open shard is only the selected one, whose log is shown. */
+  get isFollowing(): boolean {
+    return !this.isOpenedByUser && this.store.current().opened !== null;
   }
 
   get canOpen(): boolean {
@@ -54,6 +62,7 @@ export class ShardChoice {
     const { selected, shard } = this.view.current();
     const leader = shardRows(this.store.current())[shard]?.leader;
     this.view.change({ view: 'overview', selected: leader ?? selected, frozen: null, scroll: 0 });
+    this.isOpenedByUser = true;
     this.store.openShard(shard);
   }
 
@@ -63,10 +72,30 @@ export class ShardChoice {
     this.store.openShard(null);
   }
 
+  /** Switches the log between the selected shard and the metadata group. */
+  toggleMetadata(): void {
+    if (this.isOpenedByUser) this.view.change({ remark: 'A shard is open. Close it with Esc first.' });
+    else this.view.change({ showsMetadata: !this.view.current().showsMetadata });
+  }
+
+  /** Opens or closes the shard that the view of the log needs. Call it after each change of the view or of the cluster. */
+  follow(): void {
+    const { opened, shards } = this.store.current();
+    this.isOpenedByUser &&= opened !== null;
+    if (this.isOpenedByUser || !this.canOpen) return;
+    const { shard, showsMetadata, view } = this.view.current();
+    const wanted = shards !== null && view === 'log' && !showsMetadata ? this.existing(shard) : null;
+    if (wanted === (opened?.shard?.id ?? null)) return;
+    this.store.openShard(wanted);
+    // The frozen frames and the selected entry are those of another log.
+    this.view.change({ frozen: null, entry: null });
+  }
+
   /** A new cluster of the same name may have fewer shards. */
   keepSelection(): void {
     const { shard } = this.view.current();
     if (this.existing(shard) !== shard) this.view.change({ shard: this.existing(shard) });
+    this.follow();
   }
 
   private existing(shard: ShardId): ShardId {

@@ -19,6 +19,14 @@ export const LOG_BINDINGS: readonly ViewBinding[] = [
   },
 ];
 
+export const METADATA_BINDING: ViewBinding = {
+  keys: ['m'],
+  label: 'm',
+  hint: null,
+  help: 'the log of the metadata group, or again that of the selected shard',
+  run: ({ shards }) => shards.toggleMetadata(),
+};
+
 export const RING_BINDINGS: readonly ViewBinding[] = [
   {
     keys: ['v', 'V'],

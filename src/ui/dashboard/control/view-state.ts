@@ -74,6 +74,8 @@ export interface ViewState extends Selection {
   readonly view: View;
   /** The selected row of the grid; 0 without shards. */
   readonly shard: ShardId;
+  /** With shards, the log is that of the metadata group instead of the selected shard. */
+  readonly showsMetadata: boolean;
   readonly overlay: 'help' | 'details' | null;
   /** Whether the rule that was at work last is explained, below the view. */
   readonly explainsRule: boolean;
@@ -117,6 +119,7 @@ export interface ViewState extends Selection {
 
 export const FIRST_STATE: Omit<ViewState, 'selected' | 'view'> = {
   shard: 0,
+  showsMetadata: false,
   overlay: null,
   explainsRule: false,
   scroll: 0,

@@ -3,7 +3,7 @@
 import { Box } from 'ink';
 import { type ReactElement, useSyncExternalStore } from 'react';
 import { BLANK, type Line } from '../../../base/text/span.js';
-import { activeBindings } from '../control/bindings.js';
+import { activeBindings, isReadOnly } from '../control/bindings.js';
 import type { Controller } from '../control/controller.js';
 import { pressAll } from '../control/press.js';
 import { takesSuggestions, type ViewState } from '../control/view-state.js';
@@ -45,7 +45,7 @@ const SPACIOUS_ROWS_MIN = 18;
 /** The keys are read out here, so that a switch of clusters cannot cut a paste in two. No other state of React outlives a switch. */
 export function Dashboard(props: DashboardProps): ReactElement {
   const { caption, controller, store } = props;
-  useKeys((names) => pressAll(controller, names, caption));
+  useKeys((names, isTypedAhead) => pressAll(controller, names, caption, isTypedAhead));
   return <ClusterScreen key={store.source.membership.cluster} {...props} />;
 }
 
@@ -87,7 +87,13 @@ function ClusterScreen({ store, controller, caption }: DashboardProps): ReactEle
   const footer =
     ui.pending !== null && prompt.length === 0
       ? pendingLine(ui.pending, columns)
-      : footerLine(ui, isTyping, hinted, theme, columns);
+      : footerLine(
+          ui,
+          { isReadOnly: isReadOnly(controller.can), isTypingCommand: isTyping },
+          hinted,
+          theme,
+          columns,
+        );
   return (
     <Box flexDirection="column" width={columns} height={rows - 1}>
       <Lines lines={top} width={columns} />
@@ -134,8 +140,10 @@ function showsGroupOfAllNodes({ opened, shards }: ClusterState, { overlay, view 
 /** Says what the views are about, where a cluster with shards leaves room for doubt. */
 function noteOf(cluster: ClusterState, controller: Controller): string | null {
   const { shard } = focusOf(cluster);
-  if (shard !== null)
-    return `Shard ${shard.id} has the slots ${shard.slots.join('-')}. Esc returns to all shards.`;
+  const keys = controller.shards.isFollowing
+    ? '1 selects another; m shows the metadata.'
+    : 'Esc returns to all shards.';
+  if (shard !== null) return `Shard ${shard.id} has the slots ${shard.slots.join('-')}. ${keys}`;
   if (showsGroupOfAllNodes(cluster, controller.current())) return GROUP_NOTE;
   return controller.can.shards === 'fixed' ? REPLAY_NOTE : null;
 }

@@ -7,7 +7,7 @@ import { changeBindings, changesHelp } from '../control/change-bindings.js';
 import { APPLICATION_BINDINGS, applicationBindings } from '../control/commands/command-bindings.js';
 import type { Abilities, Controller } from '../control/controller.js';
 import { keyBindings, keysHelp } from '../control/keys/key-bindings.js';
-import { LOG_BINDINGS, RING_BINDINGS } from '../control/view-bindings.js';
+import { LOG_BINDINGS, METADATA_BINDING, RING_BINDINGS } from '../control/view-bindings.js';
 import { subjectOf, type View } from '../control/view-state.js';
 import type { ClusterState } from '../model/cluster-state.js';
 import { ApplicationView } from './commands/application-view.js';
@@ -49,7 +49,7 @@ interface ViewEntry {
   /** Left out if that is its name. All titles together must fit into 80 columns. */
   title?(place: ViewPlace): string;
   readonly keys?: ViewKeys;
-  /** With shards, it shows the metadata group until a shard is opened. */
+  /** With shards, it shows the metadata group while no shard is open. */
   readonly showsGroup?: true;
   /** It shows heartbeats, leases or volatile fields, so it is drawn for every state. */
   readonly isAlwaysMoving?: true;
@@ -72,7 +72,10 @@ export const VIEWS: Readonly<Record<View, ViewEntry>> = {
     title: ({ engine }) => subjectOf(engine),
     keys: {
       heading: 'IN THE LOG',
-      all: ({ engine, isInferred }) => (subjectOf(engine) === 'log' && !isInferred ? LOG_BINDINGS : []),
+      all: ({ engine, isInferred, shards }) => [
+        ...(subjectOf(engine) === 'log' && !isInferred ? LOG_BINDINGS : []),
+        ...(shards === undefined ? [] : [METADATA_BINDING]),
+      ],
     },
     showsGroup: true,
     draw: ({ view }) => {

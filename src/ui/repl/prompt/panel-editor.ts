@@ -39,12 +39,11 @@ export class PanelEditor extends Editor {
   get state(): PromptState {
     const { editor, held, isReading } = this;
     const text = isReading ? editor.line : this.keys.lastText;
-    const more = (held ?? '').trimEnd().split('\n').length - 1;
     const hint = this.completing === null ? this.hint : 'searching';
     return {
       prompt: editor.getPrompt().trimEnd(),
       line: { text, cursor: isReading ? editor.cursor : text.length },
-      hint: more > 0 ? `Enter runs this and ${formatCount(more, 'more line')}, Ctrl-C cancels` : hint,
+      hint: held ? heldHint(held) : hint,
       isRunning: !isReading,
       queuedLines: this.keys.lineCount,
       isAsking: this.question !== null,
@@ -167,4 +166,10 @@ export class PanelEditor extends Editor {
     if (this.question === null && line !== '') this.panel.print('typed', `${line}\n`);
     super.endLine(line);
   }
+}
+
+/** Even a single line says that it waits, since its own line break has not run it. */
+function heldHint(held: string): string {
+  const more = held.trimEnd().split('\n').length - 1;
+  return `Enter runs this${more > 0 ? ` and ${formatCount(more, 'more line')}` : ''}, Ctrl-C cancels`;
 }

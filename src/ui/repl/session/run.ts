@@ -31,8 +31,8 @@ export interface Sink {
 
 /** The terminal on which a person has typed the line. */
 export interface UserTerminal {
-  /** The panel of the dashboard can only ask questions. */
-  readonly lend?: LendTerminal;
+  /** Hands the terminal to an editor or a pager. */
+  readonly lend?: LendTerminal | undefined;
   /** Shows the prompt, and returns whether the answer is yes. */
   confirm(prompt: string): Promise<boolean>;
   /** The dashboard marks what a line does with keys. */

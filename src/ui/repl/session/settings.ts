@@ -74,7 +74,7 @@ export const DEFINITIONS: Readonly<Record<string, Definition>> = {
   mode: oneOf('mode', MODES, 'the output format; raw: Redis values without quotes and types'),
   timer: oneOf('timer', TIMERS, 'whether to show how long commands take; auto: if over 500 ms'),
   pretty: oneOf('pretty', SWITCH_VALUES, SWITCHES.pretty),
-  pager: oneOf('pager', SWITCH_VALUES, SWITCHES.pager),
+  pager: oneOf('pager', SWITCH_VALUES, `${SWITCHES.pager}; not in the dashboard`),
   'confirm-flush': oneOf('confirm-flush', SWITCH_VALUES, SWITCHES['confirm-flush']),
   output: {
     description: 'where answers go: to a file or the screen',

@@ -51,7 +51,7 @@ it.for([3, 5])(
       reported('n3', null, 'paused'),
     );
     await sees(
-      /^LOG {4}1 {8}10 {6}▼ your write \(18\)\n.*n1 +A{8}C{10} +ends at 18\n.*ends at 18\n.*C· +lacks your write$/m,
+      /^LOG {4}1 {8}10 {6}▼ your write \(18\) +C = entry of term 3\n.*n1 +A{8}C{10} +ends at 18\n.*ends at 18\n.*C· +lacks your write$/m,
     );
     expect(shown.text).toContain(': put user:1001 kim\nOK\n');
     await enter('ring lookup cart:7');
@@ -96,7 +96,7 @@ it('marks the shard of the key, and the entry only in the logs of that shard', a
   desk.press('escape', 'return');
   desk.source.opened!.feed(HEALTHY[0]!);
   await sees(/your write \(11\)/);
-  desk.press('escape', '2');
+  desk.press('escape', '2', 'm');
   await sees(/all nodes/);
   expect(shown.text).not.toContain('your write');
 });

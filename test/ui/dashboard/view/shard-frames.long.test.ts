@@ -110,7 +110,7 @@ test('events of a shard do not change what is known of the metadata group', asyn
   } as const;
   await desk.feed(event({ ...elected, node: 'n2' }, 1));
   await expect.poll(() => shown.text).toContain('shard 4: n2 leads in term 7');
-  await shown.type('2');
+  for (const key of '2m') await shown.type(key);
   expect(shown.lines[0]).toMatch(/^default +all nodes +★ n1 leads +term 3/);
 });
 
@@ -131,4 +131,28 @@ test('at 40 columns, the grid has a column for every node', async () => {
   const desk = new Desk(scene);
   await desk.feed(...shardedReports(scene));
   expect((await Shown.open(desk, { columns: 40 })).text).toMatch(/SHARD +COMMIT +n1 n2 n3 n4 n5 n6$/m);
+});
+
+test('view 2 shows the log of the selected shard, and 1 returns to the grid', async () => {
+  const { desk, shown } = await open({ nodes: 5, shards: 8 });
+  for (const keys of [DOWN, '2']) await shown.type(keys);
+  const source = desk.source.opened;
+  const voters = placed(5, 8)[1] ?? [];
+  for (const id of voters) source?.feed(reported(id, report({ voters })));
+  await expect.poll(() => shown.text.match(/n\d(?= .*ends at)/g)).toEqual(voters.toSorted());
+  expect(shown.lines[0]).toMatch(/^default +shard 1 /);
+  await shown.type('1');
+  expect(rowOf(shown, 1)).toMatch(/^▸/);
+  expect(source?.isStopped).toBe(true);
+  // The frames of the past had the shard open.
+  for (const key of ' <') await shown.type(key);
+  expect(rowOf(shown, 1)).toMatch(/^▸/);
+  for (const keys of [DOWN, '2']) await shown.type(keys);
+  expect(shown.lines[0]).toMatch(/^default +shard 2 /);
+});
+
+test('a shard that Enter has opened stays open after view 2', async () => {
+  const { shown } = await open({ nodes: 5, shards: 8 });
+  for (const keys of [DOWN, ENTER, '2', '1']) await shown.type(keys);
+  expect(shown.lines[0]).toMatch(/^default +shard 1 /);
 });

@@ -91,6 +91,24 @@ it.for([pasted('put name Kim\nget name\n'), 'put name Kim\rget name\r'])(
   },
 );
 
+it('a line that arrives at once in an open dashboard says that it waits, even if a line feed ends it', async () => {
+  const { run, shown } = await open();
+  for (const keys of ['2', '1', 'put name Kim\n']) await shown.type(keys);
+  expect(shown.text).toContain(': put name Kim Enter runs this, Ctrl-C cancels');
+  expect(run).not.toHaveBeenCalled();
+});
+
+it.for(['K', ':', 'put name Kim', pasted('del name'), '\u0004'])(
+  'a read-only dashboard says so, and explains why %j does nothing',
+  async (keys) => {
+    const desk = new Desk({ canAct: false });
+    const shown = await Shown.open(desk, { columns: 80 });
+    expect(shown.lines.at(-1)).toMatch(/^ READ-ONLY +\? help/);
+    await shown.type(keys);
+    expect(shown.lines.at(-1)).toMatch(/^Read-only: .* --readonly\.$/);
+  },
+);
+
 it('a narrow panel wraps answers between words, and paging skips none of them', async () => {
   const desk = new Desk();
   const shown = await Shown.open(desk, { columns: 40 });

@@ -70,9 +70,11 @@ const CLUSTER_HINTS: readonly Hint[] = [
   { label: 'Type', hint: 'to find a name or folder' },
 ];
 
+const READ_ONLY: Line = [{ text: ' READ-ONLY ', inverse: true, bold: true }, { text: ' ' }];
+
 export function footerLine(
   ui: ViewState,
-  isTypingCommand: boolean,
+  { isReadOnly, isTypingCommand }: { readonly isReadOnly: boolean; readonly isTypingCommand: boolean },
   bindings: readonly ViewBinding[],
   theme: Theme,
   width: number,
@@ -89,7 +91,7 @@ export function footerLine(
   if (ui.group !== null) return keyHints(PARTITION_BINDINGS, width);
   if (ui.typedLine !== null)
     return editedLine(ui.linePrompt ?? '/', ui.typedLine.text, ui.typedLine.cursor, width);
-  const left: Line = [...frozenNote(ui), ...notes(ui, theme)];
+  const left: Line = [...(isReadOnly ? READ_ONLY : []), ...frozenNote(ui), ...notes(ui, theme)];
   return [...left, ...hints(bindings, width - widthOf(left))];
 }
 
