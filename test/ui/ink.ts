@@ -1,4 +1,4 @@
 /** Ink and React for tests. A direct import would load a second copy, beside the one that `native-sources.ts` compiles with the product. */
-export { Box, renderToString } from 'ink';
+export { Box } from 'ink';
 export { render } from 'ink-testing-library';
 export { createElement, createRef } from 'react';
