@@ -4,9 +4,11 @@ import { usageError } from '../src/base/errors/user-error.js';
 import { resolveOne } from '../src/cluster/api/backend.js';
 import { describeUnfinished, operationOf } from '../src/cluster/api/operation.js';
 import { runBackup } from '../src/cluster/transfer/backup/run-backup.js';
+import type { SavedKeys } from '../src/cluster/transfer/backup/save-keys.js';
 import { formatSaved } from '../src/ui/cli/backup/backup-text.js';
 import { incompleteOutput, StandardOutput } from '../src/ui/cli/backup/standard-output.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { replacingYesFlag } from '../src/ui/cli/flags/ignored-flags.js';
 import { fileArgument } from '../src/ui/cli/flags/value-flags.js';
 import { atFlag } from '../src/ui/cli/keys/key-flags.js';
 import { outputEnded } from '../src/ui/terminal/standard-streams.js';
@@ -18,7 +20,7 @@ export default class Backup extends BaseCommand {
 
 Under Raft and on etcd, the file shows all keys at one moment, with every write that was acknowledged before the command began. With shards, that holds for each shard by itself; if one cannot be read, the backup fails. Under Paxos, which has no common log, that holds for each key by itself: keys that change during the backup may be from different moments.
 
-The file appears under its name only once it is complete, and replaces an older one, whose permissions it keeps. If its name ends in .gz, it is compressed.`;
+The file appears under its name only once it is complete, and replaces an older one, whose permissions it keeps. At a terminal, it asks first if that file is of another kind, or if there are no keys to write. If its name ends in .gz, it is compressed.`;
   static override examples = [
     '<%= config.bin %> backup monday.backup',
     '<%= config.bin %> backup monday.backup.gz',
@@ -35,7 +37,7 @@ The file appears under its name only once it is complete, and replaces an older 
     }),
   };
 
-  static override flags = { ...atFlag };
+  static override flags = { ...atFlag, yes: replacingYesFlag() };
 
   protected override isHarmless = true;
 
@@ -52,12 +54,16 @@ The file appears under its name only once it is complete, and replaces an older 
     const backend = await this.wokenBackend(flags);
     const timeoutMs = this.timeoutMs(flags);
     const node = flags.at === undefined ? null : await resolveOne(backend, flags.at, timeoutMs);
-    const request = { backend, file: isStreamed ? new StandardOutput() : args.file, node, timeoutMs };
-    const saved = await this.context
-      .interruptible((signal) => runBackup(request, signal, this.progress()))
-      .catch((error: unknown) => {
-        throw isStreamed && outputEnded.aborted ? incompleteOutput() : error;
-      });
+    const file = isStreamed ? null : await this.outputs(flags)(args.file, 'a backup');
+    const request = { backend, file: file?.name ?? new StandardOutput(), node, timeoutMs };
+    const progress = this.progress();
+    const write = (): Promise<SavedKeys> =>
+      this.context.interruptible((signal) =>
+        runBackup({ ...request, onEmpty: () => file?.confirmEmpty(progress, signal) }, signal, progress),
+      );
+    const saved = await (file?.writeWith(write) ?? write()).catch((error: unknown) => {
+      throw isStreamed && outputEnded.aborted ? incompleteOutput() : error;
+    });
     if (isStreamed) this.remark(formatSaved(backend, args.file, saved));
     else this.print(formatSaved(backend, args.file, saved));
     this.warnOfMissingKeys(backend);

@@ -5,7 +5,7 @@ import { checkCommand } from '../src/base/process/run-program.js';
 import { settingFlag } from '../src/ui/cli/clusters/setting-flags.js';
 import { checkExploreFlags, exploreFlags } from '../src/ui/cli/explore/explore-flags.js';
 import { exploreTests } from '../src/ui/cli/explore/run-explore.js';
-import { ignoredGlobals, ONLY_TEMPORARY } from '../src/ui/cli/flags/ignored-flags.js';
+import { ignoredGlobals, ONLY_TEMPORARY, replacingYesFlag } from '../src/ui/cli/flags/ignored-flags.js';
 import { commandArgument } from '../src/ui/cli/flags/value-flags.js';
 import { clusterFlags, TemporaryCommand } from '../src/ui/cli/run/cluster-flags.js';
 
@@ -39,6 +39,7 @@ Exits with code 1 if there is a finding that is not accepted, or if nothing was 
   static override flags = {
     ...ignoredGlobals({ cluster: [ONLY_TEMPORARY] }),
     ...exploreFlags,
+    yes: { ...replacingYesFlag('junit'), helpGroup: 'REPORT' },
     ...clusterFlags,
     nodes: settingFlag('nodes', 'run', 'Number of nodes (default: 1, since these faults need no more).'),
   };
@@ -59,7 +60,7 @@ Exits with code 1 if there is a finding that is not accepted, or if nothing was 
     const timeoutMs = this.timeoutMs(flags);
     await this.withNotes(flags, command, async (notes) => {
       const setup = { context, command, stdio, ...wanted, faults: flags.fault ?? [], timeoutMs, notes };
-      context.setExitCode(await exploreTests(setup, flags, this.jsonEnabled()));
+      context.setExitCode(await exploreTests(setup, flags, this.jsonEnabled(), this.outputs(flags)));
     });
   }
 }

@@ -4,9 +4,10 @@ import { usageError } from '../src/base/errors/user-error.js';
 import { formatCount } from '../src/base/text/count.js';
 import { toPrintableText } from '../src/base/text/printable.js';
 import { copiesKeys } from '../src/cluster/api/operation.js';
-import { runExport } from '../src/cluster/transfer/data/run-export.js';
+import { type Exported, runExport } from '../src/cluster/transfer/data/run-export.js';
 import { DataCommand } from '../src/ui/cli/backup/data-command.js';
 import { incompleteOutput, StandardOutput } from '../src/ui/cli/backup/standard-output.js';
+import { replacingYesFlag } from '../src/ui/cli/flags/ignored-flags.js';
 import { fileArgument } from '../src/ui/cli/flags/value-flags.js';
 import { choiceFlags, choiceOf, onlyDatabaseFlag } from '../src/ui/cli/keys/choice-flags.js';
 import { literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
@@ -19,7 +20,7 @@ export default class Export extends DataCommand {
   static override description =
     `Covers all types and databases. Keys, fields and members are sorted, so that git can compare two exports, and times to live count from the moment of loading. Load the file with "conclave import FILE", or into Redis with "redis-cli < FILE". A warning names what commands cannot express, such as locks.
 
-The file appears only once it is complete, and replaces an older one, whose permissions it keeps. If its name ends in .gz, it is compressed. For a copy with checksums and exact expiry times, use "conclave backup".`;
+The file appears only once it is complete, and replaces an older one, whose permissions it keeps. At a terminal, it asks first if that file is of another kind, or if there are no keys to write. If its name ends in .gz, it is compressed. For a copy with checksums and exact expiry times, use "conclave backup".`;
   static override examples = [
     '<%= config.bin %> export fixtures/keys.redis',
     '<%= config.bin %> export users.redis --prefix user:',
@@ -39,6 +40,7 @@ The file appears only once it is complete, and replaces an older one, whose perm
     ...choiceFlags('Export only keys'),
     ...onlyDatabaseFlag,
     'as-of': pointFlag('Export the keys as they were at this point'),
+    yes: replacingYesFlag(),
   };
 
   protected override isHarmless = true;
@@ -55,16 +57,15 @@ The file appears only once it is complete, and replaces an older one, whose perm
     const { db: database, prefix = '' } = flags;
     const choice = { ...choiceOf(flags), database };
     const backend = await this.wokenBackend(flags);
-    const target = isStreamed ? new StandardOutput('export') : args.file;
-    const exported = await this.transfer(flags, (options) =>
-      runExport(
-        backend,
-        target,
-        choice,
-        isStreamed && process.stdout.isTTY ? { ...options, onProgress: undefined } : options,
-        flags['as-of'],
-      ),
-    ).catch((error: unknown) => {
+    const file = isStreamed ? null : await this.outputs(flags)(args.file, 'an export');
+    const write = (): Promise<Exported> =>
+      this.transfer(flags, (options, progress) => {
+        const onProgress = isStreamed && process.stdout.isTTY ? undefined : options.onProgress;
+        const onEmpty = (): Promise<void> | undefined => file?.confirmEmpty(progress, options.signal);
+        const target = file?.name ?? new StandardOutput('export');
+        return runExport(backend, target, choice, { ...options, onEmpty, onProgress }, flags['as-of']);
+      });
+    const exported = await (file?.writeWith(write) ?? write()).catch((error: unknown) => {
       throw isStreamed && outputEnded.aborted ? incompleteOutput('export') : error;
     });
     const { asOf, ...result } = exported;

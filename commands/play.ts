@@ -3,7 +3,7 @@
 import { boolean, option } from '@oclif/core/flags';
 import { OWN_ENGINE_NAMES } from '../src/contracts/report/engines.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
-import { ignored, UNDER_JSON, WITHOUT_CLUSTER } from '../src/ui/cli/flags/ignored-flags.js';
+import { ignored, replacingYesFlag, UNDER_JSON, WITHOUT_CLUSTER } from '../src/ui/cli/flags/ignored-flags.js';
 import { NODES_FLAG } from '../src/ui/cli/flags/shared-flags.js';
 import { fileArgument, fileFlag, wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { planFlags } from '../src/ui/cli/sim/plan-flags.js';
@@ -37,6 +37,7 @@ Exits with code 1 if an invariant or an expectation is broken. The manual descri
       description: 'Save the steps as one web page for a projector, instead of showing them.',
       helpValue: 'FILE',
     }),
+    yes: replacingYesFlag('html'),
     engine: option({ options: OWN_ENGINE_NAMES })({
       description: 'Open an empty cluster with this engine, instead of a scenario.',
       helpValue: 'ENGINE',
@@ -53,6 +54,9 @@ Exits with code 1 if an invariant or an expectation is broken. The manual descri
   async run(): Promise<void> {
     const { args, flags } = await this.parse(Play);
     const { runPlay } = await import('../src/ui/learn/play/run-play.js');
-    await runPlay({ ...flags, name: args.scenario, isJson: this.jsonEnabled() }, this.context);
+    await runPlay(
+      { ...flags, name: args.scenario, isJson: this.jsonEnabled(), chooseOutput: this.outputs(flags) },
+      this.context,
+    );
   }
 }

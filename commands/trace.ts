@@ -3,7 +3,7 @@
 import { boolean } from '@oclif/core/flags';
 import { missingCommand } from '../src/base/resp/catalog/missing-commands.js';
 import { formatDuration } from '../src/base/text/duration.js';
-import { ignored, UNDER_JSON } from '../src/ui/cli/flags/ignored-flags.js';
+import { ignored, replacingYesFlag, UNDER_JSON } from '../src/ui/cli/flags/ignored-flags.js';
 import { commandArgument, fileFlag } from '../src/ui/cli/flags/value-flags.js';
 import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 
@@ -31,6 +31,7 @@ An arrow that ends in "✗" was lost; one that ends in "?" went to a node that r
       ...ignored(UNDER_JSON),
     }),
     svg: fileFlag({ description: 'Also save the diagram to this file as SVG.', helpValue: 'FILE' }),
+    yes: replacingYesFlag('svg'),
   };
 
   async run(): Promise<unknown> {
@@ -51,6 +52,7 @@ An arrow that ends in "✗" was lost; one that ends in "?" went to a node that r
       isRedisCommand: (word) => redisSyntax(word) !== undefined || missingCommand([word]) !== null,
       context: this.context,
       svgFile: flags.svg,
+      chooseOutput: this.outputs(flags),
       isList: flags.list,
       isJson: this.jsonEnabled(),
     });

@@ -22,6 +22,7 @@ const LAYERS = {
     input: nodeWith('valibot'),
     system: NODE,
     process: nodeWith('execa'),
+    output: NODE,
   },
   protocols: { consensus: PURE, raft: PURE, paxos: PURE, ring: PURE },
   contracts: {
@@ -194,6 +195,7 @@ export const FOUNDATIONS = {
     'command-context.ts',
     'cluster-access.ts',
     'same-cluster.ts',
+    'output-file.ts',
     'user-defaults.ts',
     'error-report.ts',
     'familiar-words.ts',

@@ -1,6 +1,6 @@
 /** `conclave sim shrink`. */
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
-import { SIMULATED } from '../../src/ui/cli/flags/ignored-flags.js';
+import { replacingYesFlag, SIMULATED } from '../../src/ui/cli/flags/ignored-flags.js';
 import { fileFlag } from '../../src/ui/cli/flags/value-flags.js';
 import { seedAndBug } from '../../src/ui/cli/sim/bugs-text.js';
 import { planFlags, readPlanFlags, seedArgument } from '../../src/ui/cli/sim/plan-flags.js';
@@ -29,6 +29,7 @@ Exits with code 1 if the seed does not violate an invariant.`;
       description: 'Save the smallest plan to this file, for "conclave sim replay --plan FILE".',
       helpValue: 'FILE',
     }),
+    yes: replacingYesFlag('output'),
   };
 
   async run(): Promise<unknown> {
@@ -37,6 +38,7 @@ Exits with code 1 if the seed does not violate an invariant.`;
       seed: args.seed,
       plan: await readPlanFlags(flags, this.context),
       output: flags.output ?? null,
+      chooseOutput: this.outputs(flags),
       progress: this.progress(),
       interruptible: this.context.interruptible,
     };

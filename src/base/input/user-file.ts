@@ -1,5 +1,5 @@
-/** Reads and writes files that the user names, and explains errors. */
-import { accessSync, constants, existsSync, writeFileSync } from 'node:fs';
+/** Reads files that the user names, checks those to be written, and explains errors. */
+import { accessSync, constants, existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { attempt, UserError, usageError } from '../errors/user-error.js';
@@ -25,11 +25,11 @@ export function checkWritable(file: string): void {
     );
   }
   const isThere = existsSync(file);
-  withReason(file, () => accessSync(isThere ? file : dirname(resolve(file)), constants.W_OK));
-}
-
-export function writeUserFile(file: string, text: string): void {
-  withReason(file, () => writeFileSync(file, text));
+  try {
+    accessSync(isThere ? file : dirname(resolve(file)), constants.W_OK);
+  } catch (error) {
+    throw writeFailure(error, file);
+  }
 }
 
 /** The text without a byte-order mark. Throws a usage error, with `code` if the file cannot be read. */
@@ -37,18 +37,11 @@ export function readUserFile(file: string, code: string): string {
   return decodeText(readNamedFile(file, code), file);
 }
 
-function withReason<T>(file: string, operation: () => T): T {
-  try {
-    return operation();
-  } catch (error) {
-    throw writeFailure(error, file);
-  }
-}
-
 /** Explains an error of the operating system. */
 export function writeFailure(error: unknown, file: string): UserError {
   const reason = error instanceof Error ? error.message.replace(/, .*$/, '') : String(error);
-  return new UserError('FILE_FAILED', `Cannot write ${file}: ${reason}.`, 'Choose another file.');
+  const failure = new UserError('FILE_FAILED', `Cannot write ${file}: ${reason}.`, 'Choose another file.');
+  return Object.assign(failure, { cause: error });
 }
 
 /** A file name as the user has typed it. Throws a usage error. */

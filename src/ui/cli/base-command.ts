@@ -20,6 +20,7 @@ import { GLOBAL_FLAGS } from './flags/global-flags.js';
 import { ignoredFlagWarnings } from './flags/ignored-flags.js';
 import type { Usage } from './flags/usage-errors.js';
 import { withLenientOptions } from './flags/value-flags.js';
+import type { ChooseOutput } from './output-file.js';
 import type { DescribedProject } from './project/project-keys.js';
 import { whileSameCluster } from './same-cluster.js';
 import { userDefaults } from './user-defaults.js';
@@ -212,6 +213,19 @@ export abstract class BaseCommand extends Command {
     const { confirm } = await import('../terminal/confirm.js');
     const isQuiet = this.jsonEnabled() || !(this.context.ownsTerminal || asksInScript);
     await confirm(question, '--yes', isQuiet, process, signal);
+  }
+
+  /** Replacing a file never needs `--yes`: a slip causes a question only where a person can answer it. */
+  protected outputs({ yes }: { readonly yes: boolean }): ChooseOutput {
+    return async (name, kind) => {
+      const { OutputFile } = await import('./output-file.js');
+      const { canConfirm } = await import('../terminal/confirm.js');
+      const canAsk = this.asksAtPrompt || (this.context.ownsTerminal && !this.jsonEnabled() && canConfirm());
+      return OutputFile.choose(name, kind, {
+        confirm: canAsk && !yes ? (question, signal) => this.confirm(question, { signal }) : undefined,
+        writeMessage: (text) => this.context.writeMessage(text),
+      });
+    };
   }
 
   /** Prints text for people; prints nothing with `--json`. */

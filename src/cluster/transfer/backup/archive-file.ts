@@ -6,6 +6,7 @@ import { crc32 } from 'node:zlib';
 import { hasCode, UserError, usageError } from '../../../base/errors/user-error.js';
 import { readFailure } from '../../../base/input/read-failure.js';
 import { writeFailure } from '../../../base/input/user-file.js';
+import { openUnnamedFile } from '../../../base/output/new-file.js';
 import { isAbort } from '../../../base/system/interruption.js';
 import { ArchiveError } from '../../../contracts/archive/archive-error.js';
 import { ArchiveReader } from '../../../contracts/archive/archive-reader.js';
@@ -14,7 +15,6 @@ import { isBeginning } from '../../../contracts/archive/format.js';
 import type { ArchivedKey } from '../../../contracts/archive/record.js';
 import { DataInput } from '../data/data-input.js';
 import { isBareHead } from './bare-heads.js';
-import { openUnnamedFile } from './new-file.js';
 import type { KeyName } from './refused-keys.js';
 
 /** What a file that passed the check contains. */

@@ -1,8 +1,8 @@
 /** A backup that is compressed while it is written. Each write is a member of its own, and gzip reads them as one stream. */
 
 import { constants, gzipSync } from 'node:zlib';
+import type { NewFile } from '../../../base/output/new-file.js';
 import { BEGINNING_BYTES } from '../../../contracts/archive/format.js';
-import type { NewFile } from './new-file.js';
 import type { BackupSink } from './save-keys.js';
 
 export class CompressedFile implements BackupSink {

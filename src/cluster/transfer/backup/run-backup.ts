@@ -1,5 +1,6 @@
 /** Runs `conclave backup`. */
 
+import { NewFile } from '../../../base/output/new-file.js';
 import type { Progress } from '../../../base/system/progress.js';
 import { formatNumber } from '../../../base/text/count.js';
 import type { Backend } from '../../api/backend.js';
@@ -7,12 +8,11 @@ import { requireRestored } from '../../api/operation.js';
 import { copyCheck } from './bare-heads.js';
 import { clusterClocks } from './clocks.js';
 import { CompressedFile } from './compressed-file.js';
-import { NewFile } from './new-file.js';
 import { withOwnKeys } from './own-keys.js';
-import { type BackupSink, type SavedKeys, saveKeys } from './save-keys.js';
+import { type BackupSink, type EmptyCheck, type SavedKeys, saveKeys } from './save-keys.js';
 import { copiesOf } from './shard-copies.js';
 
-export interface BackupRequest {
+export interface BackupRequest extends EmptyCheck {
   readonly backend: Backend;
   readonly file: string | BackupSink;
   /** Read from this node only; null: any. */
@@ -23,7 +23,7 @@ export interface BackupRequest {
 
 /** If this fails or is interrupted, there is no new file, and an older one of the same name is unchanged. */
 export async function runBackup(
-  { backend, file: name, node, timeoutMs }: BackupRequest,
+  { backend, file: name, node, onEmpty, timeoutMs }: BackupRequest,
   signal: AbortSignal,
   progress: Progress,
 ): Promise<SavedKeys> {
@@ -38,10 +38,13 @@ export async function runBackup(
         clusterClocks(backend, keys, timeoutMs),
         copyCheck(backend.name, keys),
         file,
-        (saved, about) =>
-          progress.update(
-            `Saved ${formatNumber(saved)} of about ${formatNumber(Math.max(saved, about))} keys`,
-          ),
+        {
+          onEmpty,
+          onProgress: (saved, about) =>
+            progress.update(
+              `Saved ${formatNumber(saved)} of about ${formatNumber(Math.max(saved, about))} keys`,
+            ),
+        },
       ),
     );
   } finally {

@@ -1,17 +1,22 @@
 /** Copies all keys of a running cluster to a file. */
 import { crc32 } from 'node:zlib';
 import { OutputBuffer } from '../../../base/bytes/output-buffer.js';
+import type { NewFile } from '../../../base/output/new-file.js';
 import { ArchiveWriter } from '../../../contracts/archive/archive-writer.js';
 import { type ArchivedPiece, readRecords, writeRecord } from '../../../contracts/archive/record.js';
 import type { Backend } from '../../api/backend.js';
 import type { CopyCheck } from './bare-heads.js';
 import { fromServerClock, type MeasureClocks } from './clocks.js';
 import type { KeyCopies, ShardMoment } from './copied-keys.js';
-import type { NewFile } from './new-file.js';
 
 /** A new file, or a stream. */
 export type BackupSink = Pick<NewFile, 'discard' | 'finish' | 'length' | 'write'> &
   Partial<Pick<NewFile, 'replaceBeginning'>>;
+
+export interface EmptyCheck {
+  /** Called before a file without keys gets its name. If it throws, an older file of that name stays. */
+  readonly onEmpty?: (() => Promise<void> | undefined) | undefined;
+}
 
 /** What was saved, as `--json` prints it. */
 export interface SavedKeys {
@@ -33,7 +38,7 @@ export async function saveKeys(
   clocks: MeasureClocks,
   check: CopyCheck,
   file: BackupSink,
-  onProgress: (saved: number, about: number) => void,
+  { onEmpty, onProgress }: EmptyCheck & { onProgress(saved: number, about: number): void },
 ): Promise<SavedKeys> {
   const savedAt = new Date().toISOString();
   const copy = await copies.open();
@@ -60,6 +65,7 @@ export async function saveKeys(
   const ending = await copy.ending?.();
   await file.write(writer.end(ending?.highestToken));
   await file.replaceBeginning?.(writer.finalBeginning());
+  if (writer.keyCount === 0) await onEmpty?.();
   await file.finish();
   return {
     keys: writer.keyCount,

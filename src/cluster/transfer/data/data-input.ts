@@ -8,8 +8,8 @@ import { errorMessage, systemErrorCode, usageError } from '../../../base/errors/
 import { inputChunks, inputName } from '../../../base/input/lines.js';
 import { readFailure } from '../../../base/input/read-failure.js';
 import { writeFailure } from '../../../base/input/user-file.js';
+import { openUnnamedFile } from '../../../base/output/new-file.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
-import { openUnnamedFile } from '../backup/new-file.js';
 
 const CHUNK_BYTES = 64 * 1024;
 /** The annotations of an append-only file come before its first command. */

@@ -8,6 +8,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { gzipSync } from 'node:zlib';
 import { writeFailure } from '../../../base/input/user-file.js';
+import { NewFile, openUnnamedFile } from '../../../base/output/new-file.js';
 import { compileNameGlob, type Glob } from '../../../base/resp/glob.js';
 import { FIELD_EXPIRY_MS_MAX } from '../../../base/resp/limits.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
@@ -23,9 +24,8 @@ import { requireRestored } from '../../api/operation.js';
 import { withPast } from '../../api/past.js';
 import { copyCheck } from '../backup/bare-heads.js';
 import { clusterClocks } from '../backup/clocks.js';
-import { NewFile, openUnnamedFile } from '../backup/new-file.js';
 import { withOwnKeys } from '../backup/own-keys.js';
-import type { BackupSink } from '../backup/save-keys.js';
+import type { BackupSink, EmptyCheck } from '../backup/save-keys.js';
 import { copiesOf } from '../backup/shard-copies.js';
 import { clusterSource } from '../move/live-keys.js';
 import type { DataOptions, LoadingOptions } from './data-files.js';
@@ -51,7 +51,7 @@ export async function runExport(
   backend: Backend,
   target: string | BackupSink,
   choice: KeyChoice & { readonly database?: number | undefined },
-  options: Omit<LoadingOptions, 'cluster'>,
+  options: Omit<LoadingOptions, 'cluster'> & EmptyCheck,
   asOf?: Point,
 ): Promise<Exported> {
   if (asOf === undefined) requireRestored(backend);
@@ -67,6 +67,7 @@ export async function runExport(
     const { locks = [], moment } = await (asOf === undefined
       ? readPresent(backend, matches, sorter, options)
       : readPast(backend, asOf, matches, sorter, options));
+    if (sorter.places.length === 0) await options.onEmpty?.();
     const isCompressed = typeof target === 'string' && target.endsWith('.gz');
     for (const piece of sorter.sorted()) {
       options.signal.throwIfAborted();

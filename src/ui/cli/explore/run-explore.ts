@@ -2,7 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { systemErrorCode, usageError, withFileErrors } from '../../../base/errors/user-error.js';
-import { checkWritable, writeUserFile } from '../../../base/input/user-file.js';
+import { checkWritable } from '../../../base/input/user-file.js';
+import { writeTextFile } from '../../../base/output/write-text-file.js';
 import { Supervisor } from '../../../base/process/supervisor.js';
 import { Progress } from '../../../base/system/progress.js';
 import { formatCount, listed } from '../../../base/text/count.js';
@@ -35,6 +36,7 @@ import { type RunOrder, SuiteRun } from '../../../verify/explore/suite/suite-run
 import { runUndisturbed, type WatchedRun } from '../../../verify/explore/suite/undisturbed-run.js';
 import type { CommandContext } from '../command-context.js';
 import { formatIncident } from '../notes/incident-note.js';
+import type { ChooseOutput } from '../output-file.js';
 import {
   eventText,
   formatExploration,
@@ -63,7 +65,12 @@ interface Options
 }
 
 /** `conclave explore`. Resolves with the exit code. */
-export async function exploreTests(setup: Setup, flags: ExploreFlags, asJson: boolean): Promise<number> {
+export async function exploreTests(
+  setup: Setup,
+  flags: ExploreFlags,
+  asJson: boolean,
+  chooseOutput: ChooseOutput,
+): Promise<number> {
   const { context } = setup;
   const { accept: reason, accepted: file = ACCEPTED_FILE, junit } = flags;
   const mayBeMissing = flags.accepted === undefined || reason !== undefined;
@@ -74,6 +81,7 @@ export async function exploreTests(setup: Setup, flags: ExploreFlags, asJson: bo
   if (junit !== undefined) checkWritable(junit);
   if (junit !== undefined && resolve(junit) === resolve(file))
     throw usageError('USAGE', '--junit would overwrite the accepted findings.', 'Choose another file.');
+  const report = junit === undefined ? null : await chooseOutput(junit, 'a JUnit report');
   const found = await explore(setup, {
     ...choicesOf(flags),
     effects: flags.effects ?? defaultEffects(),
@@ -91,14 +99,14 @@ export async function exploreTests(setup: Setup, flags: ExploreFlags, asJson: bo
       repeatLine(setup, { ...flags, 'in-order': isInOrder }, tests, fault),
   });
   const isStrict = flags.strict === true;
-  print(setup, found, asJson, flags.errors === true);
-  if (junit !== undefined) writeUserFile(junit, junitOf(found, isStrict, flags.atomic));
+  await print(setup, found, asJson, flags.errors === true);
+  await report?.write(junitOf(found, isStrict, flags.atomic));
   if (found.stoppedBy !== null) return context.interruption?.exitCode ?? 1;
   const { findings, halfDone, isComplete, undecided } = found;
   const added = reason === undefined ? [] : entriesToAccept(found, reason);
   if (added.length === 0) return passes(found, isStrict, flags.atomic) ? 0 : 1;
   // Its authors may have edited the file during the exploration.
-  writeAccepted(file, readFile(), added);
+  await writeAccepted(file, readFile(), added);
   const others = Object.entries({ 'undecided cause': undecided, 'half-done call': halfDone }).flatMap(
     ([noun, { length }]) => (length === 0 ? [] : formatCount(length, noun)),
   );
@@ -128,7 +136,7 @@ export async function exploreWhole(setup: Setup, flags: RunExploreFlags, asJson:
   const isCut = found.stoppedBy !== null;
   const otherwise = isCut ? 'interrupted' : found.verdict === 'failed' ? 'passed' : found.verdict;
   const verdict = isTwice || found.runs.some(hasFailed) ? 'failed' : otherwise;
-  print(setup, { ...found, verdict }, asJson, true);
+  await print(setup, { ...found, verdict }, asJson, true);
   return setup.context.interruption?.exitCode || (verdict === 'passed' || verdict === 'empty' ? 0 : 1);
 }
 
@@ -190,7 +198,12 @@ function explore(setup: Setup, options: Options): Promise<Exploration> {
   });
 }
 
-function print({ context }: Setup, found: Exploration, asJson: boolean, listsErrors: boolean): void {
+async function print(
+  { context }: Setup,
+  found: Exploration,
+  asJson: boolean,
+  listsErrors: boolean,
+): Promise<void> {
   if (asJson) {
     for (const warning of found.warnings) context.writeMessage(`Warning: ${visible(warning)}\n`);
     for (const line of [...halfDoneLines(found), ...undecidedLines(found)]) context.writeMessage(`${line}\n`);
@@ -200,8 +213,8 @@ function print({ context }: Setup, found: Exploration, asJson: boolean, listsErr
     context.writeMessage('\n');
     context.write(formatExploration(found, context.paint, listsErrors));
   }
-  writeUserFile(join(found.folder, 'report.txt'), wholeReport(found));
-  writeUserFile(join(found.folder, 'report.json'), `${formatJson(found, 2)}\n`);
+  await writeTextFile(join(found.folder, 'report.txt'), wholeReport(found));
+  await writeTextFile(join(found.folder, 'report.json'), `${formatJson(found, 2)}\n`);
 }
 
 function repeatLine(setup: Setup, flags: ExploreFlags, tests: readonly NamedTest[], fault: string): string {

@@ -46,6 +46,14 @@ export function yesFlag(...changing: readonly string[]): BooleanFlag<boolean> {
   return boolean({ char: 'y', description: 'Skip the confirmation.', ...ignored(...rules) });
 }
 
+/** For a command that writes a file. `naming`: the flag that names the file, unless an argument does. */
+export function replacingYesFlag(...naming: readonly string[]): BooleanFlag<boolean> {
+  return {
+    ...yesFlag(...naming),
+    description: 'Replace an existing file without asking, even if that looks like a mistake.',
+  };
+}
+
 export const NO_CLUSTER: Rule = ['this command uses none of your clusters.'];
 export const WITHOUT_CLUSTER: Untyped = ignoredGlobals({ cluster: [NO_CLUSTER], timeout: [NO_CLUSTER] });
 const SHARED = 'all clusters share the settings.';

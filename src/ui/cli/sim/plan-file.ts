@@ -3,7 +3,7 @@
 import * as v from 'valibot';
 import { parseJson } from '../../../base/input/json-file.js';
 import { checkShape, fields } from '../../../base/input/schema.js';
-import { readUserFile, writeUserFile } from '../../../base/input/user-file.js';
+import { readUserFile } from '../../../base/input/user-file.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { Plan } from '../../../verify/sim/plan.js';
@@ -30,9 +30,8 @@ export interface PlanInFile {
   readonly isConverted?: true;
 }
 
-export function writePlanFile(file: string, content: PlanInFile): void {
-  const text = `${JSON.stringify({ version: VERSION, ...content }, null, 2)}\n`;
-  writeUserFile(file, text);
+export function planFileText(content: PlanInFile): string {
+  return `${JSON.stringify({ version: VERSION, ...content }, null, 2)}\n`;
 }
 
 /** Throws a usage error if the file is not a plan, or was written by a newer version. */

@@ -16,8 +16,9 @@ import type { Plan } from '../../../verify/sim/plan.js';
 import { clientCountOf } from '../../../verify/sim/plan.js';
 import { faultSentence } from '../../../verify/sim/transcript/fault-text.js';
 import type { CommandContext } from '../command-context.js';
+import type { ChooseOutput } from '../output-file.js';
 import { countText, nodesText } from './figures.js';
-import { writePlanFile } from './plan-file.js';
+import { planFileText } from './plan-file.js';
 import { flagWords, type PlanRequest, planOf } from './plan-flags.js';
 
 const RUNS_MAX = 1_000;
@@ -27,6 +28,7 @@ export interface ShrinkRequest {
   readonly plan: PlanRequest;
   /** File to write the smallest plan to. */
   readonly output: string | null;
+  readonly chooseOutput: ChooseOutput;
   readonly progress: Progress;
   readonly interruptible: CommandContext['interruptible'];
 }
@@ -41,6 +43,7 @@ export async function runShrink(request: ShrinkRequest): Promise<ShrinkResult> {
   const { seed, plan: choices, output } = request;
   if (output !== null) checkWritable(output);
   const original = planOf(seed, choices);
+  const file = output === null ? null : await request.chooseOutput(output, 'a simulation plan');
   const shrunk = await shrinkInWorker(original, request);
   if (shrunk === null) {
     throw new UserError(
@@ -49,9 +52,9 @@ export async function runShrink(request: ShrinkRequest): Promise<ShrinkResult> {
       `Replay it: conclave sim replay ${seed}${flagWords(choices)}`,
     );
   }
-  if (output !== null) {
-    writePlanFile(output, { plan: shrunk.plan, bug: choices.bug, invariant: shrunk.violation.invariant });
-  }
+  await file?.write(
+    planFileText({ plan: shrunk.plan, bug: choices.bug, invariant: shrunk.violation.invariant }),
+  );
   return { original, shrunk };
 }
 

@@ -1,11 +1,12 @@
 /** `conclave trace`: runs a command and prints its trace as lanes, a list or JSON, or draws it as SVG. */
 
-import { checkWritable, writeUserFile } from '../../../base/input/user-file.js';
+import { checkWritable } from '../../../base/input/user-file.js';
 import { tonePaint } from '../../../base/text/tones.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { hasUnicode } from '../../terminal/glyphs.js';
 import type { CommandContext } from '../command-context.js';
 import type { CommandTable } from '../command-table.js';
+import type { ChooseOutput } from '../output-file.js';
 import { diagramOf } from './diagram.js';
 import { innerCommand } from './inner-command.js';
 import { runTraced, type TracedRun } from './run-traced.js';
@@ -24,6 +25,7 @@ export interface TraceRequest {
   readonly isRedisCommand: (word: string) => boolean;
   readonly context: CommandContext;
   readonly svgFile: string | undefined;
+  readonly chooseOutput: ChooseOutput;
   /** Print a list with all details instead of lanes. */
   readonly isList: boolean;
   readonly isJson: boolean;
@@ -34,11 +36,10 @@ export async function printTrace(request: TraceRequest): Promise<object> {
   const { flags, isJson, isRedisCommand, backend, context, svgFile, table, words } = request;
   if (svgFile !== undefined) checkWritable(svgFile);
   const command = innerCommand(words, isJson ? [...flags, '--json'] : flags, table, isRedisCommand);
+  const svg = svgFile === undefined ? null : await request.chooseOutput(svgFile, 'an SVG picture');
   const run = await runTraced(command, backend, table, context);
   const { exitCode } = run.outcome;
-  if (svgFile !== undefined && run.trace !== null) {
-    writeUserFile(svgFile, drawTrace(diagramOf(run.trace), words.join(' ')));
-  }
+  if (run.trace !== null) await svg?.write(drawTrace(diagramOf(run.trace), words.join(' ')));
   if (exitCode !== 0) context.setExitCode(exitCode);
   if (isJson) context.writeMessage(run.outcome.messages);
   else printAsText(run, request);

@@ -129,7 +129,9 @@ export class PlayKeys {
     if (key in REQUEST_VERBS) input.open(':', runLine, `${REQUEST_VERBS[key]} `, ` --at ${this.node}`);
     else if (PROMPT_KEYS.includes(key)) input.open(':', runLine);
     else if (key === 'w')
-      input.open('Save as:', (name) => this.say(`Saved. Play it with: ${this.session.save(name)}`));
+      input.open('Save as:', async (name) =>
+        this.say(`Saved. Play it with: ${await this.session.save(name)}`),
+      );
     else if (key === '?') this.view = 'help';
     else if (key === 'tab') this.view = this.view === 'picture' ? 'transcript' : 'picture';
     else if (key !== 'escape')

@@ -5,7 +5,8 @@
 import { existsSync } from 'node:fs';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { withSource } from '../../../base/errors/wrong-value.js';
-import { expandHome, writeUserFile } from '../../../base/input/user-file.js';
+import { expandHome } from '../../../base/input/user-file.js';
+import { writeTextFile } from '../../../base/output/write-text-file.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { type Frame, isProblem, type Note } from '../../../verify/sim/scenario/frame.js';
 import { checkRoomAfter, parseStatement } from '../../../verify/sim/scenario/language/parse-scenario.js';
@@ -133,7 +134,7 @@ export class PlaySession {
   }
 
   /** Returns the command that plays the file. It replaces only a file that it has written itself. */
-  save(typed: string): string {
+  async save(typed: string): Promise<string> {
     const file = expandHome(typed);
     const { bug, playing } = this;
     if (playing === null || file === '')
@@ -141,7 +142,10 @@ export class PlaySession {
     if (existsSync(file) && !this.savedFiles.has(file))
       throw new UserError('FILE_FAILED', `${file} already exists.`, 'Choose another name.');
     const flag = bug === null ? '' : ` --bug ${bug}`;
-    writeUserFile(file, `${bug === null ? '' : `# Made with${flag}.\n`}${scenarioText(playing.scenario)}`);
+    await writeTextFile(
+      file,
+      `${bug === null ? '' : `# Made with${flag}.\n`}${scenarioText(playing.scenario)}`,
+    );
     this.savedFiles.add(file);
     this.playing = { ...playing, isSaved: true };
     return `conclave play ${shellWord(/^\/|^[^-].*[./]/.test(file) ? file : `./${file}`)}${flag}`;

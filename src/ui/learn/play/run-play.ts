@@ -3,7 +3,6 @@ import { constants } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
 import { usageError } from '../../../base/errors/user-error.js';
 import { withSource } from '../../../base/errors/wrong-value.js';
-import { writeUserFile } from '../../../base/input/user-file.js';
 import { toText } from '../../../base/text/binary-text.js';
 import { formatCount } from '../../../base/text/count.js';
 import { toPrintable } from '../../../base/text/printable.js';
@@ -16,6 +15,7 @@ import { emptyScenario } from '../../../verify/sim/scenario/language/scenario.js
 import { playScenario } from '../../../verify/sim/scenario/play-scenario.js';
 import type { CommandContext } from '../../cli/command-context.js';
 import { EXIT_REFUSED } from '../../cli/error-report.js';
+import type { ChooseOutput } from '../../cli/output-file.js';
 import { findBug } from '../../cli/sim/find-bug.js';
 import { isTerminal } from '../../dashboard/plain/print-dashboard.js';
 import { checkPageFile, scenarioPage } from './page/scenario-page.js';
@@ -35,6 +35,7 @@ interface PlayRequest {
   readonly engine?: OwnEngineName | undefined;
   readonly nodes?: number | undefined;
   readonly html?: string | undefined;
+  readonly chooseOutput: ChooseOutput;
   readonly text: boolean;
   readonly isJson: boolean;
 }
@@ -119,10 +120,11 @@ async function showOnScreen(
 async function playThrough(
   named: NamedScenario,
   bug: string | null,
-  { html, isJson, text }: PlayRequest,
+  { chooseOutput, html, isJson, text }: PlayRequest,
   context: CommandContext,
 ): Promise<void> {
   const { name, scenario } = named;
+  const page = html === undefined ? null : await chooseOutput(html, 'a page of "conclave play"');
   const { frames, stop } = await context.interruptible((signal) =>
     playScenario(scenario, bug, () => setImmediate(undefined, { signal })),
   );
@@ -133,8 +135,8 @@ async function playThrough(
     print([...headingLines(named, bug), ...transcriptLines(frames, WIDTH)]);
   else if (!isJson) context.write(problemsText(problems));
   if (stop !== null) throw withSource(`${name}, line ${stop.line}`, stop.error);
-  if (html !== undefined) {
-    writeUserFile(html, scenarioPage(named, bug, frames));
+  if (page !== null) {
+    await page.write(scenarioPage(named, bug, frames));
     context.writeMessage(`Saved ${html}. Open it in a browser, and step with the arrow keys.\n`);
   }
   if (problems.length > 0) context.setExitCode(EXIT_REFUSED);

@@ -1,5 +1,6 @@
 /** The file of `.output`. It receives answers; errors and remarks stay on the screen. */
-import { appendFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import {
   errorMessage,
@@ -8,17 +9,23 @@ import {
   usageError,
 } from '../../../base/errors/user-error.js';
 import { expandHome } from '../../../base/input/user-file.js';
-import type { Sink } from './run.js';
+import type { Run, Sink } from './run.js';
 import type { SettingValues } from './settings.js';
 
 /** Creates or truncates the file and returns its full path. Throws if it cannot be written. */
-export function beginAnswerFile(name: string): string {
+export async function beginAnswerFile(name: string, run: Run): Promise<string> {
   const path = resolve(expandHome(name));
-  try {
-    writeFileSync(path, '');
-  } catch (error) {
-    throw notWritable(error, path);
-  }
+  const { OutputFile } = await import('../../cli/output-file.js');
+  const file = await OutputFile.choose(path, 'a file of answers', {
+    confirm: run.confirm,
+    writeMessage: (text) => run.writeMessage(text),
+  });
+  // Answers are appended one by one, so the file is emptied in place, and a program that follows it goes on.
+  await file.writeWith(() =>
+    writeFile(path, '').catch((error: unknown) => {
+      throw notWritable(error, path);
+    }),
+  );
   return path;
 }
 

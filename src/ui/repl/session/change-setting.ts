@@ -31,7 +31,7 @@ export async function changeSetting(
     if (name === 'cluster' && value !== cluster && run.switchCluster !== undefined)
       return run.switchCluster(value);
     if (name === 'at') checkNode(options, value);
-    const meant = name === 'output' && value !== 'screen' ? beginAnswerFile(value) : value;
+    const meant = name === 'output' && value !== 'screen' ? await beginAnswerFile(value, run) : value;
     readFrom(`.${name}`, meant, (text) => definition.set(settings, text));
     if (name === 'cluster') settings.at = null;
     if (name === 'consistency')

@@ -2,7 +2,8 @@
 import * as v from 'valibot';
 import { parseJson } from '../../../base/input/json-file.js';
 import { checkShape, fields } from '../../../base/input/schema.js';
-import { readUserFile, writeUserFile } from '../../../base/input/user-file.js';
+import { readUserFile } from '../../../base/input/user-file.js';
+import { writeTextFile } from '../../../base/output/write-text-file.js';
 import { formatJson } from '../../../base/text/printable.js';
 import { patternProblem } from '../../../contracts/faults/kinds/command.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
@@ -56,9 +57,9 @@ export function writeAccepted(
   file: string,
   { causes, content }: AcceptedFile,
   added: readonly AcceptedCause[],
-): void {
+): Promise<void> {
   const hasHalfDone = [...causes, ...added].some(({ harm }) => harm === HALF_DONE);
   const version = hasHalfDone ? FORMATS.accepted.version : VERSION_WITHOUT_HALF_DONE;
   const whole = { ...content, version, accepted: [...content.accepted, ...added] };
-  writeUserFile(file, `${formatJson(whole, 2)}\n`);
+  return writeTextFile(file, `${formatJson(whole, 2)}\n`);
 }

@@ -7,9 +7,10 @@ import { Parser } from '@oclif/core';
 import * as v from 'valibot';
 import { afterAll, describe, expect, it } from 'vitest';
 import { checkWritable } from '../../../../src/base/input/user-file.js';
+import { writeTextFile } from '../../../../src/base/output/write-text-file.js';
 import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { listBugs } from '../../../../src/ui/cli/sim/bugs-text.js';
-import { readPlanFile, writePlanFile } from '../../../../src/ui/cli/sim/plan-file.js';
+import { planFileText, readPlanFile } from '../../../../src/ui/cli/sim/plan-file.js';
 import {
   flagWords,
   type PlanFlags,
@@ -140,7 +141,7 @@ describe('a plan file', () => {
   it('contains the complete plan', () => {
     const bug = listBugs()[0]?.name ?? null;
     for (const each of [bug, null]) {
-      writePlanFile(file, { plan, bug: each, invariant: 'election safety' });
+      writeFileSync(file, planFileText({ plan, bug: each, invariant: 'election safety' }));
       expect(readPlanFile(file)).toEqual({ plan, bug: each, invariant: 'election safety' });
     }
     for (let seed = 0; seed < 100; seed += 1) {
@@ -199,7 +200,7 @@ describe('a plan file', () => {
   ])('has the newest version, and keeps lasting faults and %j', (choices) => {
     const lasting = { delayMs: 350, diskMs: 0 };
     const saved = { plan: { ...drawPlan(1, choices), lasting }, bug: null, invariant: 'x' };
-    writePlanFile(file, saved);
+    writeFileSync(file, planFileText(saved));
     expect(JSON.parse(readFileSync(file, 'utf8')).version).toBe(FORMATS.plan.version);
     expect(readPlanFile(file)).toEqual(saved);
   });
@@ -220,14 +221,14 @@ describe('a plan file', () => {
 
   it('may have shards only under Raft', async () => {
     const sharded = drawPlan(1, { sharding: { shards: 4, replicas: 2 } });
-    writePlanFile(file, { plan: { ...sharded, engine: 'paxos' }, bug: null, invariant: 'x' });
+    writeFileSync(file, planFileText({ plan: { ...sharded, engine: 'paxos' }, bug: null, invariant: 'x' }));
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'MALFORMED_PLAN' });
   });
 
   it('is rejected if it has a newer version or an unknown bug', async () => {
     writeFileSync(file, JSON.stringify({ version: FORMATS.plan.version + 1 }));
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'PLAN_TOO_NEW' });
-    writePlanFile(file, { plan, bug: 'of-tomorrow', invariant: 'x' });
+    writeFileSync(file, planFileText({ plan, bug: 'of-tomorrow', invariant: 'x' }));
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'UNKNOWN_BUG' });
   });
 
@@ -237,7 +238,7 @@ describe('a plan file', () => {
       /missing.* cannot be read: it does not exist/,
     );
     expect((await thrownBy(() => checkWritable(missing))).message).toMatch(/^Cannot write .*missing/);
-    expect(await thrownBy(() => writePlanFile(folder, { plan, bug: null, invariant: 'x' }))).toMatchObject({
+    expect(await thrownBy(() => writeTextFile(folder, ''))).toMatchObject({
       code: 'FILE_FAILED',
       message: expect.stringMatching(/^Cannot write/),
     });

@@ -3,6 +3,7 @@ import { linkSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { LocalClusters } from '../../../../src/cluster/local/local-clusters.js';
+import { OutputFile } from '../../../../src/ui/cli/output-file.js';
 import { checkPageFile, scenarioPage } from '../../../../src/ui/learn/play/page/scenario-page.js';
 import { runPlay } from '../../../../src/ui/learn/play/run-play.js';
 import { findScenario, scenarioPath } from '../../../../src/ui/learn/play/scenario-files.js';
@@ -12,7 +13,17 @@ import { collectingContext } from '../../cli/commands-in-process.js';
 
 async function play(name: string | undefined, html: string, bug?: string) {
   const { context, outcome } = collectingContext(LocalClusters.of({ CONCLAVE_HOME: temporaryFolder() }));
-  await runPlay({ name, html, bug, text: false, isJson: true }, context);
+  await runPlay(
+    {
+      name,
+      html,
+      bug,
+      text: false,
+      isJson: true,
+      chooseOutput: (file, kind) => OutputFile.choose(file, kind, context),
+    },
+    context,
+  );
   return { ...outcome(), page: readFileSync(html, 'utf8') };
 }
 

@@ -247,7 +247,7 @@ it.each(['raft', 'paxos'] as const)(
       }
       await press('h', 's');
       const file = join(temporaryFolder(), 'run.txt');
-      session.save(file);
+      await session.save(file);
       expect(session.seenProblems, readFileSync(file, 'utf8')).toEqual([]);
       const replayed = await playScenario(findScenario(file).scenario, null);
       const withoutLines = (frames: Playing['frames']) => frames.map((frame) => ({ ...frame, line: 0 }));

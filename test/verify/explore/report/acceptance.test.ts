@@ -42,7 +42,7 @@ const resent =
 async function accept(suite: Record<string, Body>, choices = {}) {
   const file = join(temporaryFolder(), 'accepted.json');
   const found = await exploreSuite([suite], { ...choices, acceptsAll: true });
-  writeAccepted(file, NOTHING_ACCEPTED, entriesToAccept(found, 'Known.'));
+  await writeAccepted(file, NOTHING_ACCEPTED, entriesToAccept(found, 'Known.'));
   return readAccepted(file).causes;
 }
 

@@ -158,10 +158,14 @@ test('only a file with such an entry gets the version that earlier releases refu
   const file = join(temporaryFolder(), 'accepted.json');
   const version = (): number => JSON.parse(readFileSync(file, 'utf8')).version;
   const race = { harm: 'race', commands: 'SET', keys: ['*'], reason: 'Rare.' } as const;
-  writeAccepted(file, NOTHING_ACCEPTED, [race]);
+  await writeAccepted(file, NOTHING_ACCEPTED, [race]);
   expect(version()).toBe(3);
-  writeAccepted(file, readAccepted(file), entriesToAccept(await exploreSuite([{ transfer }], LOST), 'Fine.'));
-  writeAccepted(file, readAccepted(file), [race]);
+  await writeAccepted(
+    file,
+    readAccepted(file),
+    entriesToAccept(await exploreSuite([{ transfer }], LOST), 'Fine.'),
+  );
+  await writeAccepted(file, readAccepted(file), [race]);
   expect([version(), readAccepted(file).causes.map(({ harm }) => harm)]).toEqual([
     4,
     ['race', 'half done', 'race'],

@@ -11,8 +11,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { NewFile } from '../../../../src/cluster/transfer/backup/new-file.js';
-import { temporaryFolder } from '../../../temporary-folder.js';
+import { NewFile } from '../../../src/base/output/new-file.js';
+import { temporaryFolder } from '../../temporary-folder.js';
 
 async function write(name: string): Promise<void> {
   const file = await NewFile.create(name);

@@ -4,9 +4,9 @@ import { lstatSync, readlinkSync, type Stats, statSync } from 'node:fs';
 import { type FileHandle, open, readdir, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import { UserError, usageError } from '../../../base/errors/user-error.js';
-import { writeFailure } from '../../../base/input/user-file.js';
-import { isInUse } from '../../../base/process/process-identity.js';
+import { systemErrorCode, UserError, usageError } from '../errors/user-error.js';
+import { writeFailure } from '../input/user-file.js';
+import { isInUse } from '../process/process-identity.js';
 
 /** Only the owner may read the data of a new file, as in the folder of the cluster. */
 const MODE = 0o600;
@@ -28,15 +28,16 @@ export class NewFile {
     return this.bytes;
   }
 
-  /** An existing file of this name is kept until `finish`, and passes on its owner and permissions. */
-  static async create(name: string): Promise<NewFile> {
+  /** An existing file of this name is kept until `finish`, and passes on its owner and permissions. `mode` is for a new one. */
+  static async create(name: string, mode = MODE): Promise<NewFile> {
     try {
-      if (statSync(name, { throwIfNoEntry: false })?.isFile() === false)
+      const old = statSync(name, { throwIfNoEntry: false });
+      if (old?.isFile() === false)
         throw usageError('FILE_FAILED', `${name} is not a regular file.`, 'Give the name of a new file.');
-      const target = followLinks(name);
+      const target = linkChain(name).at(-1) ?? name;
       await removeAbandonedDrafts(target);
       const draft = draftOf(target, process.pid);
-      return new NewFile(name, target, draft, await open(draft, 'w', MODE));
+      return new NewFile(name, target, draft, await open(draft, 'w', old === undefined ? mode : MODE));
     } catch (error) {
       throw error instanceof UserError ? error : writeFailure(error, name);
     }
@@ -63,8 +64,7 @@ export class NewFile {
       await this.file.sync();
       await this.file.close();
       await rename(this.draft, this.target);
-      const folder = await open(dirname(this.target), 'r');
-      await folder.sync().finally(() => folder.close());
+      await syncFolder(dirname(this.target));
     });
   }
 
@@ -83,6 +83,16 @@ export class NewFile {
   }
 }
 
+/** A user may write into a folder without being able to open it, and some file systems cannot sync folders. */
+async function syncFolder(path: string): Promise<void> {
+  try {
+    const folder = await open(path, 'r');
+    await folder.sync().finally(() => folder.close());
+  } catch (error) {
+    if (!['EACCES', 'EINVAL', 'ENOTSUP'].includes(systemErrorCode(error) ?? '')) throw error;
+  }
+}
+
 /** The name has "conclave" in it, so that no file of the user is mistaken for a draft. */
 function draftOf(target: string, pid: number): string {
   return `${target}.conclave-${pid}.part`;
@@ -97,11 +107,11 @@ async function removeAbandonedDrafts(target: string): Promise<void> {
   }
 }
 
-/** Unlike `realpath`, it also follows a link to a file that does not exist yet. */
-function followLinks(path: string): string {
-  if (!lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink()) return path;
+/** The path, and each one that its links lead to. Unlike `realpath`, it also follows a link to a file that does not exist yet. */
+export function linkChain(path: string): readonly string[] {
+  if (!lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink()) return [path];
   const target = readlinkSync(path);
-  return followLinks(isAbsolute(target) ? target : `${dirname(path)}/${target}`);
+  return [path, ...linkChain(isAbsolute(target) ? target : `${dirname(path)}/${target}`)];
 }
 
 async function inheritAccess(file: FileHandle, { gid, mode, uid }: Stats): Promise<void> {

@@ -1,0 +1,116 @@
+/** What commands ask and say before they replace a file. They run on the cluster of the main path. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { beforeAll, expect, test } from 'vitest';
+import { UserError } from '../../../src/base/errors/user-error.js';
+import { LocalClusters } from '../../../src/cluster/local/local-clusters.js';
+import { collectingContext, commandsInProcess } from '../../ui/cli/commands-in-process.js';
+import { commandLines } from '../command-lines.js';
+import type { Conclave } from '../conclave.js';
+import { fileWith } from './files.js';
+
+const NOTES = '# My notes\n';
+
+interface Conversation {
+  readonly code: number;
+  readonly stderr: string;
+  readonly questions: readonly string[];
+}
+
+/** Without an answer, there is no prompt to ask at. */
+export async function typeAtPrompt(
+  conclave: Conclave,
+  line: string,
+  answer?: 'yes' | 'no',
+): Promise<Conversation> {
+  const { context, outcome } = collectingContext(LocalClusters.of({ CONCLAVE_HOME: conclave.home.folder }));
+  const questions: string[] = [];
+  const confirm = async (question: string): Promise<void> => {
+    questions.push(question);
+    if (answer === 'no') throw new UserError('NOT_CONFIRMED', 'Nothing was done.');
+  };
+  const confirmCommand = (): Promise<void> => confirm('Delete everything?');
+  const words = line.split(' ');
+  const name = words.splice(0, /^(sim|fault) /.test(line) ? 2 : 1).join(' ');
+  await (await commandsInProcess()).run(name, words, {
+    ...context,
+    ...(answer && { confirm, confirmCommand }),
+  });
+  return { ...outcome(), questions };
+}
+
+export function testOutputFiles(conclave: Conclave): void {
+  const { output } = commandLines(conclave);
+  const type = (line: string, answer?: 'yes' | 'no'): Promise<Conversation> =>
+    typeAtPrompt(conclave, line, answer);
+  beforeAll(() => output('put saved 1'));
+
+  test.each([
+    ['export', 'export FILE'],
+    ['backup', 'backup FILE'],
+    ['trace', 'trace --svg FILE get saved'],
+    ['play', 'play election --html FILE'],
+  ])(
+    '%s asks before it replaces a file of another kind, but not with --yes or for its own kind',
+    async (_, words) => {
+      const file = fileWith(NOTES);
+      const line = words.replace('FILE', file);
+      const asked = [expect.stringContaining(`${file} (11 bytes) does not look like `)];
+      expect(await type(line, 'no')).toMatchObject({ code: 1, questions: asked });
+      expect(readFileSync(file, 'utf8')).toBe(NOTES);
+      const replaced = { code: 0, questions: [], stderr: expect.stringContaining(`Replaced ${file} (`) };
+      expect(await type(`${line} --yes`, 'no')).toMatchObject(replaced);
+      expect(readFileSync(file, 'utf8')).not.toBe(NOTES);
+      expect(await type(line, 'no')).toMatchObject(replaced);
+    },
+  );
+
+  test.each(['export', 'backup'])(
+    '%s knows its compressed file, and says nothing of a new one',
+    async (name) => {
+      const line = `${name} ${fileWith('')}.gz`;
+      expect(await type(line, 'no')).toMatchObject({ code: 0, questions: [], stderr: '' });
+      expect(await type(line, 'no')).toMatchObject({ code: 0, questions: [] });
+    },
+  );
+
+  test('export asks before it empties a file, and leaves no draft after a no', async () => {
+    const file = fileWith('SET a 1\n');
+    const line = `export ${file} --prefix none`;
+    const questions = [`There are no keys to write. Replace ${file} (8 bytes) anyway?`];
+    expect(await type(line, 'no')).toMatchObject({ code: 1, questions });
+    expect([readFileSync(file, 'utf8'), readdirSync(dirname(file))]).toEqual(['SET a 1\n', ['keys.redis']]);
+    expect(await type(line, 'yes')).toMatchObject({ code: 0, questions });
+    expect(readFileSync(file, 'utf8')).toBe('');
+  });
+
+  test.each([
+    ['without a terminal', '', undefined],
+    ['with --json', ' --json', 'no'],
+  ] as const)('export replaces any file %s, and says so once', async (_, flag, answer) => {
+    const file = fileWith(NOTES);
+    expect(await type(`export ${file} --prefix none${flag}`, answer)).toMatchObject({
+      code: 0,
+      questions: [],
+      stderr: `Replaced ${file} (11 bytes), which did not look like an export.\n`,
+    });
+  });
+
+  test('sim shrink asks before it starts to work', async () => {
+    expect((await type(`sim shrink 1 --output ${fileWith(NOTES)}`, 'no')).questions).toEqual([
+      expect.stringContaining('does not look like a simulation plan'),
+    ]);
+  });
+
+  test('backup asks before no keys replace some', async () => {
+    const file = fileWith('');
+    await output('backup', file);
+    const before = readFileSync(file);
+    await output('exec FLUSHALL');
+    expect(await type(`backup ${file}`, 'no')).toMatchObject({
+      code: 1,
+      questions: [expect.stringContaining('There are no keys to write.')],
+    });
+    expect(readFileSync(file)).toEqual(before);
+  });
+}
