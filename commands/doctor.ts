@@ -6,7 +6,7 @@ import { copiesKeys } from '../src/cluster/api/operation.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { formatAdvice, formatFindings, formatSlowSyncs } from '../src/ui/cli/clusters/findings-text.js';
 import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
-import { ignoredGlobals, without } from '../src/ui/cli/flags/ignored-flags.js';
+import { ACCEPTS_YES, ignoredGlobals, without } from '../src/ui/cli/flags/ignored-flags.js';
 
 export default class Doctor extends BaseCommand {
   static override summary = 'Diagnose and repair clusters.';
@@ -26,6 +26,7 @@ Exits with code 1 if problems remain.`;
       description:
         'Give up an unfinished move, restore, import, reset or load of data in the chosen cluster, which keeps the keys that it has.',
     }),
+    ...ACCEPTS_YES,
   };
 
   async run(): Promise<{

@@ -15,7 +15,7 @@ import {
   refuseUnanswered,
 } from '../src/cluster/api/connection-commands.js';
 import { type Access, withKeys } from '../src/ui/cli/cluster-access.js';
-import { ignored, UNDER_JSON } from '../src/ui/cli/flags/ignored-flags.js';
+import { ignored, PROMPT_YES_FLAG, UNDER_JSON } from '../src/ui/cli/flags/ignored-flags.js';
 import { commandArgument } from '../src/ui/cli/flags/value-flags.js';
 import { replyTable } from '../src/ui/cli/keys/collection-table.js';
 import { followReplies } from '../src/ui/cli/keys/follow-replies.js';
@@ -54,6 +54,7 @@ export default class Exec extends KeyCommand {
         'Print bare values, one per line, as redis-cli --raw does. A missing value is an empty line.',
       ...ignored(UNDER_JSON),
     }),
+    yes: PROMPT_YES_FLAG,
   };
 
   private isListening = false;
@@ -70,7 +71,7 @@ export default class Exec extends KeyCommand {
     }
     const access = { ...(await this.access(flags)), joinsApplication: true };
     if (isFollowed(request)) return this.listen(access, request, flags.raw);
-    await this.context.confirmCommand?.(access.backend, request, access.timeoutMs);
+    if (!flags.yes) await this.context.confirmCommand?.(access.backend, request, access.timeoutMs);
     const reply = await withKeys(access, (keys) =>
       flags.fence === undefined ? keys.send(request) : keys.fenced(flags.fence, request),
     ).catch(async (error: unknown) => {

@@ -4,6 +4,7 @@ import { usageError } from '../src/base/errors/user-error.js';
 import { requireStandardInput } from '../src/base/input/standard-input.js';
 import { runImport } from '../src/cluster/transfer/data/run-import.js';
 import { DataCommand, skipInvalidFlag } from '../src/ui/cli/backup/data-command.js';
+import { ACCEPTS_YES } from '../src/ui/cli/flags/ignored-flags.js';
 import { fileArgument } from '../src/ui/cli/flags/value-flags.js';
 
 export default class Import extends DataCommand {
@@ -29,7 +30,7 @@ If the cluster refuses a command, the import stops and exits with code 1, also w
     }),
   };
 
-  static override flags = { ...skipInvalidFlag };
+  static override flags = { ...skipInvalidFlag, ...ACCEPTS_YES };
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Import);

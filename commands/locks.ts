@@ -8,6 +8,7 @@ import { toJsonField } from '../src/base/text/binary-text.js';
 import { toPrintable } from '../src/base/text/printable.js';
 import { lockNameOf } from '../src/cluster/api/lock-checks.js';
 import { type Access, withKeys } from '../src/ui/cli/cluster-access.js';
+import { ACCEPTS_YES } from '../src/ui/cli/flags/ignored-flags.js';
 import { KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { formatLocks, lockToJson } from '../src/ui/cli/locks/lock-text.js';
 
@@ -27,7 +28,10 @@ export default class Locks extends KeyCommand {
     name: string({ ignoreStdin: true, description: 'Name of one lock (default: all).' }),
   };
 
-  static override flags = { break: boolean({ description: 'Take the lock from its holder.' }) };
+  static override flags = {
+    break: boolean({ description: 'Take the lock from its holder.' }),
+    ...ACCEPTS_YES,
+  };
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Locks);

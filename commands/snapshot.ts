@@ -4,6 +4,7 @@ import { takeSnapshots } from '../src/cluster/transfer/backup/take-snapshots.js'
 import { formatSnapshots } from '../src/ui/cli/backup/backup-text.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
+import { ACCEPTS_YES } from '../src/ui/cli/flags/ignored-flags.js';
 
 export default class Snapshot extends BaseCommand {
   static override summary = 'Write snapshots and shorten the logs of nodes.';
@@ -26,6 +27,8 @@ Prints the last log entry in each snapshot, and the size of the log before and a
       description: 'Nodes such as n1 or n1,n3, or one of leader, followers, random, minority, majority, all.',
     }),
   };
+
+  static override flags = ACCEPTS_YES;
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Snapshot);

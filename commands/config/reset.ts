@@ -1,7 +1,7 @@
 /** `conclave config reset`. */
 import { string } from '@oclif/core/args';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
-import { CHANGING_SETTINGS } from '../../src/ui/cli/flags/ignored-flags.js';
+import { ACCEPTS_YES, CHANGING_SETTINGS } from '../../src/ui/cli/flags/ignored-flags.js';
 
 export default class ConfigReset extends BaseCommand {
   static override summary = 'Restore default settings.';
@@ -13,7 +13,7 @@ export default class ConfigReset extends BaseCommand {
     setting: string({ ignoreStdin: true, description: 'Setting name; see "conclave config list".' }),
   };
 
-  static override flags = CHANGING_SETTINGS;
+  static override flags = { ...CHANGING_SETTINGS, ...ACCEPTS_YES };
 
   async run(): Promise<{ reset: string }> {
     const { args } = await this.parse(ConfigReset);

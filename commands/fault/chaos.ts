@@ -10,7 +10,7 @@ import { formatSchedule } from '../../src/cluster/schedule/schedule.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
 import { drawSeed, kindsFlag, likeFlag, seedFlag } from '../../src/ui/cli/faults/draw-flags.js';
 import { runScheduleFor } from '../../src/ui/cli/faults/run-schedule-command.js';
-import { ignoredGlobals, UNTIL_TIME } from '../../src/ui/cli/flags/ignored-flags.js';
+import { ACCEPTS_YES, ignoredGlobals, UNTIL_TIME } from '../../src/ui/cli/flags/ignored-flags.js';
 import { TIME_FLAG } from '../../src/ui/cli/flags/shared-flags.js';
 import { durationFlag } from '../../src/ui/cli/flags/value-flags.js';
 
@@ -43,6 +43,7 @@ export default class FaultChaos extends BaseCommand {
     kinds: kindsFlag,
     like: likeFlag,
     plan: boolean({ description: 'Print the schedule instead of running it.' }),
+    ...ACCEPTS_YES,
   };
 
   async run(): Promise<unknown> {

@@ -3,7 +3,7 @@ import { parseSchedule } from '../../src/cluster/schedule/schedule.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
 import { runScheduleFor, type ScheduleOutcome } from '../../src/ui/cli/faults/run-schedule-command.js';
 import { readTextFile } from '../../src/ui/cli/faults/text-file.js';
-import { ignoredGlobals, OWN_TIME_LIMITS } from '../../src/ui/cli/flags/ignored-flags.js';
+import { ACCEPTS_YES, ignoredGlobals, OWN_TIME_LIMITS } from '../../src/ui/cli/flags/ignored-flags.js';
 import { fileArgument } from '../../src/ui/cli/flags/value-flags.js';
 
 export default class FaultSchedule extends BaseCommand {
@@ -30,7 +30,7 @@ The whole file is checked before anything happens. Ctrl-C ends all faults of the
     }),
   };
 
-  static override flags = ignoredGlobals({ timeout: [OWN_TIME_LIMITS] });
+  static override flags = { ...ignoredGlobals({ timeout: [OWN_TIME_LIMITS] }), ...ACCEPTS_YES };
 
   async run(): Promise<ScheduleOutcome> {
     const { args, flags } = await this.parse(FaultSchedule);

@@ -3,6 +3,7 @@ import { string } from '@oclif/core/args';
 import { MemberCommand } from '../../src/ui/cli/clusters/member-command.js';
 import type { NodeActionOutput } from '../../src/ui/cli/clusters/node-action-command.js';
 import { newNameFlag } from '../../src/ui/cli/clusters/node-name-flag.js';
+import { ACCEPTS_YES } from '../../src/ui/cli/flags/ignored-flags.js';
 
 export default class NodeReplace extends MemberCommand {
   static override summary = 'Replace a node, for example after its disk was lost.';
@@ -21,6 +22,7 @@ Requires a majority without the old node. If the cluster has lost its majority f
 
   static override flags = {
     name: newNameFlag,
+    ...ACCEPTS_YES,
   };
 
   async run(): Promise<NodeActionOutput> {

@@ -272,3 +272,7 @@ test.for(['n2/data', 'n2'])(
     ]);
   },
 );
+
+test('doctor --yes changes nothing, and causes no warning', async () => {
+  expect(await new Desk().type('doctor --fix --yes')).toMatchObject({ code: 0, stderr: '' });
+});

@@ -220,3 +220,15 @@ test('node rebuild sets the data aside and restores it from the others, after a 
   expect(await desk.column('recovering')).toEqual([undefined, undefined, undefined]);
   expect(await desk.ask('n3', 'GET', 'a')).toBe('kept');
 });
+
+test('node remove asks only at a prompt, and not with --yes', async () => {
+  const desk = await deskAfter('up --nodes 5');
+  expect(await desk.answer('node remove n5', 'no')).toContain('Remove n5');
+  expect(await desk.answer('node remove n5 --yes', 'yes')).toBe('');
+  await desk.output('node remove n4');
+  expect(desk.members()).toEqual(['n1', 'n2', 'n3']);
+});
+
+test('node replace --yes replaces the node', async () => {
+  expect((await deskAfter('up', 'node replace n3 --yes')).members()).toEqual(['n1', 'n2', 'n4']);
+});

@@ -1,4 +1,4 @@
-/** What commands ask and say before they replace a file. They run on the cluster of the main path. */
+/** What commands ask and say before they replace a file or delete data. They run on the cluster of the main path. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
@@ -18,11 +18,7 @@ interface Conversation {
 }
 
 /** Without an answer, there is no prompt to ask at. */
-export async function typeAtPrompt(
-  conclave: Conclave,
-  line: string,
-  answer?: 'yes' | 'no',
-): Promise<Conversation> {
+async function typeAtPrompt(conclave: Conclave, line: string, answer?: 'yes' | 'no'): Promise<Conversation> {
   const { context, outcome } = collectingContext(LocalClusters.of({ CONCLAVE_HOME: conclave.home.folder }));
   const questions: string[] = [];
   const confirm = async (question: string): Promise<void> => {
@@ -100,6 +96,21 @@ export function testOutputFiles(conclave: Conclave): void {
     expect((await type(`sim shrink 1 --output ${fileWith(NOTES)}`, 'no')).questions).toEqual([
       expect.stringContaining('does not look like a simulation plan'),
     ]);
+  });
+
+  test('exec --yes skips the question of a prompt', async () => {
+    expect(await type('exec FLUSHDB --db 9', 'no')).toMatchObject({
+      code: 1,
+      questions: ['Delete everything?'],
+    });
+    expect(await type('exec FLUSHDB --db 9 --yes', 'no')).toMatchObject({ code: 0, questions: [] });
+  });
+
+  test.each([
+    ['import --yes', () => `import --yes ${fileWith('SET gone 1\nDEL gone\n')}`],
+    ['fault evict --yes', () => 'fault evict --yes --key none'],
+  ])('%s works without a question or a warning', async (_, line) => {
+    expect(await type(line(), 'no')).toMatchObject({ code: 0, questions: [], stderr: '' });
   });
 
   test('backup asks before no keys replace some', async () => {

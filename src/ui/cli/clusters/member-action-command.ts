@@ -24,9 +24,10 @@ export abstract class MemberActionCommand extends MemberCommand {
   async run(): Promise<NodeActionOutput> {
     // The parser ignores inherited static fields, so they are passed explicitly.
     const { args, baseFlags, enableJsonFlag } = MemberActionCommand;
-    const parsed = await this.parse({ args, baseFlags, enableJsonFlag, flags: {} });
-    const selector = await this.confirmed(parsed.args.selector, parsed.flags);
-    return this.change(parsed.flags, (control, patience, onProgress) =>
+    const parsed = await this.parse({ args, baseFlags, enableJsonFlag, flags: this.ctor.flags ?? {} });
+    const { flags } = parsed;
+    const selector = flags.yes ? parsed.args.selector : await this.confirmed(parsed.args.selector, flags);
+    return this.change(flags, (control, patience, onProgress) =>
       control.change(this.action, selector, patience, onProgress),
     );
   }

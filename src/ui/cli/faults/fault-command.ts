@@ -7,7 +7,7 @@ import type { ClusterFault } from '../../../cluster/api/faults/fault-control.js'
 import type { FaultArgument, FaultKind, FaultOption, Rules } from '../../../contracts/faults/fault-kind.js';
 import { optionsOf, planKind, takesDuration } from '../../../contracts/faults/plan-fault.js';
 import { BaseCommand } from '../base-command.js';
-import { ignored, without } from '../flags/ignored-flags.js';
+import { ACCEPTS_YES, ignored, without } from '../flags/ignored-flags.js';
 import { reading } from '../flags/value-flags.js';
 import { formatBegun } from './fault-text.js';
 
@@ -41,7 +41,7 @@ export function faultCommand(kind: FaultKind<Rules>) {
       .join('\n\n');
     static override examples = kind.examples.map((example) => `<%= config.bin %> fault ${example}`);
     static override args = args;
-    static override flags = flags;
+    static override flags = { ...flags, ...(kind.isDestructive && ACCEPTS_YES) };
 
     async run(): Promise<FaultOutput> {
       const parsed = await this.parse(FaultCommand);

@@ -46,6 +46,17 @@ export function yesFlag(...changing: readonly string[]): BooleanFlag<boolean> {
   return boolean({ char: 'y', description: 'Skip the confirmation.', ...ignored(...rules) });
 }
 
+/** For a command that can delete data but never asks. A script can thus pass `--yes` to all that delete. */
+export const ACCEPTS_YES: Untyped = {
+  yes: { ...yesFlag(), description: 'Accepted as by all commands that delete data; this one never asks.' },
+};
+
+/** For a command that asks only in the REPL and the dashboard. */
+export const PROMPT_YES_FLAG: BooleanFlag<boolean> = {
+  ...yesFlag(),
+  description: 'Skip the confirmation in the REPL and the dashboard.',
+};
+
 /** For a command that writes a file. `naming`: the flag that names the file, unless an argument does. */
 export function replacingYesFlag(...naming: readonly string[]): BooleanFlag<boolean> {
   return {
