@@ -30,7 +30,7 @@ import { STOPPED } from './thread-messages.js';
 
 export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> {
   readonly access: LocalAccess;
-  /** By id, the last fault that had it. A test may ask for its strikes after it has ended. */
+  /** By id. A test may ask for the strikes of a fault after it has ended. */
   private readonly begun = new Map<string, ClusterFault>();
   private readonly patience: { readonly timeoutMs: number };
   private stopped: Promise<void> | null = null;

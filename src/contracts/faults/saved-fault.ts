@@ -35,6 +35,15 @@ function isFaultId(text: string): boolean {
   return ID.test(text);
 }
 
+/**
+ * The number for the next id that begins with `prefix`. No id is given out twice, since a late `fault heal` would end another fault.
+ * `last` is the saved number of the newest one. The ids in force count too, because earlier releases saved none.
+ */
+export function nextFaultNumber(prefix: string, last: string | null, inForce: readonly string[]): number {
+  const numbers = inForce.flatMap((id) => (id.startsWith(prefix) ? id.slice(prefix.length) : []));
+  return Math.max(0, ...[last, ...numbers].map(Number).filter(Number.isSafeInteger)) + 1;
+}
+
 export function faultFileName(id: string): string {
   return `${id}${SUFFIX}`;
 }

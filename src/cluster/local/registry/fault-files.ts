@@ -1,6 +1,7 @@
 /** The files in which the nodes keep their faults; see `contracts/faults/saved-fault.ts`. */
 
 import { join } from 'node:path';
+import { attempt } from '../../../base/errors/user-error.js';
 import { type FaultIdentity, type FaultReport, journalFileName } from '../../../contracts/faults/journal.js';
 import { JournalSummary } from '../../../contracts/faults/journal-summary.js';
 import { describeNodeFault, isForEveryNode } from '../../../contracts/faults/node-fault.js';
@@ -9,6 +10,7 @@ import {
   encodeFault,
   faultFileName,
   faultIdOf,
+  nextFaultNumber,
   type SavedFault,
 } from '../../../contracts/faults/saved-fault.js';
 import { JournalSegment } from '../../../contracts/journal/journal-segment.js';
@@ -34,6 +36,15 @@ export function readFaults(home: Home, cluster: string, node: string): readonly 
 /** The faults as in the status of the node. */
 export function faultNames(home: Home, cluster: string, node: string): readonly string[] {
   return readFaults(home, cluster, node).flatMap(({ parts }) => parts.map(describeNodeFault));
+}
+
+/** The caller holds the lock of the faults. */
+export function takeFaultId(home: Home, cluster: string, inForce: readonly string[]): string {
+  const file = home.lastFaultFile(cluster);
+  const number = nextFaultNumber('f', home.machine.readText(file), inForce);
+  // An eviction writes no other file, so it must also work on a full disk.
+  attempt(() => writeWhole(home, file, `${number}\n`));
+  return `f${number}`;
 }
 
 export function writeFault(home: Home, cluster: string, node: string, fault: SavedFault): void {

@@ -83,6 +83,11 @@ export class Home {
     return join(this.clusterFolder(cluster), JOURNALS_FOLDER);
   }
 
+  /** The number in the id of the newest fault, under a name that no node can have. */
+  lastFaultFile(cluster: string): string {
+    return join(this.clusterFolder(cluster), '_last-fault');
+  }
+
   nodeFolder(cluster: string, node: string): string {
     return join(this.clusterFolder(cluster), node);
   }

@@ -16,6 +16,7 @@ import {
   faultFileName,
   faultIdOf,
   type NewFault,
+  nextFaultNumber,
   type SavedFault,
 } from '../../../contracts/faults/saved-fault.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
@@ -24,6 +25,8 @@ import type { NodeLog } from '../process/node-log.js';
 
 /** The longest wait for the end of a fault: the clock of the machine may be set in the meantime. */
 const CHECK_MS = 1000;
+/** In the folder of the faults: the number of the newest one that a client of this node has begun. */
+const LAST_NUMBER_FILE = 'last';
 
 /** Puts exactly these faults in force. */
 type FaultListener = (faults: readonly FaultInForce[]) => void;
@@ -75,7 +78,7 @@ export class NodeFaults implements SavedFaults {
   begin(faults: readonly NewFault[], forMs: number | null): void {
     const sinceMs = Date.now();
     const untilMs = forMs === null ? null : sinceMs + forMs;
-    const first = this.newestNumber() + 1;
+    const first = this.folder.takeNumbers(this.prefix, this.inForce, faults.length);
     for (const [place, fault] of faults.entries()) {
       this.folder.save({ id: `${this.prefix}${first + place}`, ...fault, sinceMs, untilMs });
     }
@@ -100,14 +103,6 @@ export class NodeFaults implements SavedFaults {
     const { names } = this;
     if (names.join() !== before.join()) this.options.changed(names);
     this.awaitEnd();
-  }
-
-  /** The number of the newest fault that a client of this node began; 0 without one. */
-  private newestNumber(): number {
-    const numbers = this.inForce.map(({ id }) =>
-      id.startsWith(this.prefix) ? id.slice(this.prefix.length) : 0,
-    );
-    return Math.max(0, ...numbers.map(Number));
   }
 
   private awaitEnd(): void {
@@ -141,8 +136,20 @@ class FaultFolder {
     return ids.flatMap((id) => this.readFault(id, nowMs) ?? []).sort(inOrder);
   }
 
-  save(fault: SavedFault): void {
+  /** Returns the first of `count` numbers for new ids, and creates the folder for their faults. */
+  takeNumbers(prefix: string, inForce: readonly SavedFault[], count: number): number {
     if (!existsSync(this.folder)) mkdirSync(this.folder, { mode: 0o700 });
+    const last = unlessAbsent(() => readFileSync(join(this.folder, LAST_NUMBER_FILE), 'utf8'));
+    const first = nextFaultNumber(
+      prefix,
+      last,
+      inForce.map(({ id }) => id),
+    );
+    if (count > 0) this.write(LAST_NUMBER_FILE, `${first + count - 1}\n`);
+    return first;
+  }
+
+  save(fault: SavedFault): void {
     this.write(faultFileName(fault.id), encodeFault(fault));
   }
 

@@ -110,5 +110,8 @@ it('a fault that begins here outlasts the process, and replaces the earlier one 
     ['n1.3', 'isolate n1'],
   ]);
   restarted.end(() => true);
-  expect([restarted.names, readdirSync(folder)]).toEqual([[], [FAULTS_ACTIVE_FILE]]);
+  expect([restarted.names, readdirSync(folder).sort()]).toEqual([[], [FAULTS_ACTIVE_FILE, 'last']]);
+  const { faults: later } = faultsOf(folder);
+  later.begin([disk], null);
+  expect(later.inForce.map(({ id }) => id)).toEqual(['n1.4']);
 });

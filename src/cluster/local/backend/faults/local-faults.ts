@@ -28,6 +28,7 @@ import {
   readJournal,
   removeFault,
   removeOldJournals,
+  takeFaultId,
   writeFault,
 } from '../../registry/fault-files.js';
 import type { Home } from '../../registry/home.js';
@@ -58,7 +59,11 @@ export class LocalFaults implements FaultControl {
     return this.change('fault', async () => {
       const before = this.read();
       const replaced = before.filter((fault) => fault.slot === slot);
-      const id = newId(before.map((fault) => fault.id));
+      const id = takeFaultId(
+        this.home,
+        this.record.name,
+        before.map((fault) => fault.id),
+      );
       const sinceMs = Date.now();
       const untilMs = forMs === null ? null : sinceMs + forMs;
       const ids = idsOf(this.record);
@@ -158,10 +163,6 @@ export class LocalFaults implements FaultControl {
       return work();
     });
   }
-}
-
-function newId(taken: readonly string[]): string {
-  for (let number = 1; ; number += 1) if (!taken.includes(`f${number}`)) return `f${number}`;
 }
 
 /** Throws `NOT_SUPPORTED` if the nodes leave their data to another program. */

@@ -1,5 +1,5 @@
 /** The faults of a cluster whose nodes are down: they are kept in files, and in force once the nodes start. */
-import { readdirSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { LocalFaults } from '../../../../../src/cluster/local/backend/faults/local-faults.js';
 import { realHome } from '../../../../../src/cluster/local/real-machine/real-machine.js';
@@ -9,6 +9,7 @@ import type { FaultPlan } from '../../../../../src/contracts/faults/fault-kind.j
 import { planFault } from '../../../../../src/contracts/faults/plan-fault.js';
 import { temporaryFolder } from '../../../../temporary-folder.js';
 import { clusterRecord } from '../../cluster-record.js';
+import { deskAfter } from '../../memory/desk.js';
 
 const members = ['n1', 'n2', 'n3'];
 const record = clusterRecord(
@@ -75,4 +76,34 @@ it('a fault whose time is over no longer counts', async () => {
   const faults = faultsIn(home);
   await faults.begin(await plan('isolate n1 --for 1ms'));
   await expect.poll(() => faults.list()).toEqual([]);
+});
+
+it('an id is not given out again after its fault was healed or has ended by itself', async () => {
+  const home = realHome(temporaryFolder());
+  const begin = async (text: string): Promise<string> => (await faultsIn(home).begin(await plan(text))).id;
+  expect(await begin('isolate n1')).toBe('f1');
+  await faultsIn(home).heal({ ids: null, nodes: null });
+  expect(await begin('isolate n1 --for 1ms')).toBe('f2');
+  await expect.poll(() => faultsIn(home).list()).toEqual([]);
+  expect(await begin('isolate n2')).toBe('f3');
+  expect(await faultsIn(home).heal({ ids: ['f1', 'f2'], nodes: null })).toEqual([]);
+});
+
+it.each(['', 'damaged'])(
+  'the id of a fault in force is not given out if the saved number is "%s"',
+  async (text) => {
+    const home = realHome(temporaryFolder());
+    await faultsIn(home).begin(await plan('isolate n1'));
+    writeFileSync(home.lastFaultFile('c'), text);
+    expect((await faultsIn(home).begin(await plan('isolate n2'))).id).toBe('f2');
+  },
+);
+
+it('an eviction begins and a fault is healed on a full disk', async () => {
+  const desk = await deskAfter('up', 'down');
+  const faults = new LocalFaults(desk.home, desk.record());
+  await faults.begin(await plan('isolate n1'));
+  desk.system.disk.isFull = true;
+  expect((await faults.begin(await plan('evict'))).id).toBe('f2');
+  expect(await faults.heal({ ids: ['f1'], nodes: null })).toHaveLength(1);
 });
