@@ -2,7 +2,7 @@
 import type { ProcessIdentity } from '../../../base/process/process-identity.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import type { StartCluster } from '../../api/clusters.js';
-import { Ports } from '../ports/ports.js';
+import { chosenPorts, type PortBlock, Ports } from '../ports/ports.js';
 import { listClusterNames } from '../registry/cluster-record.js';
 import { type Home, temporaryNameLock } from '../registry/home.js';
 import { releaseLock, takeFreeLock } from '../registry/operation-lock.js';
@@ -26,14 +26,14 @@ export async function withTemporaryCluster<T>(
 ): Promise<T> {
   const { home } = context;
   const isNewHome = !home.machine.isThere(home.folder);
-  // The cluster has no name yet.
-  const ports = await new Ports(home, '').takeBlock();
+  let block: PortBlock | undefined;
   try {
     const watchdog = new OwnerWatchdog([builtFile('cli', 'remove-ephemeral.js'), home.folder]);
     const cluster = takeName(home, purpose, watchdog.process ?? home.machine.ownIdentity());
     watchdog.begin(cluster);
     try {
       return await work(async ({ backgroundSync, password, sync, wait, ...settings }, signal) => {
+        block ??= await new Ports(home, cluster, chosenPorts(settings)).takeBlock();
         const request = {
           name: cluster,
           settings: { ...settings, ephemeral: true, ...(backgroundSync && { sync: false }) },
@@ -43,7 +43,7 @@ export async function withTemporaryCluster<T>(
           rollback: true,
         };
         const options = { timeoutMs: START_MS_MAX, isPatient: true, signal };
-        const { record } = await bringUp(context, { ...request, firstPort: ports.firstPort }, options);
+        const { record } = await bringUp(context, { ...request, firstPort: block.firstPort }, options);
         return context.backendOf(record);
       });
     } finally {
@@ -53,7 +53,7 @@ export async function withTemporaryCluster<T>(
       watchdog.end();
     }
   } finally {
-    ports.release();
+    block?.release();
   }
 }
 

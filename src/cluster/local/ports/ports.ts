@@ -5,7 +5,7 @@
 
 import { basename, dirname } from 'node:path';
 import { attempt, UserError, usageError } from '../../../base/errors/user-error.js';
-import { PORT_MAX, PORT_MIN } from '../../../contracts/settings/cluster-settings.js';
+import { type ClusterSettings, PORT_MAX, PORT_MIN } from '../../../contracts/settings/cluster-settings.js';
 import type { PortClaims } from '../machine.js';
 import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, idsOf, type MemberAddress } from '../registry/cluster-record.js';
@@ -22,6 +22,21 @@ const FIRST_BLOCK_PORT = 10_000;
 const BLOCK_PORTS = 20;
 const BLOCKS_SIDE_BY_SIDE = PORT_DISTANCE / BLOCK_PORTS;
 const ROW_PORTS = PORTS_OF_NODE_MAX * PORT_DISTANCE;
+
+export interface PortBlock {
+  readonly firstPort: number;
+  release(): void;
+}
+
+/** All ports that a cluster may need because its user has chosen them, with room for nodes that join. */
+export function chosenPorts({ 'base-port': base, port }: ClusterSettings): readonly (number | undefined)[] {
+  if (base === undefined) return [port];
+  const row = Array.from({ length: ROW_PORTS }, (_, distance) => distance);
+  return [
+    port,
+    ...row.filter((distance) => distance % PORT_DISTANCE < BLOCK_PORTS).map((distance) => base + distance),
+  ];
+}
 
 /** It serves one decision. The caller holds the operation lock of the cluster, or that of reservations, until it has saved the ports. */
 export class Ports {
@@ -83,7 +98,7 @@ export class Ports {
    * Where a temporary cluster looks for its ports, so that no other one of this machine takes those of a killed node. The block
    * belongs to the process that listens on the port before it, so the system frees it when that process ends for any reason.
    */
-  async takeBlock(): Promise<{ readonly firstPort: number; release(): void }> {
+  async takeBlock(): Promise<PortBlock> {
     const { source, value } = findSetting(this.home, process.env, 'base-port');
     const start = source === 'built-in' ? FIRST_BLOCK_PORT : Number(value);
     for (let number = 0; ; number += 1) {
