@@ -25,6 +25,7 @@ import { CommandChecker } from './command-checker.js';
 import { CommandLoader } from './command-loader.js';
 import { DataInput } from './data-input.js';
 import type { DataTarget } from './engine-limits.js';
+import { otherFormatError } from './other-formats.js';
 import { type FileCommand, readRespCommands, readTextCommands } from './read-commands.js';
 
 export interface DataOptions {
@@ -160,7 +161,12 @@ async function checkFile(
   const start = await input.start();
   if (RDB_START.test(start)) throw await rdbError(input, options.cluster);
   if (start.length < BEGINNING_BYTES || !isBeginning(Buffer.from(start, 'latin1')))
-    return checkCommands(path, input, RESP_START.test(start) ? 'resp' : 'commands', target, options);
+    return checkCommands(path, input, RESP_START.test(start) ? 'resp' : 'commands', target, options).catch(
+      (error: unknown) => {
+        const isRefused = error instanceof UserError && error.code === 'BAD_DATA';
+        throw (isRefused && otherFormatError(input.name, start)) || error;
+      },
+    );
   const archive = (await input.isPlainFile())
     ? await ArchiveFile.open(path)
     : await ArchiveFile.receive(input.name, input.chunks());

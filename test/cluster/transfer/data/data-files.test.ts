@@ -283,3 +283,30 @@ test('a long stream is announced as slow only where it is', async () => {
     });
   expect(warnings).toEqual([expect.stringContaining('log will be slow: Paxos rewrites')]);
 });
+
+test.each([
+  ['JSON', '{"user:1":"Ada"}'],
+  ['JSON', '[\r\n  {\r\n    "key": "a"\r\n  }\r\n]\r\n'],
+  ['JSON', '{"key":"a"}\n'.repeat(30)],
+  ['JSON', Buffer.from('\ufeff{\n\t"a": 1\n}', 'utf16le')],
+  ['CSV', 'key,value\na,"two words"\n'],
+  ['CSV', '\ufeff"key";"value"\r\n"a";"1"\r\n'],
+  ['CSV', 'Our users\n\nFirst name\tBorn\nAda\t1815\n'],
+  ['CSV', gzipSync('key,value\na,1\n')],
+])('a file of %s is called that, with what can be loaded instead (%#)', async (format, content) => {
+  await expect(check(content)).rejects.toMatchObject({
+    code: 'BAD_DATA',
+    kind: 'usage',
+    message: expect.stringContaining(
+      `looks like ${format}, which conclave cannot load. Nothing was changed.`,
+    ),
+    hint: expect.stringContaining('Redis commands with one on each line'),
+  });
+});
+
+test.each(['key,value\nSET a 1\n', '{"a":1}\nSET a 1\n', 'SETT a 1,2\n', 'SET\ta\n', '[section]\n'])(
+  '%j is not taken for JSON or CSV',
+  async (content) => {
+    await expect(check(content)).rejects.toThrow('Line 1 of ');
+  },
+);
