@@ -46,6 +46,7 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
     readonly obstacles: Survey['obstacles'];
   }> {
     await this.parse(Init);
+    this.warnOfMiscasedFile();
     const outer = this.clusters.settings.project;
     const file = resolve(PROJECT_FILE);
     const folder = realpathSync.native('.');

@@ -33,6 +33,7 @@ This command shows the values that need trust, and asks. The answer holds in all
   async run(): Promise<TrustResult> {
     const { flags } = await this.parse(Trust);
     const { settings } = this.clusters;
+    this.warnOfMiscasedFile();
     const { unusableProject } = settings;
     const project = settings.project ?? unusableProject;
     if (project === null || (unusableProject?.problem === 'missing' && !flags.revoke))

@@ -136,6 +136,8 @@ export interface Settings {
   readonly project: Project | null;
   /** The project that would apply if its file were in order. */
   readonly unusableProject: UnusableProject | null;
+  /** The path of a file that would apply if its name did not differ from `PROJECT_FILE` in letter case. */
+  findMiscasedFile(): string | null;
   /** A claim is a text that stands for something that a clone may not decide alone. Trust covers all worktrees of the project's clone. */
   isTrusted(project: Project, claim: string): boolean;
   trust(project: Project, claims: readonly string[]): void;

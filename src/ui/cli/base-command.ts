@@ -12,7 +12,12 @@ import { withoutPasswords } from '../../base/text/url-passwords.js';
 import type { Backend } from '../../cluster/api/backend.js';
 import { type Clusters, type ClusterUse, clusterOption } from '../../cluster/api/clusters.js';
 import { changesKeysInUse, finishingAdvice } from '../../cluster/api/operation.js';
-import { describeUnusable, type Project, unnamedClusterError } from '../../cluster/api/settings.js';
+import {
+  describeUnusable,
+  PROJECT_FILE,
+  type Project,
+  unnamedClusterError,
+} from '../../cluster/api/settings.js';
 import { type CommandContext, processContext } from './command-context.js';
 import { FoldedArguments } from './flags/folded-arguments.js';
 import { givenFlags } from './flags/given-flags.js';
@@ -111,6 +116,7 @@ export abstract class BaseCommand extends Command {
   protected clusterName(flags: GlobalFlags): string {
     const name = flags.cluster ?? this.clusters.settings.value('cluster');
     const { unusableProject } = this.clusters.settings;
+    if (!this.isChoiceClear) this.warnOfMiscasedFile();
     if (unusableProject !== null && flags.cluster === undefined && !this.isHarmless)
       throw unnamedClusterError(unusableProject, name);
     if (!this.isChoiceClear) this.warnOfUnusedProject(name);
@@ -134,6 +140,14 @@ export abstract class BaseCommand extends Command {
       return described;
     });
     return this.described;
+  }
+
+  protected warnOfMiscasedFile(): void {
+    const file = this.clusters.settings.findMiscasedFile();
+    if (file !== null)
+      this.warning(
+        `${visible(file)} is not used, because letter case matters. Rename it to ${PROJECT_FILE}.`,
+      );
   }
 
   private warnOfUnusedProject(chosen: string): void {

@@ -98,6 +98,12 @@ export function testOutputFiles(conclave: Conclave): void {
     ]);
   });
 
+  test('explore asks before it runs the tests', async () => {
+    expect((await type(`explore --junit ${fileWith(NOTES)} -- true`, 'no')).questions).toEqual([
+      expect.stringContaining('does not look like a JUnit report'),
+    ]);
+  });
+
   test('exec --yes skips the question of a prompt', async () => {
     expect(await type('exec FLUSHDB --db 9', 'no')).toMatchObject({
       code: 1,

@@ -1,6 +1,6 @@
 /** Finds the project that a folder is in. The file is not parsed here, so a mistake in it never keeps anyone from stopping a cluster. */
 import { createHash } from 'node:crypto';
-import { existsSync, lstatSync, realpathSync, type Stats, statSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { attempt } from '../../../base/errors/user-error.js';
 import { readUserFile } from '../../../base/input/user-file.js';
@@ -38,6 +38,16 @@ export function findProject(start: string, home: Home): Pick<Settings, 'project'
     if (isSeparateCheckout(folder)) break;
   }
   return { project: null, unusableProject: null };
+}
+
+/** A file that `findProject` has passed over on its way to the folder `end`, because its name differs in letter case. */
+export function findMiscasedFile(start: string, end: string | undefined): string | null {
+  for (const folder of foldersUpFrom(attempt(() => realpathSync.native(start)))) {
+    const names = attempt(() => readdirSync(folder))?.filter((name) => name.toLowerCase() === PROJECT_FILE);
+    if (names?.[0] !== undefined && !existsSync(join(folder, PROJECT_FILE))) return join(folder, names[0]);
+    if (folder === end || isSeparateCheckout(folder)) break;
+  }
+  return null;
 }
 
 /** Checkouts find their data by this name, so the rule must never change. `folder` is a real path. */

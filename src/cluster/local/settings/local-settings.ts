@@ -8,7 +8,7 @@ import type {
   SettingValues,
 } from '../../api/settings.js';
 import type { Home } from '../registry/home.js';
-import { findProject } from './find-project.js';
+import { findMiscasedFile, findProject } from './find-project.js';
 import { readSettings, SETTINGS } from './settings.js';
 import { findSetting, listSettings } from './settings-sources.js';
 import { addTrust, isTrusted, revokeTrust } from './trust.js';
@@ -19,11 +19,15 @@ export class LocalSettings implements Settings {
 
   constructor(
     private readonly home: Home,
-    workingDirectory: string,
+    private readonly workingDirectory: string,
   ) {
     const found = findProject(workingDirectory, home);
     this.project = found.project;
     this.unusableProject = found.unusableProject;
+  }
+
+  findMiscasedFile(): string | null {
+    return findMiscasedFile(this.workingDirectory, (this.project ?? this.unusableProject)?.folder);
   }
 
   isTrusted({ folder }: Project, claim: string): boolean {

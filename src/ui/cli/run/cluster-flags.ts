@@ -67,6 +67,7 @@ export abstract class TemporaryCommand extends BaseCommand {
     const typed = settingsFor('run').flatMap(([name]) =>
       flags[name] === undefined ? [] : [[name, flags[name]]],
     );
+    if (flags.project) this.warnOfMiscasedFile();
     const project = flags.project ? await this.describe(requireProject(own)) : null;
     // The addresses belong to the cluster of the checkout, which may be running, and "sync" is about its lasting data.
     const { 'base-port': _, bind: __, port: ___, sync: ____, ...shape } = project?.settings ?? {};

@@ -207,7 +207,8 @@ test.each([
   ['no database', 'SET a 1\nSELECT 16\nSET a 2'],
   ['quote is not closed', `${'NONSENSE\n'.repeat(30)}SET a 1\nSELECT "1\nSET a 2`],
   ['stated length', ['1', 'café', '2'].map((value) => requestText(['SET', 'a', value])).join('')],
-  ['not a Redis command', 'name,age\nAda,36'],
+  ['not a Redis command', 'name age\nAda 36'],
+  ['looks like CSV', 'name,age\nAda,36'],
 ])('skipping is refused if it would load wrong data or none: %s', async (problem, content) => {
   await expect(check(content, RAFT, { skipsInvalid: true })).rejects.toThrow(problem);
 });

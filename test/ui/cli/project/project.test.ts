@@ -1,6 +1,6 @@
 /** How a project's file is found, read and ranked among the other settings. */
 import { execFileSync } from 'node:child_process';
-import { chownSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chownSync, existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import Up from '../../../../commands/up.js';
@@ -221,4 +221,17 @@ test('only a CONCLAVE_CLUSTER that overrides the file causes a warning', async (
   expect((await checkout.run('status', '-c', 'other')).stderr).not.toContain('Warning');
   vi.stubEnv('CONCLAVE_CLUSTER', checkout.cluster);
   expect((await checkout.run('status')).stderr).toMatch(/^Error: The project in .* has no cluster yet/);
+});
+
+test('a config file whose name differs in letter case causes one warning, unless the cluster is named', async () => {
+  const checkout = new Checkout({});
+  const miscased = join(checkout.folder, 'Conclave.Config.JSON');
+  const warnings = async (...words: [string, ...string[]]): Promise<number> =>
+    (await checkout.run(...words)).stderr.split(`Warning: ${miscased} is not used`).length - 1;
+  expect(await warnings('status')).toBe(0);
+  renameSync(checkout.file, miscased);
+  // A file system that ignores case still finds the file.
+  const expected = existsSync(checkout.file) ? 0 : 1;
+  expect([await warnings('status', '--json'), await warnings('trust')]).toEqual([expected, expected]);
+  expect(await warnings('status', '-c', 'other')).toBe(0);
 });

@@ -129,6 +129,7 @@ describe('a setting', () => {
     expect(await ask('.output screen')).toBe('output screen\n');
     expect(await ask('get a')).toBe('1\n');
     expect(readFileSync(file, 'utf8')).toBe('1\n1\n');
+    expect(await ask(`.output ${file}`)).toBe(`Replaced ${file} (4 bytes).\noutput ${file}\n`);
   });
 
   test('.timer shows how long commands take, but not settings', async () => {

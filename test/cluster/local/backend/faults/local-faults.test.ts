@@ -4,12 +4,11 @@ import { expect, it } from 'vitest';
 import { LocalFaults } from '../../../../../src/cluster/local/backend/faults/local-faults.js';
 import { realHome } from '../../../../../src/cluster/local/real-machine/real-machine.js';
 import { faultNames } from '../../../../../src/cluster/local/registry/fault-files.js';
-import type { Home } from '../../../../../src/cluster/local/registry/home.js';
+import { Home } from '../../../../../src/cluster/local/registry/home.js';
 import type { FaultPlan } from '../../../../../src/contracts/faults/fault-kind.js';
 import { planFault } from '../../../../../src/contracts/faults/plan-fault.js';
 import { temporaryFolder } from '../../../../temporary-folder.js';
 import { clusterRecord } from '../../cluster-record.js';
-import { deskAfter } from '../../memory/desk.js';
 
 const members = ['n1', 'n2', 'n3'];
 const record = clusterRecord(
@@ -99,11 +98,13 @@ it.each(['', 'damaged'])(
   },
 );
 
-it('an eviction begins and a fault is healed on a full disk', async () => {
-  const desk = await deskAfter('up', 'down');
-  const faults = new LocalFaults(desk.home, desk.record());
-  await faults.begin(await plan('isolate n1'));
-  desk.system.disk.isFull = true;
+it('an eviction begins and a fault is healed if the disk has room only for the lock', async () => {
+  const home = realHome(temporaryFolder());
+  await faultsIn(home).begin(await plan('isolate n1'));
+  const save = (): never => {
+    throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
+  };
+  const faults = faultsIn(new Home(home.folder, { ...home.machine, save }));
   expect((await faults.begin(await plan('evict'))).id).toBe('f2');
   expect(await faults.heal({ ids: ['f1'], nodes: null })).toHaveLength(1);
 });
