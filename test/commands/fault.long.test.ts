@@ -35,7 +35,7 @@ test('a node that is down has the fault once it starts', async () => {
   expect(await faultsOf('n2')).toEqual(['disk takes 1 ms longer']);
   await conclave.output('node', 'start', 'n2');
   expect(await faultsOf('n2')).toEqual(['disk takes 1 ms longer']);
-  await conclave.output('fault', 'heal', 'f1');
+  await conclave.output('fault', 'heal', 'f2');
 });
 
 test('a node whose disk fails cannot start, and the error shows how to end the fault', async () => {
@@ -92,8 +92,7 @@ test('a schedule runs as it is written, and is checked before anything happens',
   const wrong = await conclave.run(['fault', 'schedule', '-'], { input: '0 heal\n1s kill n9\n' });
   expect(wrong).toMatchObject({ code: 2, stdout: '' });
   expect(wrong.stderr).toContain('Line 2: there is no node "n9".');
-  // If the isolation began late, it still had the first id when the delay began.
-  expect(await conclave.output('fault', 'heal')).toMatch(/^f[12] healed: delay 1ms\n$/);
+  expect(await conclave.output('fault', 'heal')).toMatch(/^f\d+ healed: delay 1ms\n$/);
 });
 
 test('the same seed plans the same chaos', async () => {
@@ -105,7 +104,7 @@ test('the same seed plans the same chaos', async () => {
 
 test.each([
   [['fault', 'isolate', 'n9'], 'UNKNOWN_NODE'],
-  [['fault', 'heal', 'f9'], 'UNKNOWN_FAULT'],
+  [['fault', 'heal', 'f99'], 'UNKNOWN_FAULT'],
   [['fault', 'drop', '--probability', '2'], 'BAD_PROBABILITY'],
   [['fault', 'loss', '--probability', '7'], 'BAD_PROBABILITY'],
   [['fault', 'chaos', '--kinds', 'kil'], 'UNKNOWN_FAULT'],

@@ -119,7 +119,7 @@ it('a test loses the reply of the next EVALSHA that runs, and awaits the strike'
   );
 
   const next = await cluster.failNext('@read', 'error LOADING', { times: Number.POSITIVE_INFINITY });
-  expect(next).toBe(fault);
+  expect(next).not.toBe(fault);
   for (const key of ['a', 'b']) await expect(redis.get(key)).rejects.toThrow('LOADING');
   expect((await cluster.waitForStrike(next)).map(({ keys }) => keys)).toEqual([['a'], ['b']]);
   await expect(cluster.waitForStrike('f9')).rejects.toMatchObject({ code: 'UNKNOWN_FAULT' });

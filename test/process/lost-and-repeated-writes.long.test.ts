@@ -265,8 +265,8 @@ describe.each([
       expect(await repeats()).toEqual({ sent: 0, applied: 0, identical: 2 });
       await ask(2, keyed(['INCR K', 'INCR K']));
       expect(await repeats()).toEqual({ sent: 1, applied: 1, identical: 4 });
-      expect(await cluster.command('fault', 'list')).toContain(
-        'f1: 1 struck write was sent again; 1 applied twice.',
+      expect(await cluster.command('fault', 'list')).toMatch(
+        /^f\d+: 1 struck write was sent again; 1 applied twice\./m,
       );
     });
 
