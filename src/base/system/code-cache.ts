@@ -21,6 +21,8 @@ import { replaceFile } from './replace-file.js';
 
 /** V8 compiles a function at its first call, so the cache is saved once the program has done some work. */
 const SAVE_AFTER_MS = 150;
+/** A file ends with the purposes that it has served, one bit for each, and with a checksum. */
+const PURPOSES_BYTES = 32;
 const CHECKSUM_BYTES = 4;
 /** The files of other versions go after this time. Those that are still in use are then made again. */
 const KEPT_MS = 7 * 24 * 3600 * 1000;
@@ -34,9 +36,13 @@ export class CachedBundle {
   private readonly requirePackage: (name: string) => unknown;
   private readonly unsaved: (() => void)[] = [];
 
-  /** `instead` may return what `require` is to return for a file. */
+  /**
+   * Each `purpose`, such as the name of a command, calls other functions, so its first run adds them to the cache. `instead` may return what
+   * `require` is to return for a file.
+   */
   constructor(
     private readonly folder: string,
+    private readonly purpose = '',
     private readonly instead: (file: string) => unknown = () => undefined,
   ) {
     this.cacheFolder = chooseCacheFolder(dirname(folder));
@@ -71,11 +77,15 @@ export class CachedBundle {
     // The bytecode holds the path for stack traces.
     const cacheFile = join(this.cacheFolder, `${basename(file)}.${crc32(file, VARIANT)}`);
     const sourceChecksum = crc32(source, crc32(file));
-    const cachedData = readCache(cacheFile, sourceChecksum);
-    const script = new Script(code, { filename: file, cachedData });
-    const isMissing = cachedData === undefined || script.cachedDataRejected;
-    if (isMissing && this.unsaved.push(() => writeCache(cacheFile, sourceChecksum, script)) === 1)
-      setTimeout(() => this.save(), SAVE_AFTER_MS).unref();
+    const content = readCache(cacheFile, sourceChecksum);
+    const script = new Script(code, { filename: file, cachedData: content?.subarray(0, -PURPOSES_BYTES) });
+    const purposes = Buffer.alloc(
+      PURPOSES_BYTES,
+      script.cachedDataRejected ? 0 : content?.subarray(-PURPOSES_BYTES),
+    );
+    const isNew = addPurpose(purposes, this.purpose);
+    const write = (): void => writeCache(cacheFile, sourceChecksum, [script.createCachedData(), purposes]);
+    if (isNew && this.unsaved.push(write) === 1) setTimeout(() => this.save(), SAVE_AFTER_MS).unref();
     return script;
   }
 
@@ -114,6 +124,14 @@ function chooseCacheFolder(installation: string): string | null {
   return null;
 }
 
+/** False if it was there already. Purposes that share a bit only miss some speed. */
+function addPurpose(purposes: Buffer, purpose: string): boolean {
+  const bit = crc32(purpose) % (8 * PURPOSES_BYTES);
+  const before = purposes.readUInt8(bit >> 3);
+  purposes.writeUInt8(before | (1 << (bit & 7)), bit >> 3);
+  return purposes.readUInt8(bit >> 3) !== before;
+}
+
 function removeOldFiles(folder: string): void {
   for (const name of readdirSync(folder)) {
     const changedMs = statSync(join(folder, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
@@ -125,16 +143,16 @@ function removeOldFiles(folder: string): void {
 function readCache(file: string, sourceChecksum: number): Buffer | undefined {
   try {
     const content = readFileSync(file);
-    const bytecode = content.subarray(0, -CHECKSUM_BYTES);
-    return content.readUInt32LE(bytecode.length) === crc32(bytecode, sourceChecksum) ? bytecode : undefined;
+    const checked = content.subarray(0, -CHECKSUM_BYTES);
+    return content.readUInt32LE(checked.length) === crc32(checked, sourceChecksum) ? checked : undefined;
   } catch {
     return undefined;
   }
 }
 
-function writeCache(file: string, sourceChecksum: number, script: Script): void {
-  const bytecode = script.createCachedData();
-  const content = Buffer.concat([bytecode], bytecode.length + CHECKSUM_BYTES);
-  content.writeUInt32LE(crc32(bytecode, sourceChecksum), bytecode.length);
+function writeCache(file: string, sourceChecksum: number, parts: readonly Buffer[]): void {
+  const content = Buffer.concat([...parts, Buffer.alloc(CHECKSUM_BYTES)]);
+  const end = content.length - CHECKSUM_BYTES;
+  content.writeUInt32LE(crc32(content.subarray(0, end), sourceChecksum), end);
   replaceFile(file, content, { mode: 0o644, flag: 'wx' });
 }

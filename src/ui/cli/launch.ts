@@ -17,7 +17,7 @@ export function launch(): Promise<void> {
   const folder = builtFile('cli');
   const needsInk: readonly string[] = JSON.parse(readFileSync(join(folder, 'needs-ink.json'), 'utf8'));
   let isInkLoaded = false;
-  const bundle: CachedBundle = new CachedBundle(folder, (file) => {
+  const bundle: CachedBundle = new CachedBundle(folder, process.argv[2], (file) => {
     if (isInkLoaded || !needsInk.some((name) => file.endsWith(name))) return undefined;
     // Node.js has a cache for ES modules since 22.8.
     (module as { enableCompileCache?(): void }).enableCompileCache?.();

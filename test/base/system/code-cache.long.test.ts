@@ -16,8 +16,8 @@ import { expect, test } from 'vitest';
 import { builtFile } from '../../../src/base/system/built-file.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 
-const LAUNCHER = `const [, loader, folder] = process.argv;
-process.stdout.write(new (require(loader).CachedBundle)(folder).require(folder + '/program.cjs'));`;
+const LAUNCHER = `const [, loader, folder, purpose] = process.argv;
+process.stdout.write(new (require(loader).CachedBundle)(folder, purpose).require(folder + '/program.cjs'));`;
 const IS_ROOT = process.getuid?.() === 0;
 
 function newProgram() {
@@ -32,7 +32,8 @@ function newProgram() {
     installation,
     cache: join(installation, 'code-cache'),
     spare: join(temporary, `conclave-code-cache-${process.getuid?.()}`),
-    run: () => execFileSync(process.execPath, words, { encoding: 'utf8', env: { TMPDIR: temporary } }),
+    run: (purpose = 'get') =>
+      execFileSync(process.execPath, [...words, purpose], { encoding: 'utf8', env: { TMPDIR: temporary } }),
   };
 }
 
@@ -50,6 +51,16 @@ test('bytecode is kept until it is damaged or its source changes', () => {
   expect(run()).toBe('other');
   writeFileSync(saved, '');
   expect(run()).toBe('other');
+});
+
+test('bytecode is saved once for each purpose', () => {
+  const { cache, run } = newProgram();
+  const [first, second, ...later] = ['get', 'put', 'get', 'put'].map((purpose) => {
+    run(purpose);
+    return statSync(join(cache, readdirSync(cache)[0]!), { bigint: true }).mtimeNs;
+  });
+  expect(second).not.toBe(first);
+  expect(later).toEqual([second, second]);
 });
 
 test('bytecode goes among the temporary files if the installation cannot take it', () => {
