@@ -4,7 +4,6 @@
  * even while that is paused.
  */
 
-import { randomBytes } from 'node:crypto';
 import { chmodSync, closeSync, openSync, renameSync, statSync, symlinkSync, unlinkSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { createRequire } from 'node:module';
@@ -12,6 +11,7 @@ import { createConnection, createServer } from 'node:net';
 import { join } from 'node:path';
 import type * as Threads from 'node:worker_threads';
 import { attempt, systemErrorCode } from '../errors/user-error.js';
+import { randomBytes } from '../system/late-crypto.js';
 import { fitsSocketAddress, temporaryFolderForSocket } from '../system/socket-path.js';
 import { isInUse } from './process-identity.js';
 

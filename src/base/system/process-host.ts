@@ -1,10 +1,10 @@
 /** This process as the host of conclave's own client or of an endpoint. */
 
-import { randomBytes } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { connect } from 'node:net';
 import { hostname } from 'node:os';
 import type { ClientHost } from '../host/client-host.js';
+import { randomBytes } from './late-crypto.js';
 import { AWAITING_REPLY, processScheduler } from './process-timeouts.js';
 
 export const processHost: ClientHost = {

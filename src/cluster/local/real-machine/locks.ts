@@ -2,7 +2,7 @@
  * The processes that hold a lock or work on an operation. A pid means nothing in another container, so on Linux each of them also
  * listens on a socket file beside the file that names it. Only a process in another namespace of pids asks that socket.
  */
-import { randomBytes } from 'node:crypto';
+
 import { linkSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { systemErrorCode } from '../../../base/errors/user-error.js';
@@ -14,6 +14,7 @@ import {
   removeSocketFile,
   type SocketFile,
 } from '../../../base/process/socket-file.js';
+import { randomBytes } from '../../../base/system/late-crypto.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import type { Holder } from '../machine.js';
 import { files } from './files.js';

@@ -4,11 +4,11 @@
  * left over, and no failure here stops a command.
  */
 
-import { createHash } from 'node:crypto';
 import { lstatSync, mkdirSync, readdirSync, readlinkSync, symlinkSync, unlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { attempt } from '../../../base/errors/user-error.js';
 import { namespaceOf } from '../../../base/process/namespaces.js';
+import { createHash } from '../../../base/system/late-crypto.js';
 import type { PortClaims } from '../machine.js';
 import { files } from './files.js';
 

@@ -1,6 +1,5 @@
 /** This computer as a `Machine`, and its home folders. Only the entry points of the manager know it. */
 
-import { randomUUID } from 'node:crypto';
 import { realpathSync } from 'node:fs';
 import { homedir, tmpdir, userInfo } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
@@ -15,6 +14,7 @@ import {
 } from '../../../base/process/process-identity.js';
 import { removeDeadSocketsBelow } from '../../../base/process/socket-file.js';
 import { isTableRefused } from '../../../base/process/table/system-table.js';
+import { randomUUID } from '../../../base/system/late-crypto.js';
 import { systemClock, waitingOn } from '../../../base/system/poll.js';
 import { processHost } from '../../../base/system/process-host.js';
 import { isLocked } from '../../../server/wal/files/folder-lock.js';

@@ -2,10 +2,11 @@
  * Tells a clone from another one at the same path, by a random token in its git folder. No commit can write there, and unlike an inode or
  * a time of creation, the token survives the layers of a container's image.
  */
-import { randomUUID } from 'node:crypto';
+
 import { type BigIntStats, lstatSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt } from '../../../base/errors/user-error.js';
+import { randomUUID } from '../../../base/system/late-crypto.js';
 import { gitFolderOf, type PlaceInClone } from './checkouts.js';
 
 const TOKEN_FILE = 'conclave-id';

@@ -1,9 +1,10 @@
 /** Finds the project that a folder is in. The file is not parsed here, so a mistake in it never keeps anyone from stopping a cluster. */
-import { createHash } from 'node:crypto';
+
 import { existsSync, lstatSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { attempt } from '../../../base/errors/user-error.js';
 import { readUserFile } from '../../../base/input/user-file.js';
+import { createHash } from '../../../base/system/late-crypto.js';
 import {
   fileClaim,
   PROJECT_BYTES_MAX,

@@ -2,9 +2,10 @@
  * Remembers what the user has allowed the file of a project to decide. It is stored in the home folder, where no clone can write, as a
  * digest of each claim. So a claim that changes is no longer trusted, and neither is another clone at the same path.
  */
-import { createHash } from 'node:crypto';
+
 import { join } from 'node:path';
 import { attempt, hasCode } from '../../../base/errors/user-error.js';
+import { createHash } from '../../../base/system/late-crypto.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import type { Home } from '../registry/home.js';
 import { withBriefLock } from '../registry/operation-lock.js';

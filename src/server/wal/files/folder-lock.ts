@@ -3,11 +3,12 @@
  * reason. That of `socket-lock.ts` reaches other containers. The local one, in this file, is the only one that earlier releases know,
  * and it tells the pid of its holder. On Linux it is in the abstract namespace, and so belongs to one network; elsewhere it is a file.
  */
-import { createHash } from 'node:crypto';
+
 import { realpath, rename, stat, unlink } from 'node:fs/promises';
 import { createConnection, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { hasSocketLock, takeSocketLock } from '../../../base/process/socket-lock.js';
+import { createHash } from '../../../base/system/late-crypto.js';
 import { temporaryFolderForSocket } from '../../../base/system/socket-path.js';
 import { FolderLockedError } from '../errors.js';
 
