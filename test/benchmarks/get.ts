@@ -27,7 +27,7 @@ await BenchmarkCluster.run(async (cluster) => {
       `${line}, and ${before ?? 'node -e 0'}`,
       [own, other],
       'ms',
-      before === undefined ? 'at most 4.5' : 'at most 1',
+      before === undefined ? 'at most 3' : 'at most 1',
     );
   }
 });
