@@ -116,7 +116,7 @@ test('the interval of heartbeats is shown whole', () => {
   const story = new Story();
   for (let beat = 0; beat < 3; beat += 1) story.send('n0', 'n1', append(1, [0, 0]));
   const events = story.events.map((event) => ({ ...event, atMs: 100 * event.atMs }));
-  expect(screenOf({ events })).toMatch(/^n0 .* leader .* 100 ms$/m);
+  expect(screenOf({ events })).toMatch(/^n0 .* leader .* heartbeat 100ms$/m);
 });
 
 test('a reply of an earlier term does not take a node back', () => {
