@@ -69,8 +69,8 @@ export interface MemberChange extends Intent {
   readonly selector?: string;
   /** The new node replaces a learner, so it gets no vote. */
   readonly asLearners?: boolean;
-  /** The new node is the proxy. */
-  readonly addsProxy?: true;
+  /** It adds or removes the proxy, so `up` finishes it. */
+  readonly isOfProxy?: true;
 }
 
 export type Operation = Restore | Move | Load | DataChange | Rewind | Recovery | Upgrade | MemberChange;

@@ -36,7 +36,7 @@ export async function joinNodes(
   if (change.joining.length > 0 && isUndone) await discard(asked, change.joining);
   const names = isContinued
     ? change.joining
-    : chooseNames(asked.record, known, count, name, change.addsProxy ? 'p' : 'n');
+    : chooseNames(asked.record, known, count, name, change.isOfProxy ? 'p' : 'n');
   const fresh = isContinued ? null : await startNewNodes(asked, { ...change, joining: names });
   const record = fresh?.record ?? asked.record;
   const requests: RequestContext = { ...asked, record };

@@ -19,13 +19,15 @@ import { awaitCaughtUp } from './catching-up.js';
 import { applyChange } from './change-nodes.js';
 import { joinNodes } from './join-nodes.js';
 import { askForMembers, type MemberOptions, requestContext } from './request-change.js';
-import { registerVoters } from './save-members.js';
+import { earlierChange, registerVoters } from './save-members.js';
 
 /** Makes the proxy match the setting, and run. `NO_QUORUM` if it has to join or leave without a majority. The caller holds the operation lock. */
 export async function arrangeProxy(home: Home, cluster: string, patience: Patience): Promise<void> {
   const options = { ...patience, onProgress: () => undefined };
   const record = requireClusterRecord(home, cluster);
-  const { keepsConnections, proxy } = record;
+  // The record forgets a proxy shortly before its removal ends.
+  const { keepsConnections, proxy = earlierChange(record, (one) => one.isOfProxy === true)?.nodes[0] } =
+    record;
   if (proxy !== undefined) {
     if (isProxyArranged(record) && (await revive(home, record, proxy, patience))) return;
     // It has only copies of the data, so a new one is the quickest cure for a lost folder, a taken port or an interrupted change.
@@ -50,7 +52,7 @@ async function revive(home: Home, record: ClusterRecord, proxy: string, wait: Pa
 async function addProxy(home: Home, record: ClusterRecord, options: MemberOptions): Promise<void> {
   const asked = requestContext(home, record, options);
   const command = `conclave up${clusterOption(record)}`;
-  const change: MemberChange = { kind: 'node add', command, joining: [], nodes: [], addsProxy: true };
+  const change: MemberChange = { kind: 'node add', command, joining: [], nodes: [], isOfProxy: true };
   await joinNodes(
     asked,
     await askForMembers(asked),
@@ -70,6 +72,6 @@ async function removeProxy(
 ): Promise<void> {
   const asked = requestContext(home, record, options);
   const command = `conclave up${clusterOption(record)}`;
-  const change: MemberChange = { kind: 'node remove', command, joining: [], nodes: [proxy] };
+  const change: MemberChange = { kind: 'node remove', command, joining: [], nodes: [proxy], isOfProxy: true };
   await applyChange(asked, await askForMembers(asked), 'remove', change, options);
 }

@@ -37,7 +37,7 @@ export function registerMembers(
     founders: foundersOf(record),
     members: [...record.members, ...added],
     learners: [...(record.learners ?? []), ...joining],
-    proxy: change.addsProxy ? joining[0] : record.proxy,
+    proxy: change.isOfProxy ? joining[0] : record.proxy,
   });
   passOnFaults(home, record.name, idsOf(record), joining);
   return saved;

@@ -153,11 +153,12 @@ export function isBeingChanged({ operations = [] }: ClusterRecord, id: string): 
 }
 
 /** Whether the cluster has a proxy exactly if its setting asks for one. */
-export function isProxyArranged(record: ClusterRecord): boolean {
-  const { keepsConnections, proxy } = record;
-  return proxy === undefined
-    ? !keepsConnections
-    : keepsConnections === true && !isBeingChanged(record, proxy);
+export function isProxyArranged({
+  keepsConnections = false,
+  operations = [],
+  proxy,
+}: ClusterRecord): boolean {
+  return keepsConnections === (proxy !== undefined) && !operations.some((one) => 'isOfProxy' in one);
 }
 
 /** Without nodes that are being added: those may not be members, and no one should use them. */

@@ -21,7 +21,9 @@ describe.each(IS_CAMPAIGN ? (['raft', 'paxos', 'shards'] as const) : (['raft'] a
   'on %s',
   (setup) => {
     const names = operationsOn(setup);
-    test.each(names.flatMap((one) => names.map((other) => [one, other] as const)))(
+    const pairs = names.flatMap((one) => names.map((other) => [one, other] as const));
+    // The first command must succeed, but the nodes that an upgrade finds cannot have a proxy.
+    test.each(pairs.filter(([one, other]) => other !== 'upgrade' || !one.endsWith('keep-connections')))(
       '%s can run beside %s',
       (one, other) => runTogether(setup, one, other),
     );
