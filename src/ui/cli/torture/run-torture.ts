@@ -4,6 +4,7 @@ import { usageError } from '../../../base/errors/user-error.js';
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
 import type { Backend } from '../../../cluster/api/backend.js';
+import { countedNodesOf } from '../../../cluster/api/backend.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
 import { parseCondition } from '../../../cluster/api/condition.js';
 import { drawSchedule } from '../../../cluster/schedule/draw-schedule.js';
@@ -118,12 +119,12 @@ async function recordOn(
   return { folder, recorded };
 }
 
-async function scheduleOf(
-  { durationMs, faults, schedule, seed }: TorturePlan,
+export async function scheduleOf(
+  { durationMs, faults, schedule, seed }: Pick<TorturePlan, 'durationMs' | 'faults' | 'schedule' | 'seed'>,
   backend: Backend,
 ): Promise<readonly ScheduledStep[]> {
   if (schedule !== null) return parseSchedule(schedule, backend, requireOfCluster);
-  const nodes = backend.nodes.map(({ id }) => id);
+  const nodes = countedNodesOf(backend).map(({ id }) => id);
   const { engine, sharding } = backend;
   return drawSchedule({
     seed,

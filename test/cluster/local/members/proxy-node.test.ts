@@ -1,6 +1,7 @@
 /** The node that keeps the connections of the endpoint comes and goes with its setting, and only its name strikes it. */
 
 import { expect, test } from 'vitest';
+import { scheduleOf } from '../../../../src/ui/cli/torture/run-torture.js';
 import { dies } from '../memory/behaviours.js';
 import { deskAfter } from '../memory/desk.js';
 import { INSTALLED_RELEASE } from '../memory/node.js';
@@ -95,4 +96,11 @@ test('nodes of an earlier release have to be upgraded first', async () => {
 test('the advice to stop an ephemeral cluster names the proxy', async () => {
   const desk = await deskAfter(`${KEEPING} --nodes 1 --ephemeral`);
   expect((await desk.fails('up --lease-reads', 'CLUSTER_DIFFERS', 2)).hint).toContain('node stop n1,p1');
+});
+
+test('torture draws no fault for the proxy of an existing cluster', async () => {
+  const desk = await deskAfter(`${KEEPING} --nodes 1`);
+  const plan = { durationMs: 600_000, faults: ['kill'], schedule: null, seed: 1 };
+  const steps = await scheduleOf(plan, desk.clusters.open('default'));
+  expect(new Set(steps.map(({ words }) => words[1]))).toEqual(new Set(['leader', 'n1']));
 });
