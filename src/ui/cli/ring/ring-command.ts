@@ -3,8 +3,7 @@
 import { custom, option } from '@oclif/core/flags';
 import type { Input, ParserOutput } from '@oclif/core/interfaces';
 import { UserError } from '../../../base/errors/user-error.js';
-import type { Backend } from '../../../cluster/api/backend.js';
-import { countedNodesOf } from '../../../cluster/api/backend.js';
+import { type Backend, countedNodesOf } from '../../../cluster/api/backend.js';
 import type { ClusterStatus } from '../../../cluster/api/status.js';
 import { HASH_NAMES, type HashName, Ring, type RingOptions } from '../../../protocols/ring/index.js';
 import { BaseCommand, type GlobalFlags, type Parsed } from '../base-command.js';

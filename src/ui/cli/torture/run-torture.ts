@@ -3,8 +3,7 @@
 import { usageError } from '../../../base/errors/user-error.js';
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
-import type { Backend } from '../../../cluster/api/backend.js';
-import { countedNodesOf } from '../../../cluster/api/backend.js';
+import { type Backend, countedNodesOf } from '../../../cluster/api/backend.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
 import { parseCondition } from '../../../cluster/api/condition.js';
 import { drawSchedule } from '../../../cluster/schedule/draw-schedule.js';
