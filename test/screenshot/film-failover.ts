@@ -1,4 +1,4 @@
-/** Films the overview of a cluster and its prompt: a put, the kill of the leader, a get, and a lookup on the ring. */
+/** Films the dashboard while its leader is killed. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PseudoTerminal } from '../ui/terminal/pseudo-terminal.js';
 import type { Frame } from './animation.js';
@@ -8,21 +8,34 @@ import { Recorder } from './recorder.js';
 const PAUSE_MS = 1500;
 const LETTER_MS = 70;
 
+/** Films the overview and its prompt: a put, the kill of the leader, a get, and a lookup on the ring. */
 export async function filmFailover(terminal: PseudoTerminal): Promise<readonly Frame[]> {
   await terminal.waitFor(/★ n\d leads.*commit 1/);
   await sleep(2 * PAUSE_MS);
   const recorder = new Recorder(terminal);
-  await sleep(PAUSE_MS / 2);
+  await sleep(PAUSE_MS);
   await run(terminal, 'put user:1001 kim', /^OK/m);
   await run(terminal, 'kill leader', /crashed/);
   await terminal.waitFor(/★ n\d leads +term/);
   await sleep(PAUSE_MS);
   await run(terminal, 'get user:1001', /^kim/m);
   await run(terminal, 'ring lookup user:1001', /PREFERENCE LIST/);
+  await sleep(2 * PAUSE_MS);
+  return recorder.stop();
+}
+
+/** Films the messages of a slow cluster: heartbeats, and then the election. */
+export async function filmMessages(terminal: PseudoTerminal): Promise<readonly Frame[]> {
+  const leader = /★ (n\d) leads/.exec(await terminal.waitFor(/★ n\d leads.*commit 1/))?.[1];
+  terminal.send('6');
   await sleep(PAUSE_MS);
-  const frames = recorder.stop();
-  // Where the picture does not move, it shows its first frame. That should be the one with the answers.
-  return [...frames.slice(-1).map((last) => ({ ...last, durationMs: PAUSE_MS })), ...frames];
+  const recorder = new Recorder(terminal);
+  await sleep(PAUSE_MS);
+  await run(terminal, 'kill leader', /killed|crashed/);
+  terminal.press('escape');
+  await terminal.waitFor(new RegExp(`★ (?!${leader})n\\d leads.*commit 2`));
+  await sleep(PAUSE_MS);
+  return recorder.stop();
 }
 
 /** Types letter by letter, since text that arrives at once counts as a paste. */

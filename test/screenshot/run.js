@@ -1,4 +1,4 @@
-/** `npm run screenshot`: saves pictures of the dashboard on real clusters to docs/. */
+/** `npm run screenshot`: saves the pictures of the manual to docs/. */
 import { fileURLToPath } from 'node:url';
 import { runTypeScript } from '../run-typescript.js';
 
