@@ -9,7 +9,7 @@ import { fillKeys } from './load/fill-keys.js';
 
 const KEYS = 100_000;
 const VALUE_BYTES = 256;
-const ROUNDS = 3;
+const ROUNDS = 5;
 const ANSWER_MS_MAX = 30_000;
 
 interface Case {
