@@ -10,7 +10,7 @@ import { ignoredGlobals, NO_CLUSTER } from '../src/ui/cli/flags/ignored-flags.js
 import { durationFlag, fileArgument, reading } from '../src/ui/cli/flags/value-flags.js';
 
 export default class Check extends BaseCommand {
-  static override summary = 'Check whether a recorded history is linearizable.';
+  static override summary = 'Check whether an operation history is linearizable.';
   static override description =
     `Reads requests and answers, one JSON object per line (the manual describes the format), and searches for an order of the operations that explains every answer and respects real time. Needs no cluster.
 

@@ -33,7 +33,7 @@ export default class Down extends BaseCommand {
     wipe: boolean({ description: 'Delete the cluster and all its data.' }),
     'keep-files': boolean({
       dependsOn: ['wipe'],
-      description: 'With --wipe, set the files aside instead of deleting them.',
+      description: 'With --wipe, move the files to the folder _set-aside instead of deleting them.',
     }),
     'if-exists': boolean({ description: 'Succeed even if there is no such cluster.' }),
     all: boolean({
@@ -113,7 +113,7 @@ export default class Down extends BaseCommand {
     if (names.length === 0 || flags.yes) return;
     const [noun, whose] = names.length === 1 ? ['cluster', 'its'] : ['clusters', 'their'];
     const what = `${flags.wipe ? '' : 'the ephemeral '}${noun} "${names.join('", "')}"`;
-    const data = flags['keep-files'] ? `set ${whose} data aside` : `all ${whose} data`;
+    const data = flags['keep-files'] ? `move ${whose} data to the folder _set-aside` : `all ${whose} data`;
     await this.confirm(`Delete ${what} and ${data}?`);
   }
 

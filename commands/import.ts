@@ -12,7 +12,7 @@ export default class Import extends DataCommand {
   static override description =
     `The file has one command on each line, as you type them in redis-cli; a line that begins with # is a comment. It may also be RESP, as for "redis-cli --pipe" or in an append-only file, or a backup of conclave, whose keys replace those of the same name. Each may be compressed with gzip.
 
-The whole file is checked first, so a syntax error or a command that the engine lacks changes nothing; the error lists the first 20 such lines. Only commands on data are allowed, with scripts, SELECT and transactions. Commands without an effect, such as PING and SAVE, are passed over.
+The whole file is checked first, so a syntax error or a command that the engine lacks changes nothing; the error lists the first 20 such lines. Only commands on data are allowed, with scripts, SELECT and transactions. Commands without an effect, such as PING and SAVE, are ignored.
 
 If the cluster refuses a command, the import stops and exits with code 1, also with --skip-invalid. The error names the line and says what was loaded, which may include later lines that were already on their way.`;
   static override examples = [

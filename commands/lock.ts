@@ -6,7 +6,7 @@ import { HoldingCommand, holdingFlags } from '../src/ui/cli/locks/holding-comman
 export default class Lock extends HoldingCommand {
   static override summary = 'Run a command while holding a lock.';
   static override description =
-    `Waits its turn, first come first served, runs everything after "--", and releases the lock when the command ends. The command finds a number in CONCLAVE_FENCING_TOKEN that is higher than that of every earlier holder.
+    `Waits for the lock, first come first served, runs everything after "--", and releases the lock when the command ends. The command finds a number in CONCLAVE_FENCING_TOKEN that is higher than that of every earlier holder.
 
 The lease is renewed while the command runs. If that fails, the command and its children get SIGTERM, and then SIGKILL, before the lease can run out. They are also killed if conclave is killed, or is suspended for too long.
 

@@ -7,7 +7,7 @@ import { atFlag, consistencyFlag, KeyCommand } from '../src/ui/cli/keys/key-flag
 export default class Repl extends KeyCommand {
   static override summary = 'Open an interactive prompt.';
   static override description =
-    `Accepts the Redis commands that conclave supports, and conclave's own commands under the same names. A few of those, such as "dash", "dev" and "run", work only in a shell. The prompt shows the cluster, leader and term. Tab completes, Ctrl-R searches the history, and "help" lists everything else.
+    `Accepts the Redis commands that conclave supports, and conclave's own commands under the same names. A few of those, such as "dash", "dev" and "run", work only in a shell. The prompt shows the cluster, leader and term. Tab completes, Ctrl-R searches earlier lines, and "help" lists everything else.
 
 With -e or -f, or in a pipe, runs the lines without a prompt or colours and stops at the first error with exit code 1. With --json, each answer or error is one line of JSON.`;
 

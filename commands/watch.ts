@@ -23,7 +23,7 @@ With shards, a prefix or pattern that does not fix a hash tag covers all of them
 
 With a command after "--", runs it for one change after the other instead. It gets the value on standard input, and CONCLAVE_WATCH_REVISION, CONCLAVE_WATCH_TYPE and CONCLAVE_WATCH_KEY in its environment.
 
-Exits with code 0 after --limit changes, or after --time if there is no --limit. Exits with 1 if --time ends before --limit is reached or while no node answers (TIMEOUT), the next changes are no longer in the history (COMPACTED) or the engine is paxos, with 130 on Ctrl-C, and with the code of the command if that fails. A command that is running when --time ends may finish.`;
+Exits with code 0 after --limit changes, or after --time if there is no --limit. Exits with 1 if --time ends before --limit is reached or while no node answers (TIMEOUT), the cluster no longer has the next changes (COMPACTED) or the engine is paxos, with 130 on Ctrl-C, and with the code of the command if that fails. A command that is running when --time ends may finish.`;
   static override usage =
     'watch (KEY | --prefix TEXT | --match GLOB) [--from REVISION | --initial] [--limit COUNT] [--time TIME] [--db DATABASE] [--at NODE] [-- COMMAND...]';
   static override examples = [

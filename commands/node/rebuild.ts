@@ -7,7 +7,7 @@ import { yesFlag } from '../../src/ui/cli/flags/ignored-flags.js';
 export default class NodeRebuild extends BaseCommand {
   static override summary = 'Rebuild a node whose data is lost or damaged.';
   static override description =
-    `Sets aside the remaining data of the node, starts it empty, and returns once it has received all acknowledged data from the others. Until then, it cannot vote and does not count towards a majority.
+    `Moves the remaining data of the node to the folder _set-aside, starts the node empty, and returns once it has received all acknowledged data from the others. Until then, it cannot vote and does not count towards a majority.
 
 Requires a leader and a majority of all nodes without this one. With shards, each of its shards needs a majority without it, too.`;
   static override examples = [
@@ -43,7 +43,7 @@ Requires a leader and a majority of all nodes without this one. With shards, eac
     );
     progress.clear();
     this.print(`${node.id} is rebuilt and can vote again${node.pid === null ? '' : ` (pid ${node.pid})`}\n`);
-    if (node.setAside !== undefined) this.remark(`Its former data was set aside in ${node.setAside}\n`);
+    if (node.setAside !== undefined) this.remark(`Its former data was moved to ${node.setAside}\n`);
     return { cluster: backend.name, nodes: [node] };
   }
 }

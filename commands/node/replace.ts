@@ -8,7 +8,7 @@ import { ACCEPTS_YES } from '../../src/ui/cli/flags/ignored-flags.js';
 export default class NodeReplace extends MemberCommand {
   static override summary = 'Replace a node, for example after its disk was lost.';
   static override description =
-    `Starts a new node under a new name and copies the data to it. Once it has caught up, it takes the place of the old node, which is removed; its data is set aside. The old node may be down or running.
+    `Starts a new node under a new name and copies the data to it. Once it has caught up, it takes the place of the old node, which is removed. Its data is moved to the folder _set-aside. The old node may be down or running.
 
 Requires a majority without the old node. If the cluster has lost its majority for good: <%= config.bin %> recover.`;
   static override examples = [

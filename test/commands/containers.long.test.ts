@@ -25,7 +25,7 @@ function newConclave() {
 }
 
 describe.runIf(canContain)('with a home that containers share', () => {
-  test('a cluster in another container is out of sight, stays unharmed, and starts once that is killed', async () => {
+  test('a cluster in another container is not visible, stays unharmed, and starts once that is killed', async () => {
     const { conclave, refusal, succeed } = newConclave();
     const [first, second] = [await startContainer(), await startContainer()];
     await succeed(first.inside, 'up', '--endpoint');
@@ -57,10 +57,8 @@ describe.runIf(canContain)('with a home that containers share', () => {
       endpoint: { process: 'running', outOfSight: true },
       nodes: Array(3).fill({ process: 'running', pid: null, reachable: false, outOfSight: true }),
     });
-    for (const command of ['status', 'ls']) expect(await conclave.output(command)).toContain('out of sight');
-    expect((await conclave.failure('reset', '--yes', '--timeout', '200ms')).message).toContain(
-      'out of sight',
-    );
+    for (const command of ['status', 'ls']) expect(await conclave.output(command)).toContain('not visible');
+    expect((await conclave.failure('reset', '--yes', '--timeout', '200ms')).message).toContain('not visible');
     const { findings } = JSON.parse((await conclave.run(['doctor', '--fix', '--json'])).stdout);
     expect(findings).toMatchObject([{ kind: 'out of sight', fixed: false }]);
     expect(readFileSync(conclave.home.recordFile('default'), 'utf8')).toBe(record);

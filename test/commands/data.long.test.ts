@@ -118,7 +118,7 @@ for (const shape of [
       expect(await conclave.output('get', 'kept')).toBe('1');
       const { stderr, stdout } = await conclave.run(['reset', '--yes', '--data', file, '--skip-invalid']);
       expect(stderr).toMatch(/^Warning: Skipping 1 invalid line .*\nLine 2: /);
-      expect(stdout).toMatch(/Loaded 1 command .* passed over 1 without effect, and skipped 1 as invalid/);
+      expect(stdout).toMatch(/Loaded 1 command .* ignored 1 without effect, and skipped 1 as invalid/);
       expect(await conclave.output('scan')).toBe('first\n');
     });
 

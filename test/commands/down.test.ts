@@ -43,7 +43,7 @@ test('down --wipe deletes the cluster only after a confirmation, or with --yes',
 test('down --keep-files sets the data aside', async () => {
   const desk = await deskAfter('up --nodes 1');
   expect((await desk.type('down --keep-files')).code).toBe(2);
-  const [, place] = /set aside in (.+)/.exec(await desk.output('down --wipe --keep-files --yes')) ?? [];
+  const [, place] = /moved to (.+)/.exec(await desk.output('down --wipe --keep-files --yes')) ?? [];
   expect(desk.files.listFolder(`${place}/n1/data`)).toContain('log');
   expect([desk.pids(), desk.clusters.names()]).toEqual([[], []]);
 });

@@ -115,7 +115,7 @@ test('a test that needs the one before gets its fault, and the line of its findi
 });
 
 test(
-  'tests that cannot be trusted are set aside, and a finding can be repeated and accepted',
+  'tests that cannot be trusted are skipped, and a finding can be repeated and accepted',
   MANY_RUNS,
   async () => {
     const found = await explore(['--effects', 'lose-reply', '--junit', inHome('report.xml')], SHARING);

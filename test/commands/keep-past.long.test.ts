@@ -50,7 +50,7 @@ test('the past outlasts restarts, and goes with a second snapshot, a full disk o
   await writeAndSnapshot('SET', 'kept', 'newer');
   await conclave.output('fault', 'full-disk', 'n2');
   await expect.poll(() => kept()).toEqual([whole, '', whole]);
-  await expect.poll(() => conclave.output('logs', 'n2')).toContain('gave up the history');
+  await expect.poll(() => conclave.output('logs', 'n2')).toContain('deleted the key history');
   await conclave.output('fault', 'heal');
 
   await conclave.output('down');

@@ -198,7 +198,7 @@ test('node replace --name puts a new node in the place of the old one, whose dat
   const desk = await deskAfter('up --nodes 2');
   const { stderr, stdout } = await desk.type('node replace n2 --name spare');
   expect(stdout).toMatch(/^spare added.*\nn2 removed\n$/);
-  expect(desk.files.listFolder(/set aside in (.+)/.exec(stderr)?.[1] ?? '')).toContain('log');
+  expect(desk.files.listFolder(/moved to (.+)/.exec(stderr)?.[1] ?? '')).toContain('log');
   expect(desk.running()).toEqual(['n1', 'spare']);
   expect(await desk.column('role')).toEqual(['leader', 'follower']);
   await desk.output('node demote spare', 'node replace spare');
@@ -216,7 +216,7 @@ test('node rebuild sets the data aside and restores it from the others, after a 
   expect(desk.running()).toEqual(['n1', 'n2']);
   const { stderr, stdout } = await desk.type('node rebuild n3 --yes');
   expect(stdout).toContain('n3 is rebuilt and can vote again');
-  expect(desk.files.listFolder(/set aside in (.+)/.exec(stderr)?.[1] ?? '')).toContain('log');
+  expect(desk.files.listFolder(/moved to (.+)/.exec(stderr)?.[1] ?? '')).toContain('log');
   expect(await desk.column('recovering')).toEqual([undefined, undefined, undefined]);
   expect(await desk.ask('n3', 'GET', 'a')).toBe('kept');
 });

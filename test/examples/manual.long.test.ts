@@ -185,14 +185,6 @@ function isRun({ lines }: CodeBlock): boolean {
   return !lines.some((line) => LEFT_OUT.some((pattern) => pattern.test(line)));
 }
 
-/** The README repeats a block of the page on `explore`, which takes many runs. */
-function isRepeated(page: string, { lines }: CodeBlock): boolean {
-  return (
-    page === 'README.md' &&
-    shellBlocksOf('docs/testing/explore.md').some((other) => other.lines.join('\n') === lines.join('\n'))
-  );
-}
-
 async function runBlocks(blocks: readonly CodeBlock[], { before, meanwhile }: Situation): Promise<void> {
   if (blocks.length === 0) return;
   const run = openShell();
@@ -222,9 +214,7 @@ test('only the pages on installing, containers and launchers have all their exam
 });
 
 test.each(pagesThatRun)('the shell examples of %s run as printed', { timeout: 600_000 }, async (page) => {
-  const blocks = shellBlocksOf(page).filter(
-    (block) => isRun(block) && (IS_CAMPAIGN || !isRepeated(page, block)),
-  );
+  const blocks = shellBlocksOf(page).filter(isRun);
   const ofApplication = blocks.filter(({ lines }) => IN_APPLICATION.test(lines.join('\n')));
   await runBlocks(ofApplication, {});
   await runBlocks(

@@ -89,14 +89,15 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     AMBIGUOUS_TIME:
       'A clock has jumped, so the time does not name one revision. The message names those that it may mean; give one of them instead.',
     OUT_OF_REACH:
-      'The cluster has no history at that point, or does not have that revision yet. The message names the nearest one that works.',
+      'The cluster has no key history at that point, or does not have that revision yet. The message names the nearest one that works.',
     OUT_OF_SIGHT:
       'The cluster runs in another container or sandbox that shares `CONCLAVE_HOME`, so nothing was done.',
     OVERLOADED:
       'The cluster or the server cannot take the request now; it had no effect, so you can try again.',
     PAST_DAMAGED:
-      'The files for that part of the history are damaged or missing on every node. The present keys are not affected.',
-    PAST_FAILED: 'The process that reads the history ended early, for example because it ran out of memory.',
+      'The files for that part of the key history are damaged or missing on every node. The present keys are not affected.',
+    PAST_FAILED:
+      'The process that reads the key history ended early, for example because it ran out of memory.',
     PEER_TOO_NEW: '`upgrade` found nodes of a later release, and a cluster cannot go back.',
     PORT_FORBIDDEN: 'This user may not listen on the port.',
     PORT_TAKEN: 'Another program or cluster has a port that a node or the endpoint needs.',
@@ -143,7 +144,7 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     BAD_EXCESS: '`--excess` is not a number above 0.',
     BAD_FENCE: 'A fence is not the name of a lock with a fencing token.',
     BAD_HISTORY:
-      'An event of a history is malformed, contradicts earlier ones, or has a command that `check` does not know.',
+      'An event of an operation history is malformed, contradicts earlier ones, or has a command that `check` does not know.',
     BAD_KEYS: '`ring lookup` was given both `-` and other keys.',
     BAD_KEY_COUNT: 'The number of sample keys for a ring is not a whole number within its range.',
     BAD_LOCK_NAME: 'The name of a lock is empty or too long.',
@@ -157,7 +158,7 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     BAD_PATH: 'A path cannot serve here, for example because it is empty, a folder, or `-`.',
     BAD_PATTERN: 'A regular expression or a pattern of keys is malformed.',
     BAD_POINT:
-      'A point in the history is not a revision or a time, or is in the future, or `--since` is after `--until`.',
+      'A point in the key history is not a revision or a time, or is in the future, or `--since` is after `--until`.',
     BAD_PORT: 'The base port leaves no room for the nodes, or gives a node the port of the endpoint.',
     BAD_PROBABILITY: 'A probability is not between 0 and 1, or 0% and 100%.',
     BAD_PROJECT_FILE:
@@ -195,7 +196,8 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     NEEDS_TERMINAL: 'The command needs the whole terminal, which it cannot have here; run it in a shell.',
     NODE_IN_TWO_GROUPS: 'A partition names the same node in two groups.',
     NOT_A_BACKUP: 'The file is not a backup of conclave.',
-    NOT_A_HISTORY: 'The file is not text in lines of a permitted length, so it cannot be a history.',
+    NOT_A_HISTORY:
+      'The file is not text in lines of a permitted length, so it cannot be an operation history.',
     NOT_A_READ: 'The effect `stale-read` was given a command that does not only read keys.',
     NOT_A_RUN: 'The folder is not the report of a torture run.',
     NOT_A_WRITE: 'A fault that loses a write was given a command that writes nothing.',
@@ -288,7 +290,7 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     BAD_SETTINGS_FILE:
       'A `.env` or Compose file of the project cannot be read; conclave says so and continues without its variables.',
     CLIENT_CLOSED: 'In the library, a client was used after it was closed.',
-    CLOSED: 'The dashboard, or a reader of the history, was closed before it could send a request.',
+    CLOSED: 'The dashboard, or a reader of the key history, was closed before it could send a request.',
     CLUSTER_STOPPED: 'In the library, a cluster was used after it was stopped.',
     RELEASE_UNCONFIRMED:
       'The cluster did not confirm the release of a lock, which may stay held until its lease runs out.',

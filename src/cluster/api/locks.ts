@@ -1,4 +1,4 @@
-/** The locks of a cluster. docs/developing/locks.md says what they guarantee. */
+/** The locks of a cluster. docs/reference/locks.md says what they guarantee. */
 
 import type { BinaryString } from '../../base/resp/reply.js';
 

@@ -44,7 +44,7 @@ export function requirePast(cluster: Described): void {
   const reason = cluster.traits.canReplay ? 'has shards' : `runs on ${cluster.engine}`;
   throw new UserError(
     'NOT_SUPPORTED',
-    `Only Raft without shards keeps a history, but "${cluster.name}" ${reason}.`,
+    `Only Raft without shards keeps a key history, but "${cluster.name}" ${reason}.`,
     'To see commands from now on, run "conclave monitor", or open view 9 of the dashboard.',
   );
 }

@@ -186,7 +186,7 @@ export interface ClusterStatus extends Mode {
 }
 
 export function describeOutOfSight(cluster: string): string {
-  return `"${cluster}" runs out of sight, probably in another container or sandbox.`;
+  return `"${cluster}" is not visible from here. It probably runs in another container or sandbox.`;
 }
 
 /** `option` names the cluster, if it has to be named. */
@@ -202,8 +202,8 @@ export function endpointState({
   outOfSight,
   process,
   reachable,
-}: EndpointStatus): NodeProcessState | 'no answer' | 'out of sight' {
-  if (outOfSight) return 'out of sight';
+}: EndpointStatus): NodeProcessState | 'no answer' | 'not visible' {
+  if (outOfSight) return 'not visible';
   return process === 'running' && !reachable ? 'no answer' : process;
 }
 
@@ -216,7 +216,7 @@ const ENDPOINT_TROUBLES: Readonly<Record<NodeProcessState, string>> = {
 
 /** Such as `the endpoint on port 7404 has crashed`. */
 export function describeEndpoint({ outOfSight, port, process, reachable }: EndpointStatus): string {
-  const trouble = outOfSight ? 'runs out of sight' : ENDPOINT_TROUBLES[process];
+  const trouble = outOfSight ? 'is not visible from here' : ENDPOINT_TROUBLES[process];
   return `the endpoint on port ${port} ${reachable ? 'answers' : trouble}`;
 }
 

@@ -34,7 +34,7 @@ export interface Pipeline {
 /** What a node can run out of, and what that means for the test in which it happens. */
 export const LIMITS = {
   requests: 'It sends too much to record, so some of its later requests got no fault.',
-  key: 'It has a key that is too long to record, so the harm to that key is unknown.',
+  key: 'It has a key that is too long to record, so the effect on that key is unknown.',
   disk: 'A node could not write its recording, so the later requests are unknown. Check that the disk has room.',
   reads: 'It reads more data than stale-read can remember, so a race may have been missed.',
   pipeline: 'The rest of a pipeline did not arrive in time, so a fault may have struck only a part of it.',

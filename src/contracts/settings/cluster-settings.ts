@@ -241,7 +241,7 @@ const TABLE = {
   'lease-reads': {
     value: { type: 'switch', isNegatable: true },
     description:
-      'Let the leader answer reads without asking the followers while it has a lease. Reads stay linearizable, but rely on the clock of this machine. Only under Raft without shards.',
+      'Let the leader answer reads without asking the followers while it has a read lease. Reads stay linearizable, but rely on the clock of this machine. Only under Raft without shards.',
     default: false,
     changes: 'restart',
     field: 'leaseReads',

@@ -19,7 +19,7 @@ import { snapshotPosition } from './snapshots/snapshot-format.js';
 /** The most that the log asks for before it accepts writes; see `SpareSegment`. */
 const FREE_BYTES_MIN = 2 * SEGMENT_BYTES;
 
-export const GIVEN_UP = 'gave up the history to make room on the disk';
+export const GIVEN_UP = 'deleted the key history to make room on the disk';
 
 export interface PastOptions {
   readonly dataFolder: string;
@@ -132,7 +132,7 @@ class PastFiles {
   }
 
   private async abandon(error: unknown): Promise<void> {
-    this.options.log.warn({ reason: errorMessage(error) }, 'could not keep the history');
+    this.options.log.warn({ reason: errorMessage(error) }, 'could not keep the key history');
     await deletePast(this.options.dataFolder);
   }
 }

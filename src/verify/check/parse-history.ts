@@ -1,5 +1,5 @@
 /**
- * Parses a history from NDJSON, with one event per line. The format is described in docs/testing/check-histories.md. The
+ * Parses a history from NDJSON, with one event per line. The format is described in docs/reference/history-format.md. The
  * caller provides the lines, and limits their length and nesting.
  */
 import type { Reply } from '../../base/resp/reply.js';

@@ -78,7 +78,7 @@ export const EXEMPTIONS = {
     'It is a bug unless that call only waits long before it tries a lock again.',
   ),
   'cluster-failed': guess(
-    'The cluster also failed in a way that was not injected, which may have caused the harm.',
+    'The cluster also failed in a way that was not injected, which may have caused the result.',
     'It is a bug if it comes again in a run without a note about the cluster.',
   ),
 } as const;

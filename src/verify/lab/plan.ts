@@ -30,7 +30,7 @@ export interface LabPlan extends LabSetup {
   readonly keepsGoing?: boolean;
   /** A test that was chosen but not reached makes the verdict unknown. */
   readonly isStrict?: boolean;
-  /** How long the last stage lasts. With null, the run takes the usual time, or goes on until every test has had its turn. */
+  /** How long the last stage lasts. With null, the run takes the usual time, or goes on until every test has been tried. */
   readonly durationMs: number | null;
   /** How long a cluster may be without a leader or without answers. Slow elections extend it. */
   readonly stallMs: number;

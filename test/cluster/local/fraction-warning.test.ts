@@ -21,9 +21,7 @@ function noticesOfStart(home: Home, changes = {}): readonly string[] {
   return takeNotices(home);
 }
 
-const WARNING = [
-  expect.stringMatching(/has Lua scripts.*19\.99 .*%\.17g.*docs\/operating\/fractions-in-scripts\.md/s),
-];
+const WARNING = [expect.stringMatching(/has Lua scripts.*19\.99 .*%\.17g.*docs\/operating\/upgrading\.md/s)];
 
 test.each(['7c832f9b-raft', '7c832f9b-paxos', '7c832f9b-etcd', '7c832f9b-shards', '925ddaf8-raft'])(
   '%s gets it once',

@@ -17,7 +17,7 @@ test('nothing starts, stops or repairs a node that runs out of sight', async () 
   for (const line of ['up', 'up --dry-run', 'down --wipe --yes', 'upgrade', 'recover', ...ofNodes])
     await desk.fails(line, 'OUT_OF_SIGHT');
   expect(await desk.findings('doctor --fix')).toMatchObject([{ kind: 'out of sight', fixed: false }]);
-  for (const line of ['status', 'ls']) expect(await desk.output(line)).toContain('out of sight');
+  for (const line of ['status', 'ls']) expect(await desk.output(line)).toContain('not visible');
 });
 
 test('a node in another network can be stopped, but not restarted', async () => {

@@ -129,7 +129,7 @@ test.each<[string, Parameters<typeof exploreSuite>]>([
   ['was a write (--reads adds reads)', [[{ reads }]]],
   ['The command ran no test,', [[{}]]],
   ['The command ran no such test', [[{ safe }], { tests: [{ file: 'a', name: 'other' }] }]],
-  ['Every test with a fault to try was set aside', [[{ failsAlone }]]],
+  ['Every test with a fault to try was skipped', [[{ failsAlone }]]],
   [
     'both runs of a test that passed twice',
     [[{ reads, fails: () => testRun('SET a', { result: 'failed' }) }]],
@@ -153,7 +153,7 @@ test.each<[string, string | null, Parameters<typeof exploreSuite>]>([
     [[{ varies: (_, runs) => testRun(runs ? 'SET a' : 'DEL a') }]],
   ],
   ['ran only once', null, [[{ safe }], {}, ({ isRerun }) => (isRerun ? { tests: new Map() } : {})]],
-])('a test is set aside because it %s: %s', async (reason, message, suite) => {
+])('a test is skipped because it %s: %s', async (reason, message, suite) => {
   expect((await exploreSuite(...suite)).setAside.at(-1)).toMatchObject({ reason, message });
 });
 

@@ -16,7 +16,7 @@ import { exploreSuite, safe, unsafe } from './simulated-suite.js';
 test('the manual lists exactly the variables that change, and PATH is not among them', () => {
   const { PATH, ...changed } = withoutTaskCaches(adapterEnvironment({ PATH: process.env.PATH }));
   const section = /^## The environment$(.*?)^#/ms.exec(
-    readFileSync('docs/testing/test-runners.md', 'utf8'),
+    readFileSync('docs/reference/test-runners.md', 'utf8'),
   )![1]!;
   const listed = section
     .match(/^\|.*?\|/gm)!
@@ -105,7 +105,7 @@ test.each<[string, (order: RunOrder) => Partial<Run>, number[]]>([
 ])('the runs that have stand-ins if %s', async (_, change, counts) => {
   const { orders, warnings } = await exploreSuite([{ safe }], {}, change);
   expect(orders.map(({ standIns }) => standIns.length)).toEqual(counts);
-  expect(warnings.join().includes('stand-ins')).toBe(counts.at(-1) === 1);
+  expect(warnings.join().includes('wrapper scripts')).toBe(counts.at(-1) === 1);
 });
 
 test('a run of chosen tests ends at a lost adapter, and no run has all tests', async () => {

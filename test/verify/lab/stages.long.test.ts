@@ -254,6 +254,6 @@ test('time in which conclave is suspended does not count', () => {
 });
 
 test('the manual names every test', () => {
-  const page = readFileSync(new URL('../../../docs/learning/lab-tests.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../docs/reference/lab-tests.md', import.meta.url), 'utf8');
   expect(TEST_NAMES.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
 });

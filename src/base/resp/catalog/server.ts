@@ -305,7 +305,7 @@ export const serverCommands = onNode('server', [
     clusterVersion: 7,
     syntax: 'BEGIN|PART|COMMIT|CANCEL|HOLD id [number] [bytes]',
     since: '0.8.0',
-    summary: 'Collects keys out of sight and puts them in place at once, for conclave rewind',
+    summary: 'Collects keys in a hidden area and puts them in place at once, for conclave rewind',
   },
   {
     name: 'ROLE',

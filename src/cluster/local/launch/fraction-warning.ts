@@ -33,7 +33,7 @@ export function warnOfFractions(home: Home, record: ClusterRecord, isDryRun = fa
   19.99 instead of 19.989999999999998. If it is used as a key, field or member,
   the script no longer finds the old one, and begins a second one.
   To keep the old names, pass string.format('%.17g', number) instead.
-  See: ${pagePath('docs/operating/fractions-in-scripts.md')}\n`,
+  See: ${pagePath('docs/operating/upgrading.md')}\n`,
     () => isDryRun || attempt(() => home.machine.save(warned, '', { sync: 'nothing' })),
   );
 }

@@ -50,7 +50,7 @@ export function nameOwner(home: Home, port: number): string | undefined {
 }
 
 export function nameClaimant({ home, name }: Claimant): string {
-  return `the cluster "${visible(name)}" of the home ${visible(home.folder)}`;
+  return `the cluster "${visible(name)}" in the home folder ${visible(home.folder)}`;
 }
 
 export function nameListener(cluster: ClusterRecord | null): string {

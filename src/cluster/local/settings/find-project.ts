@@ -21,7 +21,7 @@ const HASH_LENGTH = 8;
 
 /**
  * The nearest folder with the file decides, even if the file belongs to another user, and so does one that has a cluster but has lost its
- * file. A project further up is not the one that was meant. Folders that are deleted or closed to this user, as after sudo, are passed over.
+ * file. A project further up is not the one that was meant. Folders that are deleted or closed to this user, as after sudo, are ignored.
  */
 export function findProject(start: string, home: Home): Pick<Settings, 'project' | 'unusableProject'> {
   for (const folder of foldersUpFrom(attempt(() => realpathSync.native(start)))) {

@@ -65,7 +65,7 @@ const DESCRIPTIONS: Readonly<Record<Trouble, readonly [one: string, several: str
   ],
   refusing: ['refuses clients', 'refuse clients'],
   silent: ['does not answer', 'do not answer'],
-  unseen: ['runs out of sight', 'run out of sight'],
+  unseen: ['is not visible from here', 'are not visible from here'],
   failing: ['answers but does not serve', 'answer but do not serve'],
   isolated: ['is isolated', 'are isolated'],
   recovering: ['is recovering', 'are recovering'],

@@ -59,7 +59,7 @@ function noteText({ ballot, formerLeader, index, kind, majoritiesOf }: NoteItem,
     case 'survived':
       return {
         label: 'was done',
-        detail: `${formerLeader} never answered, but the next leader has kept the entry, and its receipt has the reply`,
+        detail: `${formerLeader} never answered, but the next leader has kept the entry, and the reply is stored with it`,
       };
     case 'sentAgain':
       return {
@@ -67,7 +67,10 @@ function noteText({ ballot, formerLeader, index, kind, majoritiesOf }: NoteItem,
         detail: `the write was lost when ${formerLeader} ceased to lead, so it goes to the next leader`,
       };
     case 'leased':
-      return { label: 'lease', detail: 'the leader has a lease, so it need not ask whether it still leads' };
+      return {
+        label: 'lease',
+        detail: 'the leader has a read lease, so it need not ask whether it still leads',
+      };
     case 'readConfirmed':
       return { label: `read index ${index}`, detail: `the read is answered once entry ${index} is applied` };
     case 'prepared':
@@ -108,7 +111,7 @@ export function messageText(message: Message, storage: Storage = SYNCED): ItemTe
       if (!message.isInquiry) return plain(message.command.join(' '));
       return {
         label: 'was it done?',
-        detail: `${message.command.join(' ')} got no reply, so a new entry looks up its receipt, or else cancels it`,
+        detail: `${message.command.join(' ')} got no reply, so a new entry looks up its stored reply, or else cancels it`,
       };
     case 'reply':
     case 'forwardReply':

@@ -211,7 +211,7 @@ export class GuardedCalls {
     else if (isDenied) {
       host.log.warn(
         {},
-        'the etcd user may not write receipts, so the outcome of a lost write stays unknown, and a proxy must not repeat calls',
+        'the etcd user may not write the keys ~receipts/, so the outcome of a lost write stays unknown, and a proxy must not repeat calls',
       );
       this.barrier.share();
       this.deniedMs = host.nowMs();
@@ -248,7 +248,7 @@ export class GuardedCalls {
     if (call.isRecovering && (receipt !== undefined || receipts === null)) return;
     if (receipt !== undefined) void this.recover(call, receipt);
     else if (call.loss?.refusal !== undefined) this.end(call, call.loss.refusal);
-    else if (receipts === null) this.end(call, { type: 'unknown', text: 'its receipt has expired' });
+    else if (receipts === null) this.end(call, { type: 'unknown', text: 'the record of it has expired' });
     else this.end(call, { type: 'notDone', reason: 'barrier', lossText: call.loss?.text });
   }
 
@@ -272,7 +272,7 @@ export class GuardedCalls {
   private judgeAgain(call: GuardedCall): void {
     if (!this.open.has(call)) return;
     call.isRecovering = false;
-    call.loss ??= { text: 'its receipt could not be read', sinceMs: this.dependencies.host.nowMs() };
+    call.loss ??= { text: 'the record of it could not be read', sinceMs: this.dependencies.host.nowMs() };
     if (call.receipt?.lease === this.barrier.current?.lease) this.demandBarrier();
     else this.end(call, { type: 'unknown', text: call.loss.text });
   }

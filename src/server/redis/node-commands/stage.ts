@@ -11,7 +11,7 @@ import type { UsesServer } from '../context/server-context.js';
 /** If the tool is killed, the clients of this node can write again after this time. */
 const HOLD_MS = 2000;
 
-const NO_PAST = new ErrorReply('NOTSUPPORTED only Raft without shards keeps a history');
+const NO_PAST = new ErrorReply('NOTSUPPORTED only Raft without shards keeps a key history');
 const TOO_MUCH = new ErrorReply("OOM after the rewind, the keys would take more than 'maxmemory'");
 
 export const stage: NodeBehaviour<UsesServer<'engine' | 'pause' | 'sightings'>> = {

@@ -16,7 +16,7 @@ export interface Identity {
 }
 
 export const NO_RECEIPT = new ErrorReply(
-  'UNKNOWNOUTCOME the cluster keeps no receipts for such a command; it may or may not have happened',
+  'UNKNOWNOUTCOME the cluster does not remember the reply to such a command; it may or may not have happened',
 );
 
 /** Null unless the words are a command with an id, which begins at `ID_WORDS`. */

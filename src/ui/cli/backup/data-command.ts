@@ -46,7 +46,7 @@ export abstract class DataCommand extends BaseCommand {
       const omissions = isBackup
         ? [loaded.expired > 0 && `left out ${formatCount(loaded.expired, 'expired key')}`]
         : [
-            loaded.ignored > 0 && `passed over ${formatNumber(loaded.ignored)} without effect`,
+            loaded.ignored > 0 && `ignored ${formatNumber(loaded.ignored)} without effect`,
             loaded.skipped > 0 && `skipped ${formatNumber(loaded.skipped)} as invalid`,
           ];
       const rest = omissions.flatMap((text) => (text ? `, and ${text}` : [])).join('');

@@ -9,7 +9,7 @@ import type { FileReport } from './history-file.js';
 /** Only the end of longer lists is included, to keep the output small. */
 const OPERATIONS_MAX = 1000;
 
-/** The format is described in docs/testing/check-histories.md. */
+/** The format is described in docs/reference/history-format.md. */
 export function checkToJson({ result, exactTimes, failed, unanswered, timeMs }: FileReport): unknown {
   const common = { verdict: result.verdict, ...result.tally, failed, unanswered, timeMs: Math.round(timeMs) };
   if (result.verdict === 'Unknown') return { ...common, exceeded: result.exceeded };

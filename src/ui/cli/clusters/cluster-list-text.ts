@@ -69,7 +69,7 @@ export function stateOf({
   running,
 }: ListedCluster): ListedState {
   if (problem !== null) return { style: 'red', text: problem };
-  if (outOfSight) return { style: 'yellow', text: 'out of sight' };
+  if (outOfSight) return { style: 'yellow', text: 'not visible' };
   if (running > 0 && endpoint?.reachable === false)
     return { style: 'red', text: `endpoint: ${endpointState(endpoint)}` };
   if (paused > 0) return { style: 'yellow', text: paused === nodes ? 'paused' : `${paused} paused` };

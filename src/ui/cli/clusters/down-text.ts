@@ -16,7 +16,7 @@ export function formatDownResult(
       : `Cluster "${cluster}" is down: ${formatCount(ended.length, 'node')} stopped.`;
   const remark =
     killed.length === 0 ? '' : `Killed because they did not stop in time: ${killed.join(', ')}.\n`;
-  if (setAside !== undefined) return `${what}\n${remark}Its files were set aside in ${setAside}\n`;
+  if (setAside !== undefined) return `${what}\n${remark}Its files were moved to ${setAside}\n`;
   const data = wiped ? 'Its data is deleted.' : 'Its data is kept. Start it again with: conclave up';
   return `${what}\n${remark}${data}${wiped ? '' : option}\n`;
 }

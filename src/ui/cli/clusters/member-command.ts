@@ -33,7 +33,7 @@ export abstract class MemberCommand extends BaseCommand {
       progress.clear();
       for (const { id, outcome, pid, setAside } of nodes) {
         this.print(`${id} ${outcome}${pid === null ? '' : ` (pid ${pid})`}\n`);
-        if (setAside !== undefined) this.remark(`Its data was set aside in ${setAside}\n`);
+        if (setAside !== undefined) this.remark(`Its data was moved to ${setAside}\n`);
       }
       if (backend.sharding === null) return { cluster: backend.name, nodes };
       if (moves.length > 0) {

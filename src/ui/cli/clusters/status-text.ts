@@ -193,7 +193,7 @@ function formatEndpoint({ endpoint }: ClusterStatus, paint: Paint): string {
   const { bind, host, pid, port, standalone } = endpoint;
   const state = endpointState(endpoint);
   const wildcard = bind === undefined || bind === host ? '' : `bound to ${bind}   `;
-  return `endpoint ${bracketed(host)}:${port}   ${wildcard}${standalone ? 'standalone   ' : ''}${paint(state === 'no answer' || state === 'out of sight' ? 'yellow' : PROCESS_COLOURS[state], state)}${pid === null ? '' : `   pid ${pid}`}\n`;
+  return `endpoint ${bracketed(host)}:${port}   ${wildcard}${standalone ? 'standalone   ' : ''}${paint(state === 'no answer' || state === 'not visible' ? 'yellow' : PROCESS_COLOURS[state], state)}${pid === null ? '' : `   pid ${pid}`}\n`;
 }
 
 function longScriptNotes({ longScripts = [] }: ClusterStatus, option: string): readonly string[] {
@@ -231,7 +231,7 @@ function formatHeadline(status: ClusterStatus, paint: Paint, option: string): st
     ...(status.skipsSync ? ['no disk sync'] : []),
   ];
   if (status.outOfSight && status.nodes.every(({ reachable }) => !reachable))
-    return [...cluster, paint('yellow', 'out of sight')].join(FACT_GAP);
+    return [...cluster, paint('yellow', 'not visible')].join(FACT_GAP);
   if (status.quorumUnknown)
     return [...cluster, paint('red', 'no connection'), 'quorum unknown'].join(FACT_GAP);
   if (isStopped(status))
@@ -275,7 +275,7 @@ function describeProcess(
   { health, outOfSight, process, reachable, wantsPassword }: NodeStatus,
   paint: Paint,
 ): string {
-  if (outOfSight && process === 'running') return paint('yellow', 'out of sight');
+  if (outOfSight && process === 'running') return paint('yellow', 'not visible');
   if (wantsPassword) return paint('yellow', 'wrong password');
   if (health === 'unknown' && !reachable) return paint('dim', 'unknown');
   if (health === 'failing' && reachable) return paint('yellow', 'failing');

@@ -149,7 +149,7 @@ function reportText(exploration: Exploration, paint: Paint, listsErrors: boolean
       runs.length,
     ),
     list(
-      'Set aside',
+      'Skipped tests',
       setAside.map(({ message, reason, test }) => [
         nameOf(test),
         cut(`  ${[reason, ...messageLines(message).slice(0, 1)].join(': ')}`, COLUMNS - 2),
@@ -275,7 +275,7 @@ function summaryLines(exploration: Exploration, listsErrors: boolean): Lines {
 /** It says "No findings" only if nothing else is left to look at. */
 function countsText({ accepted, findings, halfDone, undecided, untried }: Exploration): string {
   const others = Object.entries({
-    'undecided harm': undecided,
+    'undecided case': undecided,
     'half-done call': halfDone,
     'untried fault': untried,
   }).flatMap(([noun, { length }]) => (length === 0 ? [] : formatCount(length, noun)));
@@ -300,7 +300,7 @@ export function undecidedLines({ undecided }: Exploration): Lines {
   if (undecided.length === 0) return [];
   return [
     ...wrapped(
-      'These harms may be bugs. report.txt has their requests. --strict fails for them, and --accept accepts them:',
+      'These failures may be bugs. report.txt has their requests. --strict fails for them, and --accept accepts them:',
     ),
     ...undecided.flatMap((one) => [
       `  Undecided (${one.exemption}): ${oneLine(one.cause)}`,
@@ -326,7 +326,7 @@ function undecidedText({
       ? `${subject} failed`
       : harm === 'hung'
         ? `${subject} hung`
-        : `the harm was "${harm}"`;
+        : `the result was "${harm}"`;
   const where = frame === undefined ? 'the code that sends it' : placeText(frame);
   return `After ${effect} at ${request}, ${result}. ${reason} Look at ${where}. ${EXEMPTIONS[exemption].check}`;
 }

@@ -99,7 +99,7 @@ export const exploreFlags = {
     helpGroup: 'EXPLORE',
   }),
   strict: boolean({
-    description: 'Exit with code 1 if a test, a write or a fault was left out, or if a harm is undecided.',
+    description: 'Exit with code 1 if a test, a write or a fault was left out, or if a case is undecided.',
     helpGroup: 'REPORT',
   }),
   atomic: boolean({
@@ -113,7 +113,7 @@ export const exploreFlags = {
   }),
   accept: custom<string>({ parse: reading(parseReason) })({
     description:
-      'Add the findings, undecided causes and half-done calls to the file of accepted ones, with this reason.',
+      'Add the findings, undecided cases and half-done calls to the file of accepted ones, with this reason.',
     helpValue: 'REASON',
     helpGroup: 'REPORT',
   }),

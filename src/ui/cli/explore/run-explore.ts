@@ -140,7 +140,8 @@ export async function exploreWhole(setup: Setup, flags: RunExploreFlags, asJson:
   return setup.context.interruption?.exitCode || (verdict === 'passed' || verdict === 'empty' ? 0 : 1);
 }
 
-const REPEATED = 'Such a run is repeated on a new cluster. If that fails too, any harm in it is undecided.';
+const REPEATED =
+  'Such a run is repeated on a new cluster. If that fails too, any failure in it is undecided.';
 
 function explore(setup: Setup, options: Options): Promise<Exploration> {
   const { context } = setup;

@@ -46,7 +46,7 @@ export const labFlags = {
   }),
   time: custom<number>({ parse: reading(parseTime) })({
     ...TIME_FLAG,
-    description: `How long to inject faults, up to an hour (default: ${USUAL_DURATION_MS / 1000}s). Without it, the run goes on until every test has had its turn, for up to ${EXTENDED_MS_MAX / 60_000} minutes in the last stage.`,
+    description: `How long to inject faults, up to an hour (default: ${USUAL_DURATION_MS / 1000}s). Without it, the run goes on until every test has been tried, for up to ${EXTENDED_MS_MAX / 60_000} minutes in the last stage.`,
     ...ignored(['with --dash, the run lasts until you quit.', withAny('dash')]),
   }),
   faults: custom<readonly FaultKind[]>({ parse: reading(parseFaults) })({

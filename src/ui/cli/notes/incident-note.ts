@@ -4,7 +4,7 @@ import { toPrintableText } from '../../../base/text/printable.js';
 import { wrapWords } from '../../../base/text/text-width.js';
 import type { Incident, Observer } from '../../../cluster/api/observer.js';
 
-const PAGE = 'docs/developing/unexpected-failures.md';
+const PAGE = 'docs/troubleshooting.md';
 /** With its indent, a line has at most 80 columns. */
 const COLUMNS = 78;
 

@@ -65,7 +65,7 @@ export const planFlags = {
   replicas: settingFlag('replicas'),
   'lease-reads': boolean({
     description:
-      'Let leaders answer reads under a lease; only under raft, and without shards. Default: only if the planted bug needs it.',
+      'Let leaders answer reads under a read lease; only under raft, and without shards. Default: only if the planted bug needs it.',
   }),
   'adaptive-heartbeat': boolean({
     description:

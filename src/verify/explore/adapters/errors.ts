@@ -12,7 +12,7 @@ const ASSERTION_CLASS =
 const ASSERTION_LIBRARY = /\/node_modules\/(expect|expect\.js|@vitest\/(expect|snapshot)|supertest)\//;
 /** The language itself throws these at a mistake in the code. */
 const CRASH_CLASS = /^(TypeError|ReferenceError|RangeError|SyntaxError)$/;
-/** Only a frame with a file matches, so built-in functions and the modules of Node.js are passed over. */
+/** Only a frame with a file matches, so built-in functions and the modules of Node.js are ignored. */
 const FRAME =
   /^\s+at (?:async )?(?:(?:new )?(.*?)(?: \[as .*\])? \()?((?:file:)?[^\s:][^:\n]*):(\d+):(\d+)\)?$/gm;
 

@@ -90,7 +90,7 @@ const JUDGES: Readonly<Record<Window['rule'], (struck: StruckWindow) => WindowHa
     if (between.some((one) => reservesKey(one, key))) return 'reserved';
     const remedy = commandsOf(struck) === 'GET' && onlyDeletes(write) ? 'getdel' : 'atomic';
     const result = mayBeLost ? 'an update is lost, although the test passes' : 'it fails';
-    const note = `The test makes two calls in turn. When both read before either writes, ${result}.`;
+    const note = `The test makes two calls one after the other. When both read before either writes, ${result}.`;
     return { write, story: [read, struck, opener, write], note, remedy };
   },
 };

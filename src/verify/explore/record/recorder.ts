@@ -78,7 +78,7 @@ export class BaselineRecorder {
       brokenRun === null
         ? [...standIns.warnings, ...new Set(runs.flatMap((run) => run.warnings))]
         : [
-            `The command failed with conclave's adapters and passed without them, so its tests count as one. ${pagePath('docs/testing/test-runners.md')} lists the runners and the variables that they need. The error is in ${brokenRun.summary.output}`,
+            `The command failed with conclave's adapters and passed without them, so its tests count as one. ${pagePath('docs/reference/test-runners.md')} lists the runners and the variables that they need. The error is in ${brokenRun.summary.output}`,
           ];
     const hasChosenTests = runs.some((run) => this.showsChosenTests(run));
     const rerun = { usesAdapters, standIns: standIns.languages, gates: this.gatesFor(true) };

@@ -12,7 +12,7 @@ export class StandIns {
   get warnings(): readonly string[] {
     return this.languages.map((language) => {
       const { programs, separator, variable } = loaderOf(language);
-      return `A run lost its adapter, so later runs had stand-ins on PATH (${programs.join(', ')}). To avoid them and the additional run, make the command keep the old value: ${variable}="$${variable}${separator}…".`;
+      return `A run lost its adapter, so later runs had wrapper scripts on PATH (${programs.join(', ')}). To avoid them and the additional run, make the command keep the old value: ${variable}="$${variable}${separator}…".`;
     });
   }
 

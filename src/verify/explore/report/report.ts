@@ -209,13 +209,13 @@ function whyEmpty(baseline: Baseline, request: Request, results: Results): strin
   if (results.left.length + overlaps.left.length > 0)
     return 'The budget ended before the first fault, so nothing was tested.';
   if (results.setAside.length > 0)
-    return 'Every test with a fault to try was set aside, so nothing was tested.';
+    return 'Every test with a fault to try was skipped, so nothing was tested.';
   const where = hasRunners(baseline) ? ' in the body of a test' : '';
   if (ran.every(({ recording }) => recording.commands === 0))
     return `No client sent a command${where}, so nothing was tested.`;
   if (results.overlaps && effects.length === 0) {
     return overlaps.pairs === 0
-      ? 'No two calls that a test awaits in turn share a key, so nothing was tested.'
+      ? 'No two calls that a test awaits one after the other share a key, so nothing was tested.'
       : 'No call could be held at such a request, so nothing was tested. After a change of the code, explore the test without --repeat.';
   }
   const isWanted = (one: RecordedRequest): boolean => isChosen(request, { request: one });

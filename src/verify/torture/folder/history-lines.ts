@@ -1,5 +1,5 @@
 /**
- * One operation as two lines of a history, in the format of docs/testing/check-histories.md. Additional fields keep what the format does
+ * One operation as two lines of a history, in the format of docs/reference/history-format.md. Additional fields keep what the format does
  * not have: the node, and the errors of commands that failed.
  */
 

@@ -49,7 +49,7 @@ test('a new cluster names the cluster, the home and the program that have its us
   await noteSkippedPorts(home, record, first, undefined);
   expect(takeNotices(home).join('').replaceAll('\n    ', ' ').split('\n').slice(1, 4)).toEqual([
     `  ${first}, ${first + 100}: your cluster "shop"`,
-    `  ${first + 1}, ${first + 101}: the cluster "default" of the home ${other.folder}`,
+    `  ${first + 1}, ${first + 101}: the cluster "default" in the home folder ${other.folder}`,
     expect.stringMatching(`^  ${first + 2}: .*program.*process ${process.pid}`),
   ]);
 });

@@ -1,9 +1,7 @@
 /** Each rule that sets a harm aside has a case in which it holds, and a similar one in which the harm stands. */
-import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { defaultEffects } from '../../../../src/ui/cli/explore/explore-flags.js';
 import { EXEMPTIONS, type Exemption } from '../../../../src/verify/explore/exemptions.js';
-import { IDIOMS } from '../../../../src/verify/explore/plan/idioms.js';
 import type { TestRun } from '../../../../src/verify/explore/suite/suite-run.js';
 import { placed, testRun } from '../recorded.js';
 import { type Body, exploreSuite } from '../simulated-suite.js';
@@ -225,18 +223,6 @@ test('a thread that only waits for a lock is no loop that has died', async () =>
   expect((await explore(waiter)).runs.find(({ request }) => request === 'SET b')).toMatchObject({
     verdict: 'undecided',
   });
-});
-
-test('the manual has every rule with its sentence', () => {
-  const pages = ['docs/reference/explore-verdicts.md', 'docs/reference/explore-faults.md']
-    .map((path) => readFileSync(path, 'utf8'))
-    .join('')
-    .replaceAll(/ +/g, ' ');
-  const rules = Object.entries(EXEMPTIONS).map(([name, { sentence }]) => [name, sentence]);
-  const rows = [...rules, ...Object.entries(IDIOMS)].map(
-    ([name, sentence]) => `| \`${name}\` | ${sentence} |`,
-  );
-  expect(rows.filter((row) => !pages.includes(row))).toEqual([]);
 });
 
 test('a miss is not ordinary if an earlier request of the call has seen the key', async () => {

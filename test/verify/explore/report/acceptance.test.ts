@@ -89,7 +89,7 @@ test('an undecided cause is counted, says what to look at, and fails only a stri
   const found = await exploreSuite([{ a: swallows('ada', LOGGED), b: swallows('bob', LOGGED) }]);
   expect([passes(found, false), passes(found, true)]).toEqual([true, false]);
   expect(formatExploration(found, (_, text) => text, false).replaceAll('\n    ', ' ')).toMatch(
-    /^0 findings, 1 undecided harm\. .*\n {2}Undecided \(logged-error\): save in app.js After lose-reply at SET ada, "a" failed\. .* Look at app.js:1\. It is a bug if [^\n]*\n$/s,
+    /^0 findings, 1 undecided case\. .*\n {2}Undecided \(logged-error\): save in app.js After lose-reply at SET ada, "a" failed\. .* Look at app.js:1\. It is a bug if [^\n]*\n$/s,
   );
   expect(junitOf(found, false)).toContain('tests="1" failures="0" errors="0" skipped="1"');
   expect(junitOf(found, true)).toContain('tests="1" failures="1" errors="0" skipped="0"');

@@ -82,7 +82,7 @@ test.each([false, true])(
   },
 );
 
-test('a test that its predecessors do not help is set aside', async () => {
+test('a test that its predecessors do not help is skipped', async () => {
   const fails: Body = (fault, runs) =>
     runs < 2 ? safe(fault, runs) : { ...broken(fault, runs), hasStruck: false };
   expect((await exploreSuite([{ opens, fails }])).setAside).toMatchObject([{ reason: 'fails alone' }]);

@@ -105,7 +105,7 @@ function warningsAbout(point: Point, record: ClusterRecord | null): readonly str
 function requireOwnData({ name, operations }: Backend): void {
   const unfinished = operations.find(({ kind }) => kind === 'restore' || kind === 'recover');
   if (unfinished === undefined) return;
-  const message = `"${unfinished.kind}" is not finished in "${name}", so the cluster has no history yet.`;
+  const message = `"${unfinished.kind}" is not finished in "${name}", so the cluster has no key history yet.`;
   throw new UserError('UNFINISHED_OPERATION', message, finishingAdvice(unfinished));
 }
 

@@ -68,7 +68,7 @@ export class PastProcess {
     const reason = /^.*(?:Error|ERROR).*$/m.exec(this.output)?.[0].trim();
     return new UserError(
       'PAST_FAILED',
-      `The process that reads the history has ended (${ending})${reason === undefined ? '.' : `: ${visible(reason)}`}`,
+      `The process that reads the key history has ended (${ending})${reason === undefined ? '.' : `: ${visible(reason)}`}`,
       'It needs memory for the log and up to two copies of the keys. The nodes are not affected.',
     );
   }

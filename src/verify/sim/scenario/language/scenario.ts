@@ -1,6 +1,6 @@
 /**
  * A scenario: steps that drive a cluster without chance, with explanations and expectations between them. The state of the cluster is a
- * function of the steps so far. docs/learning/scenarios.md describes the text form.
+ * function of the steps so far. docs/reference/scenario-files.md describes the text form.
  */
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import type { OwnEngineName } from '../../../../contracts/report/engines.js';
