@@ -1,4 +1,9 @@
-/** Watches the processes of the user's command for connections to another Redis on this machine. It never connects to that Redis. */
+/**
+ * Watches the processes of the user's command for connections to another Redis on this machine. It never connects to that Redis.
+ *
+ * It polls the TCP connections of these processes, so it can miss a very short one. It does not see Unix sockets, or the connections of
+ * a container. On macOS, it cannot see the listeners of other users either.
+ */
 
 import { OWN_MARKS_START } from '../../base/process/marks.js';
 import { ProcessFamily } from '../../base/process/process-family.js';
@@ -7,7 +12,11 @@ import { systemTable } from '../../base/process/table/system-table.js';
 import { pause } from '../../base/system/poll.js';
 import { REDIS_PROGRAM } from './running-program.js';
 
-/** Most programs connect soon after their start, so it looks often at first. A pause lasts at least `factor` times as long as a look. */
+/**
+ * Most programs connect soon after their start, so it looks often at first. A pause lasts at least `factor` times as long as a look.
+ * After the first minute, the watch therefore takes less than a thousandth of a core. On macOS a look needs `ps` and `lsof`, so the
+ * pauses there grow to seconds at first, and to minutes later.
+ */
 const EARLY = { untilMs: 60_000, pauseMs: 40, factor: 30 };
 const LATER = { pauseMs: 2000, factor: 1500 };
 

@@ -1,4 +1,7 @@
-/** Combines Compose files as `docker compose config` does, and tells the Redis servers among their services from the applications. */
+/**
+ * Combines Compose files as `docker compose config` does, and tells the Redis servers among their services from the applications. It
+ * does not follow `include` or `extends`, so a project may have services that are unknown here.
+ */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { formatNumber } from '../../base/text/count.js';

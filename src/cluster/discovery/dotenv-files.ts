@@ -1,4 +1,8 @@
-/** The `.env` files of a project, with the references between them resolved. */
+/**
+ * The `.env` files of a project, with the references between them resolved. A reference means the value that wins among the files of
+ * its folder. If none of them has the name, the folder's example is asked, and then the folders above. `init` passes no environment,
+ * because the file that it writes must not depend on one person's shell.
+ */
 import { basename, dirname } from 'node:path';
 import { REDIS_PORT } from './redis-variables.js';
 import { loadedFiles, purposeOf, type Use } from './settings-files.js';

@@ -48,7 +48,17 @@ export interface ProjectSettings {
   readonly problems: readonly string[];
 }
 
-/** From the one that says most about development. A test's value must never decide what the application uses. */
+/**
+ * If several files set a name, the one that says most about development decides. The ranks are, in this order:
+ *
+ * - `local`: the files that programs load, such as `.env`. `LOADED` in `settings-files.ts` has their order.
+ * - `example`: other files of that format, such as `.env.sample`. A new clone often has only these.
+ * - `compose`: the services of Compose files, and files such as `.env.docker`.
+ * - `deployment`: files for production or staging.
+ * - `inactive`: Compose services whose profile is not active.
+ * - `comment`: lines that are commented out.
+ * - `test`: files such as `.env.test`. A test's value must never decide what the application uses.
+ */
 const RANKS = ['local', 'example', 'compose', 'deployment', 'inactive', 'comment', 'test'] as const;
 
 /** `root` is a real path. */

@@ -1,4 +1,8 @@
-/** Tells which variables of a project name different Redis servers. One cluster replaces them all, so each needs databases of its own. */
+/**
+ * Tells which variables of a project name different Redis servers. One cluster replaces them all, so each needs databases of its own.
+ * Otherwise a FLUSHDB on a cache would delete the jobs of another server. Pub/Sub channels and FLUSHALL span all databases, so they
+ * cannot be kept apart.
+ */
 import { DATABASE_COUNT } from '../../base/resp/limits.js';
 import type { VariableTemplates } from '../api/environment.js';
 import { isContainerOf } from './compose-hosts.js';

@@ -1,3 +1,7 @@
+/**
+ * Decides which variables of a project get an entry in `env` of its config file, and why the others are left alone. It goes by the
+ * definitions from `project-settings.ts`, and never reads the project's source code.
+ */
 import { type ClientPackage, findClientPackages } from './client-packages.js';
 import { ENTRIES_MAX, INIT_REACH, type Reach } from './limits.js';
 import { type Obstacle, obstaclesOf } from './obstacles.js';
@@ -123,7 +127,11 @@ export function surveyOf(settings: ProjectSettings, clients: readonly ClientPack
   };
 }
 
-/** One entry serves all programs of the project, so a name that also means something else is left alone. */
+/**
+ * One entry serves all programs of the project, so a name that also means something else is left alone. Only a definition that ranks at
+ * least as high as the chosen one can veto it in this way. So `amqp://` in `.env` vetoes a Redis in an example, but `amqp://` in an
+ * example does not veto a Redis in `.env`.
+ */
 function decide(
   definitions: readonly Definition[],
   takesInactive: boolean,
