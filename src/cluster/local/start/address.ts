@@ -75,7 +75,12 @@ export async function reserveAddress(
   };
 }
 
-/** The user's default file may be a pipe, so it is read only for a new cluster. Undefined: no password, or the present one. */
+/**
+ * The user's default file may be a pipe, so it is read only for a new cluster. Undefined: no password, or the present one.
+ *
+ * If a config file opens the endpoint to other machines, the cluster gets a generated password unless the user has chosen or trusted
+ * one. An earlier password from the project does not count, because everyone who has the clone knows it.
+ */
 function passwordFor(
   request: UpRequest,
   record: Observed['record'],

@@ -1,4 +1,9 @@
-/** Decides which variables of `env` a clone may set without trust. */
+/**
+ * Decides which variables of `env` a clone may set without trust.
+ *
+ * It judges the files that the clone has now, so it cannot see one that arrives after the variable was set, as by a pull after
+ * `eval "$(conclave env)"`. It also cannot protect a program that runs the value of `REDIS_URL` or `REDIS` as a command.
+ */
 
 import { PLACE_OPTIONS } from '../../../cluster/discovery/url-path.js';
 import { namesInClone } from './clone-files.js';
