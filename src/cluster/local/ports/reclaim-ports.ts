@@ -61,6 +61,7 @@ function mayMove(home: Home, record: ClusterRecord): boolean {
   return !record.portsFixed && kindOf(record).ownsNodes && !keepsPorts(home, record);
 }
 
+/** The members of etcd cannot change the ports on which they reach each other, so other homes skip those until `down --wipe`. */
 function isMovable(record: ClusterRecord, port: number): boolean {
   const { members } = record;
   if (members.flatMap(portsOf).includes(port)) return !kindOf(record).immovablePorts.includes(port);

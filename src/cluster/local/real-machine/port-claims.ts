@@ -1,7 +1,8 @@
 /**
- * Tells the other homes of this user which ports a cluster has, so that they leave the port of a killed node alone. A claim is a symbolic
- * link to the folder of the cluster. It only points at the cluster's files, which decide whether it still holds. So claims may be lost or
- * left over, and no failure here stops a command.
+ * Tells the other homes of this user which ports a cluster has, so that they leave the port of a killed node alone. A claim is a
+ * symbolic link to the folder of the cluster. It only points at the cluster's files, which decide whether it still holds. So claims may
+ * be lost or left over, and no failure here stops a command. A cluster renews its claims whenever it starts a node, so their folder may
+ * be deleted at any time.
  */
 
 import { lstatSync, mkdirSync, readdirSync, readlinkSync, symlinkSync, unlinkSync } from 'node:fs';

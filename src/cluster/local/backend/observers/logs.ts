@@ -1,4 +1,7 @@
-/** Merges the log files of several nodes into one stream, ordered by time. */
+/**
+ * Merges the log files of several nodes into one stream, ordered by time. It leaves out `node.log.1`, to which a node moves its older
+ * lines once its log is full.
+ */
 import { pause } from '../../../../base/system/poll.js';
 import type { LogFilter, LogLine, NodeLogLine } from '../../../api/observer.js';
 import type { Home } from '../../registry/home.js';
