@@ -16,7 +16,11 @@ export interface Effect {
 /** This effect is no fault of the cluster: it lets two calls of a test run at once. */
 export const OVERLAP = 'overlap';
 
-/** One overlap in a test. The lines are those of the two calls, and `number` counts the held call's batches on their shared keys. */
+/**
+ * One overlap in a test. The lines are those of the two calls, and `number` counts the held call's batches on their shared keys. For
+ * example, `overlap 46 47 request 2` holds the call in line 46 before its second such request, and runs the call in line 47. So a name
+ * no longer fits once an edit has moved those lines.
+ */
 export interface OverlapName {
   readonly heldLine: number;
   readonly otherLine: number;
@@ -277,8 +281,12 @@ export interface Exploration {
   readonly halfDone: readonly HalfDone[];
   /** What looked like a finding once, but did not come back when the test ran alone, or was interrupted before that. */
   readonly unconfirmed: readonly Attempt[];
-  /** The entries of the file of accepted findings that were seen, and the others unless faults are left to try. */
+  /** The entries of the file of accepted findings that were seen. */
   readonly accepted: readonly AcceptedCause[];
+  /**
+   * The other entries, unless faults are left to try. Such an entry may still be needed: conclave does not control the application's
+   * timers and threads, so a finding that depends on their order can come and go.
+   */
   readonly unusedAccepted: readonly AcceptedCause[];
   /** Those whose adapters reported tests. Without one, the whole command counts as one test. */
   readonly runners: readonly string[];

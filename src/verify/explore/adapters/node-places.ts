@@ -1,4 +1,7 @@
-/** Notes where the project calls ioredis and node-redis, which announce their commands on diagnostics channels. */
+/**
+ * Notes where the project calls ioredis and node-redis, which announce their commands on diagnostics channels. The requests of ioredis
+ * with `enableAutoPipelining` get no place.
+ */
 import { createHash, randomUUID } from 'node:crypto';
 import { subscribe } from 'node:diagnostics_channel';
 import fs from 'node:fs';

@@ -1,4 +1,9 @@
-/** Which entries of the file of accepted findings cover a harm, and which entries to write for a cause. */
+/**
+ * Which entries of the file of accepted findings cover a harm, and which entries to write for a cause.
+ *
+ * An entry for the client library has `commands` such as `the client resends, has no timeout`. Its `keys` limit only the resends,
+ * because the harm of a resend depends on the write. An entry for an undecided harm or a half-done call never covers a finding.
+ */
 import { compileGlob } from '../../../base/resp/glob.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { patternBytes } from '../../../contracts/faults/command-rule.js';
