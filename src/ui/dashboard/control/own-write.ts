@@ -1,4 +1,7 @@
-/** Finds the log entry of the user's latest write. No reply names its index, so the leader's log is searched for the command. */
+/**
+ * Finds the log entry of the user's latest write. No reply names its index, so the leader's log is searched for the command. If an
+ * application sends the same command at the same time, its entry may be taken for the user's.
+ */
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { type ShardId, shardOfKey } from '../../../contracts/shards/slots.js';
 import { type ClusterState, highestCommit, leaderOf, newestTerm } from '../model/cluster-state.js';

@@ -19,7 +19,10 @@ export function listChanges(keys: KeyBrowser, commands: Console | null): void {
     );
 }
 
-/** Goes back to the selected revision, or to just before it if it has removed the key. */
+/**
+ * Goes back to the selected revision, or to just before it if it has removed the key. `rewind` has no `--db`, so rewinding one key also
+ * rewinds the keys of that name in other databases.
+ */
 export function rewindToSelected(keys: KeyBrowser, commands: Console, isForAllKeys: boolean): void {
   const { opened, revisions } = keys;
   const moment = revisions?.selected;
