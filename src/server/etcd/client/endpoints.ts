@@ -37,7 +37,7 @@ export interface Endpoint {
 }
 
 export class Endpoints {
-  /** Those that the user gave come first, and are never dropped. */
+  /** Those that the user gave come first. They are never dropped, because they may be proxies or tunnels. */
   all: readonly Endpoint[];
   /** For each endpoint that waits for another attempt to identify it, the function that starts the attempt. */
   private readonly retries = new WeakMap<Endpoint, () => void>();

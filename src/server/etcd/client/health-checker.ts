@@ -51,7 +51,10 @@ export class HealthChecker {
     );
   }
 
-  /** One member that serves proves a quorum, however many others the gateway can see. */
+  /**
+   * One member that serves proves a quorum, however many others the gateway can see. A gateway that reaches only one
+   * member cannot tell a failure of that member from a lost quorum.
+   */
   get quorum(): QuorumState {
     const { voters } = this;
     if (voters.some((member) => member.health.state === 'healthy' && !this.isOverdue(member)))

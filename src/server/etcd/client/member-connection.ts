@@ -1,4 +1,8 @@
-/** A connection to one member of etcd. It is kept up in the background. */
+/**
+ * A connection to one member of etcd. It is kept up in the background.
+ *
+ * It uses `@grpc/grpc-js` directly, because the package `etcd3`, which is built on it, has had no release since 2023.
+ */
 
 import { type Channel, connectivityState, Metadata, type StatusObject, status } from '@grpc/grpc-js';
 import { attempt } from '../../../base/errors/user-error.js';

@@ -1,4 +1,7 @@
-/** Reads the wall clock of etcd, which is a witness if gateways disagree. */
+/**
+ * Reads the wall clock of etcd, which is a witness if gateways disagree. The time comes from the header `Date` of an
+ * HTTP answer, so a port that serves only gRPC shows none.
+ */
 
 import type { Host } from '../../replica/contract/host.js';
 import type { EtcdClient } from '../client/etcd-client.js';

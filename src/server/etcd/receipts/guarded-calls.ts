@@ -5,6 +5,13 @@
  * is raised. A call whose receipt is there then gets its real answer, and any other has done nothing and never will.
  *
  * A proxy may deliver a call more than once, in any order. Each call requires its receipt's key to be unchanged, so only one copy has an effect.
+ *
+ * A receipt is one more put in the same transaction, so it costs no call. These calls go without one. Their outcome is
+ * unknown if they are lost, and they can take effect twice behind a proxy that repeats calls:
+ *
+ * - a single command that leaves no room within etcd's --max-txn-ops or --max-request-bytes;
+ * - all calls while etcd is full;
+ * - all calls of a user who may not write `~receipts/`.
  */
 import { ErrorReply } from '../../../base/resp/reply.js';
 import { type KeyValue, METHODS, type TransactionAnswer } from '../../../contracts/etcd/messages.js';

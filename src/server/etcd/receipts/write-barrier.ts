@@ -1,11 +1,15 @@
 /**
- * The barrier of this gateway: one key in etcd, whose value every guarded call compares. Once it has a new value, no earlier call can take
- * effect any more, even if it is still on its way, for example inside a member that is paused. The receipts beside it are then final.
+ * The barrier of this gateway: one key in etcd, whose value every guarded call compares. Once it has a new value, no
+ * earlier call can take effect any more, even if it is still on its way, for example inside a member that is paused.
+ * The receipts beside it are then final. Raising the barrier is safe at any time, and concerns no other gateway.
  *
  * The barrier and the receipts share a lease, so they end together, and a gateway that is killed leaves nothing behind.
+ * A restored etcd has the receipts of exactly those calls whose writes it has.
  *
- * An etcd user may have rights only to single names under the prefix, as earlier releases have listed them. Its gateway has no receipts, and
- * shares one barrier with the others of that kind.
+ * An etcd user may have rights only to single names under the prefix, as earlier releases have listed them. Its gateway
+ * has no receipts, and shares the barrier `write-barrier` with the others of that kind. That keeps a late call from
+ * undoing a later write, but does not show what has become of the call. A user who may not write that key either has no
+ * barrier.
  */
 import {
   CREATE_REVISION,

@@ -5,6 +5,10 @@
  * claim overlaps its own. It hands over when it has no more to send or has had its share, if possible within its last transaction.
  *
  * A turn only saves work. Every transaction keeps its comparisons, so no data is harmed if two gateways both believe that they have the turn.
+ *
+ * Two limits remain. A gateway has one claim for all its contested keys, so a slow turn on one queue also delays its
+ * writes to another. And a write whose single attempt outlasts its claim is not protected, so it may end with
+ * `TRYAGAIN` beside a busy gateway.
  */
 import {
   METHODS,

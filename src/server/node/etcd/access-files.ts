@@ -39,6 +39,7 @@ export class AccessFiles implements EtcdAccess {
     }
   }
 
+  /** `passwordFile` is conclave's private copy of the user's file. This reads the original again, and updates the copy. */
   renewPassword(): void {
     const { passwordFile, passwordSource } = this.files;
     if (passwordFile === null) return;
