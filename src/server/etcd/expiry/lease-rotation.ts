@@ -1,6 +1,10 @@
 /**
- * Spreads the keys of one expiry time over leases. From 3.5.30 and 3.6.11 on, etcd checks a limited user's right to every key of a
- * lease for each put that names it. No write waits for a further lease: the present one stays in use until the next is ready.
+ * Spreads the keys of one expiry time over leases. From 3.4.44, 3.5.30 and 3.6.11 on, etcd checks a limited user's
+ * right to every key of a lease for each put that names it. No write waits for a further lease: the present one stays
+ * in use until the next is ready, so a long pipeline or one large script puts more keys on it.
+ *
+ * Once all ids of a time are in use, their leases keep growing, and puts get slower. That begins at about a million
+ * keys for a time that has wide ids (see `keys/lease-ids.ts`), and at about 12,000 keys for any other.
  */
 
 import { invariant } from '../../../protocols/consensus/invariant.js';

@@ -2,6 +2,8 @@
  * Finds further leases for an expiry time that many keys have. Only so many ids can express one time, so gateways and their restarts
  * must share them. The creator of an open lease promises not to revoke it before its time, by creating a second lease without keys: its pledge.
  * Any gateway that finds the pledge may attach keys.
+ *
+ * The pledge is a lease because, unlike a key, a lease needs no permission and creates no revision.
  */
 
 import { METHODS } from '../../../contracts/etcd/messages.js';

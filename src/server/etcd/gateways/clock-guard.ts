@@ -2,6 +2,8 @@
  * Takes a gateway out of service while its clock is wrong, because it would find live keys expired, or give new ones a wrong time. It
  * judges again after each step of the clock, without a call, so no command runs at a time that the others are known to contradict.
  * After its start, commands wait for as long as the first answers of the others could still take it out.
+ *
+ * `LOCK` keeps working with a wrong clock, because etcd alone decides when those locks expire.
  */
 
 import type { ErrorReply } from '../../../base/resp/reply.js';

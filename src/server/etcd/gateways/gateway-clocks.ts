@@ -3,6 +3,10 @@
  * finds a stamp that was stored after the read before it, that time was taken between the two.
  *
  * Each write is a revision of etcd, so gateways renew their stamps only when one _asks_: by a new round in its stamp.
+ *
+ * A gateway asks when it finds a stamp that it cannot date, after a step of its clock, and when it has drifted from
+ * etcd's time. So a start or a step costs one revision for each gateway. Idle gateways create none, unless etcd shows
+ * no time.
  */
 
 import type { KeyValue } from '../../../contracts/etcd/messages.js';

@@ -1,4 +1,12 @@
-/** The entry by which a gateway shows itself to the others of its prefix. It is JSON, to which later releases may only add fields. */
+/**
+ * The entry by which a gateway shows itself to the others of its prefix. It is JSON, to which later releases may only
+ * add fields.
+ *
+ *     {"host":"web1","port":6379,"pid":32369,"release":"0.11.0","reads":{"keys":5,"values":4,"leases":3},
+ *      "consumers":"","clock":{"timeMs":1767225600000,"round":0}}
+ *
+ * `reads` has the newest versions of the stored formats that the gateway can read.
+ */
 
 import { attempt } from '../../../base/errors/user-error.js';
 import type { GatewayReport } from '../../../contracts/report/etcd-report.js';

@@ -2,6 +2,9 @@
  * Keeps this gateway's entry in etcd, and reads those of the others. The entry has a lease, so it ends soon after its gateway, and
  * renewing it creates no revision. The list informs people and `upgrade`, and carries the sightings of consumers and the
  * stamps of the clocks. No command fails if etcd refuses it.
+ *
+ * The list can show that a gateway holds an upgrade back, but not that none does. A gateway may be paused, may be too
+ * old to have an entry, or may lack the right to one. That is why `upgrade` still asks the user.
  */
 
 import { METHODS, type Method } from '../../../contracts/etcd/messages.js';

@@ -2,6 +2,10 @@
  * Gateways share the sightings of consumers through their entries. Each write of an entry is a revision of etcd, so it does not repeat
  * that a consumer is still there. It marks one that is blocked or keeps asking as _present_, and other gateways count that one as seen
  * just now, until the mark goes or the entry ends with its lease.
+ *
+ * Other gateways may therefore show an idle time of 0 for some seconds after a consumer has left. `XINFO` and `XGROUP`
+ * read the entries first, but a script sees them only as they were last read. While etcd refuses the entries, as when
+ * it is full, each gateway learns only of its own consumers.
  */
 
 import type { BinaryString } from '../../../base/resp/reply.js';

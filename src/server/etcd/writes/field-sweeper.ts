@@ -1,6 +1,8 @@
 /**
  * Removes the due fields of the hashes that this gateway has read or written. Commands hide such fields anyway, but only a write frees
  * their room, and reaches watchers and the caches of clients. Gateways may sweep the same hash: the later one finds nothing to do.
+ *
+ * A field that is only hidden exists again if the clock is set back before its removal.
  */
 import { ErrorReply } from '../../../base/resp/reply.js';
 import type { Answer } from '../../replica/contract/engine.js';

@@ -2,6 +2,11 @@
  * Revokes private leases that have no keys left. Revoking deletes the keys of a lease, so three things must hold: it is no longer
  * handed out, no write that names it can still arrive, and a linearizable read finds none of its keys attached. etcd's own list of
  * a lease's keys would not do, because it is not linearizable.
+ *
+ * etcd cannot revoke a lease on a condition. If a proxy repeats a revocation after the id has been granted again, the
+ * second copy deletes the new keys. A gateway avoids the ids that it has revoked itself, so one risk remains: a new key
+ * at another gateway expires in the same millisecond, and draws the same id. The manual therefore tells users not to
+ * let a proxy repeat `LeaseRevoke`.
  */
 
 import { METHODS } from '../../../contracts/etcd/messages.js';

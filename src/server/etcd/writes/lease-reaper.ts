@@ -7,6 +7,9 @@
  *
  * An id alone does not show that a lease is conclave's, because the id of another program may have the same mark. So a lease is revoked only
  * if no member issues such ids, and either its keys are those of this prefix, or the time in its id lies within its present run.
+ *
+ * About one member in 11,000 issues ids with one of conclave's marks. etcd's gRPC proxy hides the members, so behind it
+ * only the keys and the time of a lease are evidence.
  */
 
 import { ErrorReply } from '../../../base/resp/reply.js';
@@ -164,6 +167,9 @@ export class LeaseReaper {
   /**
    * Whether etcd has last started the lease before that time, as it has if an election has prolonged a lease of conclave. The id of another
    * program reads as any time within a century or more. The lease may be that of another prefix, so only the clock of etcd is evidence.
+   *
+   * An empty lease of conclave fails this test if a further election has come since its time. It is then left to end by
+   * itself.
    */
   private hasStartedBefore({ grantedSeconds, ttlSeconds }: LeaseTimes, timeMs: number): boolean {
     const { guard, host } = this.parts;
