@@ -1,6 +1,11 @@
 /**
  * The feed of changes on etcd: one watch stream on the prefix, open while there are listeners. When the stream fails or falls silent,
  * a new one continues with the revision after the last that it has reported, so each change is reported once.
+ *
+ * While no stream works, the listeners _poll_ whenever the revision of etcd has changed. Blocked clients and waiters
+ * for locks read their keys again, subscribers get their messages from the history of `pubsub/messages`, and the caches
+ * of clients are invalidated. Keyspace notifications and `watch` need the changes themselves, so they wait for a
+ * stream.
  */
 
 import { countStep } from '../../base/progress/work-meter.js';
@@ -297,7 +302,10 @@ export class ChangeWatch implements ChangeFeed {
       this.position = { ...this.position, revision };
   }
 
-  /** Continues at the present, because the next changes cannot be had. */
+  /**
+   * Continues at the present, because the next changes cannot be had. The listeners learn that they have missed changes
+   * once the next stream is confirmed.
+   */
   private skip(excess: string | null): void {
     if (excess !== null)
       this.host.log.warn({ after: this.reachedRevision, reason: excess }, 'skipped changes of etcd');

@@ -1,13 +1,16 @@
 /**
- * Notices a watch stream that is open but delivers nothing. A proxy may drop a watcher without a word, and a balancer may have led the
- * stream to a member that hangs while another one answers the calls.
+ * Notices a watch stream that is open but delivers nothing. A balancer may have led the stream to a member that hangs
+ * while another one answers the calls. And after a restart of etcd, its gRPC proxy resumes the watchers with their old
+ * token, and does not tell its clients when etcd refuses that.
  *
- * Every answer of etcd has its revision, so a stream that has reached that revision needs no check. One that has not may only have
- * nothing to report, because the revision also counts keys outside the watched range. The stream _owes_ a revision once a call or a
- * _witness_ has shown a change in its range. A witness is a second watcher, which asks for the revisions in doubt and ends soon.
+ * Every answer of etcd has its revision, so a stream that has reached that revision needs no check. One that has not
+ * may only have nothing to report, because the revision also counts keys outside the watched range. The stream _owes_ a
+ * revision once a call or a _witness_ has shown a change in its range. A witness is a second watcher, which asks for
+ * the revisions in doubt and ends soon. If those are compacted or too large, they stay unchecked, and only the next
+ * change shows the silence.
  *
- * It never asks etcd for progress, because etcd's gRPC proxy does not support that request. It writes no key either, because gateways
- * of two prefixes would keep answering each other's writes.
+ * It never asks etcd for progress, because etcd's gRPC proxy does not support that request. It writes no key either,
+ * because gateways of two prefixes would keep answering each other's writes.
  */
 
 import { type Header, METHODS, type WatchAnswer } from '../../contracts/etcd/messages.js';

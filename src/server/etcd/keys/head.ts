@@ -4,6 +4,9 @@
  * and a gateway that reads the head also has the newest changes.
  *
  * A head is a mark, its id and digest, the counts in `COUNTS`, and the tail. `stored-value.ts` seals it. Never change this layout.
+ *
+ * A gateway must replay the whole log when it first uses a collection. Storing the pages of the collection's tree
+ * instead would avoid that, but a scattered write would then need one operation of etcd for each page.
  */
 
 import { createHash } from 'node:crypto';

@@ -16,7 +16,10 @@ import type { Look } from '../expiry/open-writes.js';
 import type { KeyNames } from '../keys/key-names.js';
 import { PAGE_KEYS_MAX, type Page, type RangePages } from './range-pages.js';
 
-/** A cursor has the revision modulo this. So it stays below 2^53, for clients that parse it as a double. */
+/**
+ * A cursor has the revision modulo this. So it stays below 2^53, for clients that parse it as a double. Another gateway
+ * can continue a scan within half as many revisions.
+ */
 const REVISIONS = 2 ** 22 - 1;
 const READ_AHEAD = 4;
 const KEPT_MS = 60_000;
