@@ -2,6 +2,9 @@
  * A model of etcd's methods, from the bytes of a request to those of its answer. All its members share one store.
  *
  * It leaves out users, TLS, votes, stale reads and the size of the database. Tests of those need a real etcd.
+ *
+ * It counts against the quota as etcd does before 3.5.33 and 3.6.14. When the gateway begins to use another method or
+ * field, add it both here and to `model.long.test.ts`, which compares the model with a real etcd.
  */
 import type { Received, Sent } from '../../../../src/contracts/etcd/codec.js';
 import { METHODS, NO_SPACE, OPERATIONS_MAX } from '../../../../src/contracts/etcd/messages.js';

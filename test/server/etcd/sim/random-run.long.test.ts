@@ -1,4 +1,8 @@
-/** Many random runs of gateways. To repeat one, give its seed as TEST_SEED, and choose its test with -t. */
+/**
+ * Many random runs of gateways. To repeat the run of seed 731:
+ *
+ *     TEST_SEED=731 npx vitest run etcd/sim/random-run.long -t 'seed 731$'
+ */
 import { expect, test } from 'vitest';
 import { IS_CAMPAIGN, TEST_SEED } from '../../../seed.js';
 import { randomRun } from './random-run.js';

@@ -1,4 +1,14 @@
-/** One seeded run: several gateways serve random clients under faults, and must then be right, recover, and leave no garbage. */
+/**
+ * One seeded run: several gateways serve random clients under faults. The run fails unless all of this holds:
+ *
+ * - The history is linearizable. A restore of etcd begins a new history, which is checked separately.
+ * - Pipelines keep their order, fencing tokens rise, subscribers get only committed messages, and no late call undoes a
+ *   later write.
+ * - No outcome is unknown before its timeout, unless the gateway was killed or etcd was compacted. If all faults are
+ *   short, no request fails at all.
+ * - At every revision, etcd has all parts that a head names.
+ * - After the faults, every gateway serves every key and wakes a blocked client, and a flush leaves no part behind.
+ */
 
 import { ErrorReply } from '../../../../src/base/resp/reply.js';
 import { PartedRecord } from '../../../../src/server/etcd/keys/parted-record.js';
