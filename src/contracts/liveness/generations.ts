@@ -5,6 +5,9 @@
  * Each connection belongs to a _generation_, which the endpoint tells the node. For each node, a file has the present generation, and the
  * endpoint raises it before any client can go on. The node looks at the file before it takes requests. It may be paused right after that,
  * so whoever decides a write looks again. A look is one read from an open file, which costs too little to be worth avoiding.
+ *
+ * For that, each write carries the generation of its connection. Under Raft, the leader looks when it takes a batch. From there on the log
+ * keeps the order, so a pause after the look does no harm. Under Paxos, the proposer looks once a majority has promised its ballot.
  */
 import { closeSync, constants, openSync, readSync, writeSync } from 'node:fs';
 import { join } from 'node:path';

@@ -7,6 +7,11 @@
  *   an array leaves the outcome unknown.
  *
  * Numbers are times in microseconds, so that those of all clients rise together. A client begins at `writeNumberMin` of its node's status.
+ *
+ * So a client needs no registration. A node without a replica of the shard cannot know which numbers that shard has forgotten. The first write
+ * may then get `NUMBER_TOO_LOW`, and is sent again with a higher number. Only a transaction with WATCH cannot be, and fails with TRYAGAIN.
+ *
+ * The clients of `torture`, `compare` and `bench` stay with one node and use no ids, so that they see the outcomes that an application would.
  */
 
 /** From this cluster version on, entries may have ids, and snapshots receipts. */

@@ -5,6 +5,8 @@
  *
  * No write enters the log twice, because a sender repeats it only once the receipts have shown that it was not done and never will be. So
  * applying a write never depends on receipts, and replicas may differ in them: the size of a reply, such as that of SCAN, may differ.
+ *
+ * The entry of a script has only its effects, from which no reply follows. So it also carries the script's reply.
  */
 import { OutputBuffer } from '../../../base/bytes/output-buffer.js';
 import { PayloadReader } from '../../../base/bytes/payload-reader.js';

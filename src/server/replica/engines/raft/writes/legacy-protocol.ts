@@ -4,6 +4,9 @@
  * The proof in `receipt-protocol.ts` holds here too, but the log is searched for the command. One that is found may be this write or the same
  * command from another client, so its outcome stays unknown. A request with scripts is not in the log itself, but its effects are, with its
  * fingerprint. One without effects is never found, and running it again does no harm.
+ *
+ * Without receipts, a broken connection cannot be repaired by a reminder either. So later writes wait until the open ones are decided, and a
+ * deposed leader answers its own overwritten writes with TRYAGAIN instead of sending them to the next leader.
  */
 
 import { SLOW_MACHINE } from '../../../../../base/progress/timeouts.js';
