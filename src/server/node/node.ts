@@ -73,7 +73,10 @@ export class ClusterNode {
     }
   }
 
-  /** Drains, makes everything durable and closes all ports and files. `isAnnounced`: see `awaitOtherDrains`. */
+  /**
+   * Drains, makes everything durable and closes all ports and files. `isAnnounced`: see `awaitOtherDrains`. It does not wait for the start,
+   * because loading data has no bound. The start ends at its next step instead, and closes what it has opened.
+   */
   stop(isAnnounced: boolean): Promise<void> {
     this.isStopAnnounced = isAnnounced;
     return this.runtime.teardown.run();

@@ -1,4 +1,12 @@
-/** The order in which a node leaves, on every engine. Each step has a bound, so a node that should stop always does. */
+/**
+ * The order in which a node leaves, on every engine. Each step has a bound, so a node that should stop always does.
+ *
+ * The node drains first, while it still has its place in the cluster. conclave's own clients keep their connections until after the hand-over,
+ * so that they see it. Their commands on keys get `DRAINING` meanwhile, and go to another node.
+ *
+ * The sockets outlast the replica, because a reset would discard the replies that a client has not read (`unread-replies.ts`). The bound for
+ * stopping the replica is the manager's, which kills a node that takes too long.
+ */
 
 import type { Scheduler } from '../../base/host/scheduler.js';
 import { type TimeLimit, timeLimitOf } from '../../base/host/waiting.js';

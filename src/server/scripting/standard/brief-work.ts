@@ -1,6 +1,8 @@
 /**
  * Lua's hook cannot interrupt a function written in C. So such a function gets a call only if even its worst case is brief.
  * Work is counted in operations of a few nanoseconds, such as testing a byte.
+ *
+ * Any other search runs on the compiled patterns of `patterns/`, which report their progress.
  */
 import { countBytes } from '../../../base/progress/work-meter.js';
 
