@@ -19,7 +19,11 @@ export interface SnapshotChunk {
 
 /** The settings of read leases (dissertation, section 6.4.1). Reads are linearizable only if all nodes keep to what is said here. */
 export interface LeaseOptions {
-  /** How long a promise and a lease last; the same on all nodes. If it is below the shortest election timeout, it delays no election that a timeout starts. */
+  /**
+   * How long a promise and a lease last; the same on all nodes. If it is below the shortest election timeout, it delays no election that a
+   * timeout starts. Before you restart a node with a shorter lease or with none, keep it down for this long: it has forgotten its last
+   * promise, and would otherwise vote while the leader still relies on that.
+   */
   readonly durationMs: number;
   /** Milliseconds of a clock that never goes back, and that advances equally on all nodes, also while a process is paused. */
   readonly nowMs: () => number;
@@ -57,11 +61,16 @@ export interface RaftOptions {
    * answer candidates while they have a leader. Safety does not depend on it.
    */
   readonly usesCheckQuorum?: () => boolean;
-  /** Lets a leader answer reads without a round of messages, once every member has this option. Default: no leases. */
+  /**
+   * Lets a leader answer reads without a round of messages while `hasLease` is true, once every member has this option. Reads then depend
+   * on a clock, so you must ensure what `LeaseOptions` says. If you can prove that a leader's process has ended, call `leaderEnded` on the
+   * other nodes, and they do not wait for its lease. Default: no leases.
+   */
   readonly lease?: LeaseOptions | undefined;
   /**
    * Turns the adaptive heartbeat on, once every member has this option: a leader with nothing to do sends heartbeats only this often.
-   * The driver should then call `wake` and `peerDisconnected`. Safety does not depend on it. Default: a fixed interval.
+   * Then call `peerDisconnected` when a connection from a peer closes, and `wake` while a request waits for longer than usual. Without these
+   * calls, a failed leader is noticed up to this much later. Safety does not depend on them. Default: a fixed interval.
    */
   readonly idleHeartbeatTicks?: number | undefined;
   /** Returns a random number, uniform in [0, 1). */

@@ -4,6 +4,9 @@
  * A connection belongs to one process, which names itself first. If that process sends an AppendEntries, it is the leader of that term,
  * and no other process ever is. So the proof is about a term, and cannot be mistaken for one about a later process of the same node.
  * That the connection closes is only the reason to look.
+ *
+ * There is no proof if the process is only paused or cut off, runs in another namespace of pids, or may not be inspected. Outside Linux, there
+ * is none until its pid is free. The lease then ends by the clock.
  */
 import type { ProcessIdentity } from '../../base/process/process-identity.js';
 import { type EndProof, watchableIdentity, watchEnd } from '../../base/process/proven-end.js';
