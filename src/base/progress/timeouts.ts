@@ -1,6 +1,6 @@
 /**
  * The one rule for timeouts: time does not count while there is evidence that the machine is slow, rather than that something has failed.
- * Nodes, gateways, the endpoint, the tools and the simulator all use it. `docs/internals/timeouts.md` lists their timeouts.
+ * Nodes, gateways, the endpoint, the tools and the simulator all use it. `docs/internals/timeouts.md` gives an overview.
  *
  * It decides only when to give up. Leases, locks and expiry keep data safe, so they count all time and must never use it.
  */

@@ -7,6 +7,9 @@
  * was slow the last time also lets the writes before it be answered first, or their replies could grant locks that have expired.
  *
  * A long script holds up the heartbeats. Its progress causes signs of life instead (`life-signs.ts`).
+ *
+ * Two cases remain in which a time to live is partly used up before its reply. As in Redis, a script may turn out to be slow between a write and
+ * its reply. And a write keeps the time of its entry while a slow plain command before it is applied, such as a large SORT with STORE.
  */
 import type { ErrorReply } from '../../../../../base/resp/reply.js';
 import { EntryKind, type LogIndex } from '../../../../../protocols/consensus/types.js';
