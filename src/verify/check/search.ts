@@ -7,6 +7,8 @@
  *
  * The search is depth-first and backtracks when it gets stuck. If no configuration gets past a completion,
  * the history up to that point is illegal.
+ *
+ * The problem is NP-complete. A history is hard if many operations are open at a time, many outcomes are unknown, and responses say little.
  */
 import type { Budget } from './budget.js';
 import { CandidatePlacements, isPointless, unseenWrite } from './candidate-placements.js';

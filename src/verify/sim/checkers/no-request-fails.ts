@@ -1,6 +1,9 @@
 /**
  * Checks that faults make requests slower and nothing else, in two kinds of runs: those with only a slow or paused machine, and those in
  * which one node fails at a time.
+ *
+ * The second kind excuses a node that joins or leaves, one that is away for longer than `BRIEF_MS_MAX`, and a leader's own write whose outcome
+ * a snapshot hides.
  */
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { isFailure } from '../../../contracts/faults/single-fault.js';

@@ -1,4 +1,13 @@
-/** Checks that the loss of a node costs only time: the other nodes fail no request, and a node that drains answers what it has done. */
+/**
+ * Checks that the loss of a node costs only time: the other nodes fail no request, and a node that drains answers what it has done.
+ *
+ * It judges only requests during a single fault (`disturbance.ts`). A node that drains may close connections, but must neither answer with an
+ * error nor leave conclave's own clients in doubt about a write. These are no findings:
+ * - What happens at the node that is lost, or at one that joins.
+ * - A request that its client gives up. An election of etcd may take longer than a client waits.
+ * - Anything on a cluster with nodes of a release before 0.11.0, or with a fault that was in force before the run.
+ * - Anything after a fault that could not be ended, a failed change of the members, or a failed restart, since a node may still be down.
+ */
 
 import { formatCount } from '../../../base/text/count.js';
 import { seconds } from '../../../base/text/figures.js';

@@ -1,4 +1,4 @@
-/** The habits of simulated applications. Each is a way of using a connection that has found a bug in some server. */
+/** The behaviours of simulated applications. Each is a way of using a connection that has found a bug in some server. */
 
 import { ErrorReply, NULL_ARRAY, type Reply } from '../../../../base/resp/reply.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
@@ -31,7 +31,7 @@ interface Application {
   draw(most: number): Request[];
 }
 
-/** One round of a habit. It calls `done` with the longest pause before the next. */
+/** One round of a behaviour. It calls `done` with the longest pause before the next. */
 type Round = (application: Application, done: (pauseMsMax?: number) => void) => void;
 
 const ROUNDS: Readonly<Record<Habit, Round>> = {

@@ -1,6 +1,8 @@
 /**
  * One end of a simulated TCP connection on loopback, with what makes TCP hard: finite buffers, arbitrary splits, stalls, and input that is
  * still readable after the other side has gone. What the system does happens at once. What Node.js does needs the process to run.
+ *
+ * One set of tests runs on these links and on real sockets, which keeps the two alike.
  */
 
 import type { Link, LinkEvents, LinkTarget } from '../../../../base/host/link.js';

@@ -1,4 +1,8 @@
-/** The heading `log`: the logs with which Raft nodes start, and the rules that such logs obey in every run of Raft. */
+/**
+ * The heading `log`: the logs with which Raft nodes start, and the rules that such logs obey in every run of Raft.
+ *
+ * Each election is judged on its own. Nothing searches for a whole run that leads to the logs, so some impossible logs may pass.
+ */
 import { listed } from '../../../../base/text/count.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import type { HardState, NodeId, Term } from '../../../../protocols/consensus/types.js';
