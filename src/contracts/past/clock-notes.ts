@@ -1,6 +1,8 @@
 /**
  * An entry has the time of its leader's clock, which `fault clock` makes wrong. The log does not show by how much, so a leader notes that
  * beside it. Users name points by the machine's clock, and the past converts the times of entries with these notes.
+ *
+ * Only the times of entries are converted. The expiry times of keys stay as the wrong clock has set them.
  */
 import { attempt } from '../../base/errors/user-error.js';
 

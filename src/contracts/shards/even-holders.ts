@@ -4,6 +4,10 @@
  *
  * This is a minimum-cost flow, solved by successive shortest paths (Ahuja, Magnanti and Orlin, "Network Flows", section 9.7). Each shard
  * begins on its nearest nodes. Then replicas are handed from node to node, along the cheapest path, until all counts are within bounds.
+ *
+ * Take every cluster of 1 to 9 equal nodes and 1 to 64 shards that has more nodes than replicas. Adding its last node moves 1.10 times the
+ * replicas that this node gets, and 1.21 times if each shard has one replica. These are ratios of the sums, and `placement.test.ts` has a
+ * bound for them.
  */
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { WeightedNode } from '../../protocols/ring/placement.js';

@@ -2,6 +2,10 @@
  * Records the acknowledged data that a node may have lost: the end of its log, or the whole disk. The record
  * stays in the data folder until the cluster has restored the node; until then the node must not count
  * towards any quorum ("Protocol-Aware Recovery for Consensus-Based Storage", FAST '18, section 3.3).
+ *
+ * Some losses cannot be detected: a data folder that was replaced by a copy from the node's latest run, older copies of single log files, a
+ * last write that a power failure has wiped completely, and two kinds of damage that hide each other. While the log is synced in the
+ * background, damage to the writes of the last sync before a power failure also looks like writes that never reached the disk.
  */
 import { join } from 'node:path';
 import { DamagedLogError } from './errors.js';

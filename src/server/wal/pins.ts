@@ -2,6 +2,9 @@
  * A _pin_ keeps the history that a rewind started from. The plan of a rewind passes through the log, so one that fails could otherwise push
  * its own point out of reach. A pin is a folder in the past of each node, with hard links to that node's snapshots and segments. It costs
  * nothing until the node drops those files, and does not grow with further attempts.
+ *
+ * A pin is deleted when a rewind to one of its points succeeds, by the second SNAPSHOT, with the rest of the past, or when there are too many
+ * newer ones (`server/past/timelines.ts`).
  */
 import { existsSync } from 'node:fs';
 import { readdir, rm, writeFile } from 'node:fs/promises';
