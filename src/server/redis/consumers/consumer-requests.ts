@@ -1,6 +1,9 @@
 /**
  * The commands of one connection that concern the consumers of streams. A poll is first tried as a read, so an idle consumer writes
  * nothing. Once a poll has found entries, the next ones go straight to the log, until one finds none.
+ *
+ * Inside MULTI, a script does not see what the other commands do to sightings, and a command between two scripts counts as if it came after
+ * both.
  */
 
 import { scriptTraits } from '../../../base/resp/catalog/scripts.js';

@@ -1,4 +1,9 @@
-/** What a node says that it is. That depends on the way by which a connection has come. */
+/**
+ * What a node says that it is. That depends on the way by which a connection has come.
+ *
+ * Some clients restrict themselves if the server says that it is a cluster, so a standalone endpoint answers as a Redis without cluster support.
+ * A cluster with shards cannot be standalone, because a single Redis combines any keys in one command, and shards cannot.
+ */
 
 import { isIP } from 'node:net';
 import { OK, type Reply } from '../../../base/resp/reply.js';

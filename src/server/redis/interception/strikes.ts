@@ -1,6 +1,9 @@
 /**
  * The effects of faults for single commands. The faults take their turns in the order in which they began, and the first that
  * strikes a request keeps it from the others.
+ *
+ * The effects that strike a request come before those that strike a reply. While a fault may still strike a reply, each matching command
+ * finishes before the next one starts, which makes pipelines slower.
  */
 
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';

@@ -1,4 +1,10 @@
-/** Picks out the errors that a single Redis would not have given, and reports their commands in `UNSUPPORTED_FILE`. */
+/**
+ * Picks out the errors that a single Redis would not have given, and reports their commands in `UNSUPPORTED_FILE`.
+ *
+ * That covers the missing commands of Redis and of common modules, what this cluster answers with NOTSUPPORTED, the calls that only Redis allows
+ * in a script, limits that Redis lacks, settings without an effect, and keys without a common hash tag. A mistyped name or an option that Redis
+ * lacks too gets no report, since the application would fail on Redis as well.
+ */
 
 import type { Scheduler } from '../../../base/host/scheduler.js';
 import { describedCommand } from '../../../base/resp/catalog/catalog.js';

@@ -1,6 +1,9 @@
 /**
  * The reads of a connection whose replies found no room. Such a reply is dropped, and the read runs again once the client has read the
  * earlier ones. All later reads run again with it, or they could show an older state than it does.
+ *
+ * Some reads cannot run again, and count as writes for the limits on memory: those of a client that caches, those that a fault or a trace
+ * follows, and those that follow writes of their pipeline through the log. `ReplyQueue` may refuse such a read of a collection with TRYAGAIN.
  */
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { replyBytes } from '../../../base/resp/reply-size.js';

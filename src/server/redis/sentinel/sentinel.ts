@@ -1,6 +1,9 @@
 /**
  * SENTINEL, for clients that find their master that way. Every node acts as a sentinel of one master, which is the
  * leader and has the name of the cluster.
+ *
+ * A node serves data at the same port, so it cannot report `redis_mode:sentinel`. A client that demands that, such as StackExchange.Redis,
+ * needs a standalone endpoint instead.
  */
 import { ErrorReply, MapReply, NULL_ARRAY, type Reply, SimpleString } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';

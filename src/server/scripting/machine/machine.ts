@@ -3,6 +3,10 @@
  * not binary-safe, and offers files. Here the binary gets memory and `longjmp`, and nothing else.
  *
  * An exception of JavaScript passes every `pcall`, and leaves the machine in a state that must not be used again.
+ *
+ * The binary is not patched. Lua 5.1 looks up each new string by an even sample of fewer than 32 of its bytes, and compares it with all strings
+ * that have the same sample. So a script that holds many long strings which differ in only a few bytes takes quadratic time, whether they
+ * come from a command, from ARGV, from a decoder or from the script itself. docs/internals/decisions.md says why that is accepted.
  */
 import { readFileSync } from 'node:fs';
 import { countBytes, reportProgress } from '../../../base/progress/work-meter.js';

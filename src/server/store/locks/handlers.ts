@@ -73,6 +73,10 @@ function renewed(lease: Lease, stamp: string, nowMs: number, askedMs = 0): Lease
   return { ...lease, stamp, ttlMs, leftMs: ttlMs, writtenMs: nowMs };
 }
 
+/**
+ * A repeat keeps the place and the first value of its owner. After a release or the end of the lease, it counts as a new attempt. So one that
+ * arrives after its client has given up occupies the lock, but for one lease at most.
+ */
 const acquire: LockHandler = (
   { group, lock, nowMs, save },
   [owner = '', stamp = '', ttl, value = '', mode],

@@ -1,4 +1,8 @@
-/** One client that follows changes, and what it is sent. */
+/**
+ * One client that follows changes, and what it is sent.
+ *
+ * A watcher gets the whole string after each change, even after APPEND or SETBIT. So watching a long string slows down its writes.
+ */
 import { UNCOPIED_BYTES_MIN } from '../../../../base/bytes/output-buffer.js';
 import type { WatchPushKind, WatchScope } from '../../../../base/resp/changes.js';
 import { BytesReply, ErrorReply, PushReply, type Reply } from '../../../../base/resp/reply.js';

@@ -5,6 +5,9 @@
  * Members come sector by sector, and by score within each. The sectors are the cell of the center and those around it, on a level of the
  * grid where a cell is about as large as the area. `search.ts` finds out which of their members are in the area. In extreme cases,
  * a part of the area lies in no sector. Redis misses the members there too.
+ *
+ * That happens if the area includes a pole or nearly does, at the far ends of a wide and flat box, and if the center or a member is at exactly
+ * longitude 180 or latitude 85.05112878.
  */
 import { DEGREE, EARTH_RADIUS, type Shape } from './area.js';
 import { type Cell, cellAt, type Edges, edgesOf, FINEST_LEVEL, type Position } from './grid.js';
