@@ -84,7 +84,8 @@ describe.runIf(canMount)('on a small disk (needs to mount one)', () => {
   test('the past makes room for writes and for a start', async () => {
     expect(mountDisk()).toBe(true);
     const count = (id: string): number =>
-      readFileSync(conclave.home.nodeLogFile('default', id), 'utf8').split('gave up the history').length - 1;
+      readFileSync(conclave.home.nodeLogFile('default', id), 'utf8').split('deleted the key history').length -
+      1;
     const pastOf = (id: string): string => join(conclave.home.nodeFolder('default', id), 'data', 'past');
     const makePast = async (): Promise<void> => {
       expect(await writeUntilRefused(150)).toBeNull();
