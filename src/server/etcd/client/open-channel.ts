@@ -6,6 +6,7 @@ import type { Certificates } from './access.js';
 
 export const RECONNECT_MS_MIN = 50;
 
+/** While a watch catches up, etcd puts up to 1,000 revisions into one answer, so their writes together must fit into this. */
 export const STREAMED_BYTES_MAX = 64 * 1024 * 1024;
 
 /** A request cannot limit the answers of a stream. The library can, before it reads them, but only for a whole channel. */

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Stands in for node, python, python3 or pytest on PATH, and puts the adapters back after a command has replaced their variable.
+# It cannot reach a program that is started by its full path, as under Yarn and tox.
 # The names of its own variables have a prefix, since an assignment would change an exported variable of the same name.
 conclave_folder=${0%/*}
 if [ "${0##*/}" = node ]; then
