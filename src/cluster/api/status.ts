@@ -186,7 +186,7 @@ export interface ClusterStatus extends Mode {
 }
 
 export function describeOutOfSight(cluster: string): string {
-  return `"${cluster}" is not visible from here. It probably runs in another container or sandbox.`;
+  return `"${cluster}" is not visible; it may run in another container or sandbox.`;
 }
 
 /** `option` names the cluster, if it has to be named. */

@@ -113,7 +113,7 @@ export class NodeObserver {
     const { distance: before, home, member, record } = this;
     this.distance = (await outOfSightAmong(home, record.name, [member.id])).get(member.id);
     if (before !== undefined || this.distance === undefined || this.isClosed) return;
-    const text = `${member.id} is not visible from here. It probably runs in another container or sandbox`;
+    const text = `${member.id} is not visible; it may run in another container or sandbox`;
     this.observe({ type: 'action', timeMs: Date.now(), text, failed: true });
   }
 
