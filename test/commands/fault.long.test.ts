@@ -35,7 +35,7 @@ test('a node that is down has the fault once it starts', async () => {
   expect(await faultsOf('n2')).toEqual(['disk takes 1 ms longer']);
   await conclave.output('node', 'start', 'n2');
   expect(await faultsOf('n2')).toEqual(['disk takes 1 ms longer']);
-  await conclave.output('fault', 'heal', 'f2');
+  await conclave.output('fault', 'heal', 'f1');
 });
 
 test('a node whose disk fails cannot start, and the error shows how to end the fault', async () => {

@@ -5,11 +5,11 @@
  */
 
 import { refuseNewer, versionOfJson } from '../versions/newer-format.js';
+import type { FaultNames } from './fault-ids.js';
 import { formatOf, type NodeFault } from './node-fault.js';
 
-export interface SavedFault {
-  /** The parts of one fault have the same id at every node. */
-  readonly id: string;
+/** The parts of one fault have the same id and alias at every node. */
+export interface SavedFault extends FaultNames {
   /** The fault as typed after `conclave fault`, such as `partition n1,n2`. */
   readonly text: string;
   /** A new fault ends earlier ones with the same slot. */
@@ -33,15 +33,6 @@ const SUFFIX = '.json';
 
 function isFaultId(text: string): boolean {
   return ID.test(text);
-}
-
-/**
- * The number for the next id that begins with `prefix`. No id is given out twice, since a late `fault heal` would end another fault.
- * `last` is the saved number of the newest one. The ids in force count too, because earlier releases saved none.
- */
-export function nextFaultNumber(prefix: string, last: string | null, inForce: readonly string[]): number {
-  const numbers = inForce.flatMap((id) => (id.startsWith(prefix) ? id.slice(prefix.length) : []));
-  return Math.max(0, ...[last, ...numbers].map(Number).filter(Number.isSafeInteger)) + 1;
 }
 
 export function faultFileName(id: string): string {

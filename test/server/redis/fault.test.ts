@@ -159,3 +159,11 @@ it.each([
   const client = await (await startHost()).connect();
   expect(await client.ask(`FAULT LINK n2 ${rule}`, 'FAULT LIST')).toEqual([`-ERR ${reason}`, []]);
 });
+
+it('ends a fault by the id that it would have had if ids were given out again', async () => {
+  const client = await (await startHost()).connect();
+  await client.ask('FAULT ISOLATE', 'FAULT ISOLATE', 'FAULT HEAL', 'FAULT LINK n2 BOTH CUT');
+  expect(
+    await client.ask('FAULT HEAL n1.1', 'FAULT LINK n3 IN CUT', 'FAULT HEAL n1.3', 'FAULT LIST'),
+  ).toEqual(['OK', 'OK', 'OK', ['n1.4: link from n2 is cut']]);
+});

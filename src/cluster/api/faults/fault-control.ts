@@ -8,6 +8,8 @@ import type { Repeats } from '../../../contracts/faults/repeats.js';
 export interface ClusterFault {
   /** Short, such as `f1`. */
   readonly id: string;
+  /** Another name for `fault heal`, if it differs from the id: the lowest one that was free when the fault began. */
+  readonly alias?: string;
   /** See `FaultPlan`. */
   readonly text: string;
   /** The nodes that carry it out. */
@@ -26,13 +28,13 @@ export interface ClusterFault {
   readonly evicted?: number;
 }
 
-/** The id of a fault is free again once it has ended. */
+/** The id alone does not tell, since an earlier release that works on the same cluster gives it out again. */
 export function isSameFault(one: ClusterFault, other: ClusterFault): boolean {
   return one.id === other.id && one.sinceMs === other.sinceMs;
 }
 
 export interface HealChoice {
-  /** Null: all faults. */
+  /** No aliases. Null: all faults. */
   readonly ids: readonly string[] | null;
   /** Faults that one of these nodes takes part in; they end at all nodes. Null: all faults. */
   readonly nodes: readonly string[] | null;

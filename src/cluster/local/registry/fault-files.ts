@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { attempt } from '../../../base/errors/user-error.js';
+import { nextFaultNumber } from '../../../contracts/faults/fault-ids.js';
 import { type FaultIdentity, type FaultReport, journalFileName } from '../../../contracts/faults/journal.js';
 import { JournalSummary } from '../../../contracts/faults/journal-summary.js';
 import { describeNodeFault, isForEveryNode } from '../../../contracts/faults/node-fault.js';
@@ -10,7 +11,6 @@ import {
   encodeFault,
   faultFileName,
   faultIdOf,
-  nextFaultNumber,
   type SavedFault,
 } from '../../../contracts/faults/saved-fault.js';
 import { JournalSegment } from '../../../contracts/journal/journal-segment.js';

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { systemErrorCode } from '../../../base/errors/user-error.js';
 import { replaceFile } from '../../../base/system/replace-file.js';
 import { FAULTS_ACTIVE_FILE } from '../../../contracts/configuration/configuration.js';
+import { aliasOf, faultNamesOf, nextFaultNumber } from '../../../contracts/faults/fault-ids.js';
 import { describeNodeFault, isEffective } from '../../../contracts/faults/node-fault.js';
 import {
   decodeFault,
@@ -16,7 +17,6 @@ import {
   faultFileName,
   faultIdOf,
   type NewFault,
-  nextFaultNumber,
   type SavedFault,
 } from '../../../contracts/faults/saved-fault.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
@@ -79,8 +79,10 @@ export class NodeFaults implements SavedFaults {
     const sinceMs = Date.now();
     const untilMs = forMs === null ? null : sinceMs + forMs;
     const first = this.folder.takeNumbers(this.prefix, this.inForce, faults.length);
+    const firstAlias = nextFaultNumber(this.prefix, null, this.inForce.map(aliasOf));
     for (const [place, fault] of faults.entries()) {
-      this.folder.save({ id: `${this.prefix}${first + place}`, ...fault, sinceMs, untilMs });
+      const names = faultNamesOf(`${this.prefix}${first + place}`, `${this.prefix}${firstAlias + place}`);
+      this.folder.save({ ...names, ...fault, sinceMs, untilMs });
     }
     const slots = faults.map(({ slot }) => slot);
     this.end(({ slot }) => slots.includes(slot));

@@ -6,6 +6,7 @@
 import { errorMessage } from '../../../base/errors/user-error.js';
 import { type BinaryString, ErrorReply, OK, type Reply, SimpleString } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
+import { idsMeantBy } from '../../../contracts/faults/fault-ids.js';
 import { hasEffect } from '../../../contracts/faults/link-rule.js';
 import { describeNodeFault, type LinkDirection } from '../../../contracts/faults/node-fault.js';
 import type { SavedFault } from '../../../contracts/faults/saved-fault.js';
@@ -130,8 +131,9 @@ function disturbNode(
 function heal({ faults }: Server, [id, ...more]: readonly BinaryString[]): Reply {
   if (more.length > 0) return SYNTAX_ERROR;
   if (id === undefined) return change(() => faults.end(() => true));
+  const [meant] = idsMeantBy([id], faults.inForce);
+  if (meant !== undefined) return change(() => faults.end((fault) => fault.id === meant));
   const ids = faults.inForce.map((fault) => fault.id);
-  if (ids.includes(id)) return change(() => faults.end((fault) => fault.id === id));
   return new ErrorReply(`ERR unknown fault. Faults of this node: ${ids.join(', ') || 'none'}`);
 }
 

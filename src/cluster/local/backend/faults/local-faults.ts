@@ -6,6 +6,7 @@ import type { ProcessIdentity } from '../../../../base/process/process-identity.
 import { COMMON_COMMANDS_VERSION } from '../../../../base/resp/catalog/description.js';
 import { FAULTS_ACTIVE_FILE, FAULTS_SIGNAL } from '../../../../contracts/configuration/configuration.js';
 import { strikesReply } from '../../../../contracts/faults/command-rule.js';
+import { faultNamesOf, freeAlias } from '../../../../contracts/faults/fault-ids.js';
 import type { FaultPlan } from '../../../../contracts/faults/fault-kind.js';
 import type { FaultIdentity, FaultReport } from '../../../../contracts/faults/journal.js';
 import {
@@ -64,18 +65,19 @@ export class LocalFaults implements FaultControl {
         this.record.name,
         before.map((fault) => fault.id),
       );
+      const names = faultNamesOf(id, freeAlias(before));
       const sinceMs = Date.now();
       const untilMs = forMs === null ? null : sinceMs + forMs;
       const ids = idsOf(this.record);
       const nodes = ids.filter((node) => partsAt(node).length > 0);
       for (const node of nodes) {
-        const saved = { id, text, slot, sinceMs, untilMs, parts: partsAt(node) };
+        const saved = { ...names, text, slot, sinceMs, untilMs, parts: partsAt(node) };
         writeFault(this.home, this.record.name, node, saved);
       }
       this.remove(replaced);
       removeOldJournals(this.home, this.record.name, [...before, { id, sinceMs }]);
       await this.apply([...nodes, ...replaced.map(({ node }) => node)]);
-      return this.describe({ id, text, nodes, sinceMs, untilMs }, all, partsAt);
+      return this.describe({ ...names, text, nodes, sinceMs, untilMs }, all, partsAt);
     });
   }
 
@@ -104,30 +106,24 @@ export class LocalFaults implements FaultControl {
   private grouped(faults: readonly FaultAtNode[]): readonly ClusterFault[] {
     const byId = new Map(faults.map((fault) => [fault.id, fault]));
     return [...byId.values()]
-      .map(({ id, parts, sinceMs, text, untilMs }) => {
-        const own = faults.filter((fault) => fault.id === id);
+      .map((saved) => {
+        const own = faults.filter((fault) => fault.id === saved.id);
         const nodes = own.map(({ node }) => node);
         const partsAt = (node: string): readonly NodeFault[] =>
           own.find((fault) => fault.node === node)?.parts ?? [];
-        return this.describe({ id, text, nodes, sinceMs, untilMs }, parts, partsAt);
+        return this.describe({ ...saved, nodes }, saved.parts, partsAt);
       })
       .sort((one, other) => one.sinceMs - other.sinceMs);
   }
 
   private describe(
-    {
-      id,
-      nodes,
-      sinceMs,
-      text,
-      untilMs,
-    }: Pick<ClusterFault, 'id' | 'nodes' | 'sinceMs' | 'text' | 'untilMs'>,
+    { alias, id, nodes, sinceMs, text, untilMs }: ClusterFault,
     parts: readonly NodeFault[],
     partsAt: (node: string) => readonly NodeFault[],
   ): ClusterFault {
     const sides = sidesOf(text, nodes, partsAt);
     const counts = this.countsOf({ id, sinceMs }, parts);
-    return { id, text, nodes, ...(sides && { sides }), sinceMs, untilMs, ...counts };
+    return { ...faultNamesOf(id, alias), text, nodes, ...(sides && { sides }), sinceMs, untilMs, ...counts };
   }
 
   private countsOf(

@@ -7,6 +7,7 @@ import { faultNames } from '../../../../../src/cluster/local/registry/fault-file
 import { Home } from '../../../../../src/cluster/local/registry/home.js';
 import type { FaultPlan } from '../../../../../src/contracts/faults/fault-kind.js';
 import { planFault } from '../../../../../src/contracts/faults/plan-fault.js';
+import { chooseFaults } from '../../../../../src/ui/cli/faults/choose-faults.js';
 import { temporaryFolder } from '../../../../temporary-folder.js';
 import { clusterRecord } from '../../cluster-record.js';
 
@@ -107,4 +108,46 @@ it('an eviction begins and a fault is healed if the disk has room only for the l
   const faults = faultsIn(new Home(home.folder, { ...home.machine, save }));
   expect((await faults.begin(await plan('evict'))).id).toBe('f2');
   expect(await faults.heal({ ids: ['f1'], nodes: null })).toHaveLength(1);
+});
+
+/** Begins faults, and heals them as `fault heal NAMES` does. Returns the ids that each heal has ended. */
+async function healedBy(steps: readonly string[]): Promise<readonly string[]> {
+  const home = realHome(temporaryFolder());
+  const healed: string[] = [];
+  for (const step of steps) {
+    const faults = faultsIn(home);
+    if (step.startsWith('heal')) {
+      const choice = await chooseFaults(step.split(' ')[1] ?? null, await faults.list(), async () => []);
+      healed.push(
+        (await faults.heal(choice))
+          .map(({ id }) => id)
+          .sort()
+          .join(),
+      );
+    } else await faults.begin(await plan(step));
+    if (step.endsWith('--for 1ms')) await expect.poll(() => faults.list()).toEqual([]);
+  }
+  return healed;
+}
+
+const [A, B, C] = ['isolate n1', 'isolate n2', 'isolate n3'];
+
+it.each([
+  ['after each heal', [A, 'heal f1', A, 'heal f1', A, 'heal', A, 'heal F1'], ['f1', 'f2', 'f3', 'f4']],
+  ['after a fault that ended by itself', [`${A} --for 1ms`, B, 'heal f1'], ['f2']],
+  ['after an eviction', ['evict', A, 'heal f1'], ['f2']],
+  ['with several faults', [A, B, 'heal', A, B, 'heal f2', 'heal f1'], ['f1,f2', 'f4', 'f3']],
+  ['in a gap', [A, B, 'heal f1', C, 'heal f1', 'heal f2'], ['f1', 'f3', 'f2']],
+  ['after a replacement', ['partition n1', 'partition n2', 'partition n3', 'heal f1'], ['f3']],
+  ['in a list', [A, 'heal', A, B, C, 'heal f2,f1'], ['f1', 'f2,f3']],
+  ['unless it is an id in force', [A, 'heal', A, B, 'heal f2', 'heal f2'], ['f1', 'f2', 'f3']],
+])('a name means the fault that got the lowest free one %s', async (_, steps, healed) => {
+  expect(await healedBy(steps)).toEqual(healed);
+});
+
+it('a name that is neither an id nor an alias ends no fault', async () => {
+  await expect(healedBy([A, B, 'heal f1', 'heal f1'])).rejects.toMatchObject({
+    code: 'UNKNOWN_FAULT',
+    hint: 'Faults: f2.',
+  });
 });
