@@ -3,6 +3,7 @@
 import type { ClientHost } from '../../base/host/client-host.js';
 import { ErrorReply, MapReply } from '../../base/resp/reply.js';
 import { DRAIN_TIMES, isDraining } from '../../contracts/draining/draining.js';
+import { PAUSED_FIELD } from '../../contracts/report/probe-name.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError, unanswered } from '../api/client-error.js';
@@ -26,6 +27,8 @@ export interface ServedCluster extends ClusterIdentity {
   progressedAtMs(id: string): number;
   /** Whether a command is stopping or starting nodes. */
   isRestarting(): boolean;
+  /** Whether an injected fault keeps the node's port closed. */
+  refusesClients?(id: string): boolean;
   /** See `generations.ts`. Null if the generation cannot be stored. */
   beginGeneration(id: string): number | null;
 }
@@ -40,6 +43,8 @@ export class NodeCheck {
   silentMs: number | null = null;
   /** Assumed until it says otherwise. Under Paxos, it holds for every node. */
   leads = true;
+  /** CLIENT PAUSE held its clients at its last check. */
+  isPaused = false;
   /** With shards: how many slots the node could serve at its last check. */
   slots = 0;
   /** Its connection has failed since it last answered, so it is not worth waiting for. */
@@ -109,7 +114,9 @@ export class NodeCheck {
     const hello = await this.connection.call(['HELLO', '3'], timeoutMs);
     this.silentMs = null;
     this.isUnreachable = false;
-    this.leads = hello instanceof MapReply && new Map(hello.entries).get('role') === 'master';
+    const fields = new Map(hello instanceof MapReply ? hello.entries : []);
+    this.leads = fields.get('role') === 'master';
+    this.isPaused = fields.has(PAUSED_FIELD);
     if (!(await this.canServe(this.connection, cluster))) return;
     this.servedMs = beganMs;
     this.doubtedMs = null;

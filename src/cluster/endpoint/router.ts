@@ -3,6 +3,7 @@
  * clients, so an unused endpoint causes no messages in the cluster.
  *
  * A node knows only its own clients, as in PUBLISH, CLIENT LIST and MONITOR. So a new connection joins the open ones, whichever node leads.
+ * CLIENT PAUSE also belongs to one node, and outlasts the connection that began it. So the node of the last client is preferred while it is paused.
  *
  * It ticks only while a request waits, a connection needs a node, or a node with clients is in doubt. A node that passes a check after a
  * request has arrived is expected to keep that waiting, as for BLPOP. Such clients and subscribers rely on the routine checks.
@@ -68,6 +69,8 @@ export class Router {
   private expectsNodes = false;
   /** The proxy has failed, and has not passed a check since. */
   private isProxyAway = false;
+  /** The node that got the latest client. */
+  private latest: Route | undefined;
 
   constructor(
     private readonly host: ClientHost,
@@ -170,6 +173,8 @@ export class Router {
   private judgeProxy(): void {
     const { proxy } = this;
     if (proxy === undefined) return;
+    // The clients would otherwise escape the fault, and lose their connections when it ends.
+    if (proxy.check.isUnreachable && this.cluster.refusesClients?.(proxy.check.address.id)) return;
     const isGone = proxy.check.isUnreachable || proxy.check.isDraining;
     if (isGone && !proxy.isFenced && this.cluster.isRestarting()) return;
     if (isGone || (this.hasFailedForLong(proxy) && proxy.misses >= MISSES_MAX)) this.isProxyAway = true;
@@ -209,11 +214,8 @@ export class Router {
         continue;
       }
       if (routes.some(({ check }) => check.isFirst && this.ageMs(check.doubtedMs) < FIRST_CHECK_MS)) continue;
-      const preferred = routes.find(
-        ({ check }) => !check.isUnreachable && this.ageMs(check.doubtedMs) < TICK_MS,
-      );
       if (serving !== undefined) {
-        if (serving === preferred) return this.admit(client, serving);
+        if (this.isBestOf(routes, serving, sinceMs)) return this.admit(client, serving);
         preferenceEndMs = Math.min(preferenceEndMs, this.host.nowMs() + PREFERENCE_MS);
       }
       if (!isLate) continue;
@@ -223,12 +225,23 @@ export class Router {
     }
   }
 
+  /** Whether no answer is outstanding that could make another of `routes` preferable. That of the latest node may show a pause. */
+  private isBestOf(routes: readonly Route[], serving: Route, sinceMs: number): boolean {
+    const prompt = routes.filter(
+      ({ check }) => !check.isUnreachable && this.ageMs(check.doubtedMs) < TICK_MS,
+    );
+    return (
+      serving === prompt[0] && prompt.every((one) => one !== this.latest || one.check.servedMs >= sinceMs)
+    );
+  }
+
   /** The client counts at once, so that those which wait with it get the same node. */
   private admit(client: Link, route: Route): Route {
     for (const other of this.routes.values())
       if (other !== route && other.clients.size === 0) this.fence(other);
     route.generation ??= this.cluster.beginGeneration(route.check.address.id);
     route.isFenced = false;
+    this.latest = route;
     if (route.clients.size === 0) route.occupiedMs = this.host.nowMs();
     route.clients.add(client);
     return route;
@@ -285,9 +298,9 @@ export class Router {
   private candidates(): readonly Route[] {
     const { proxy } = this;
     if (proxy !== undefined && !this.isProxyAway) return [proxy];
-    return [...this.routes.values()].sort(
-      (one, other) => Number(other.check.leads) - Number(one.check.leads),
-    );
+    const rankOf = (route: Route): number =>
+      route === this.latest && route.check.isPaused ? 2 : Number(route.check.leads);
+    return [...this.routes.values()].sort((one, other) => rankOf(other) - rankOf(one));
   }
 
   /** The next tick looks at the result. */

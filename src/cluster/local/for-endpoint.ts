@@ -3,6 +3,7 @@ export { listenAt } from './real-machine/listeners.js';
 export { realHome } from './real-machine/real-machine.js';
 export { requireClusterRecord, settledMembersOf } from './registry/cluster-record.js';
 export { endpointFile, LISTENING, readEndpoint } from './registry/endpoint-file.js';
+export { readFaults } from './registry/fault-files.js';
 export { nodeLimits } from './registry/node-limits.js';
 export { isRestartingNodes } from './registry/operation-lock.js';
 export { clientPassword } from './registry/password.js';

@@ -3,7 +3,7 @@
 import { Socket } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { SELF, Timeouts, type Witness } from '../../../src/base/progress/timeouts.js';
-import { ErrorReply } from '../../../src/base/resp/reply.js';
+import { ErrorReply, MapReply } from '../../../src/base/resp/reply.js';
 import { processHost } from '../../../src/base/system/process-host.js';
 import { timeouts } from '../../../src/base/system/process-timeouts.js';
 import { Router } from '../../../src/cluster/endpoint/router.js';
@@ -11,11 +11,12 @@ import { DRAINING } from '../../../src/contracts/draining/draining.js';
 import { greeting, ListeningNode } from '../client/listening-node.js';
 import { raftStatus } from '../client/raft-status.js';
 
-type Conduct = 'serves' | 'refuses' | 'drains' | 'is silent';
+type Conduct = 'serves' | 'refuses' | 'drains' | 'is silent' | 'is paused' | 'leads';
 type Phase = {
   n1: Conduct;
   n2?: Conduct;
   isRestarting?: boolean;
+  refusesClients?: boolean;
   evidence?: Record<string, ReturnType<Witness['look']>>;
 };
 
@@ -30,9 +31,11 @@ async function connected(proxy?: 'n1') {
       if (phase[id] === 'drains') return DRAINING;
       return phase[id] === 'refuses' ? new ErrorReply('CLUSTERDOWN no majority') : 0;
     });
-    return ListeningNode.start(id, (...request) =>
-      phase[id] === 'is silent' ? undefined : answer(...request),
-    );
+    return ListeningNode.start(id, (...request) => {
+      if (phase[id] === 'is paused' && request[0][0] === 'HELLO') return new MapReply([['paused', 1]]);
+      if (phase[id] === 'leads' && request[0][0] === 'HELLO') return new MapReply([['role', 'master']]);
+      return phase[id] === 'is silent' ? undefined : answer(...request);
+    });
   };
   const nodes = [await start('n1'), await start('n2')];
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
@@ -60,6 +63,7 @@ async function connected(proxy?: 'n1') {
     proxy,
     beginGeneration: (id: string) => generations.push([id, !client.destroyed]),
     isRestarting: () => phase.isRestarting === true,
+    refusesClients: () => phase.refusesClients === true,
     progressedAtMs: (id: string) => (phase.evidence?.[id] === 'work' ? Date.now() : 0),
   };
   const router = new Router(processHost, cluster, () => {});
@@ -69,7 +73,8 @@ async function connected(proxy?: 'n1') {
     vi.useRealTimers();
     await Promise.all(nodes.map((node) => node.stop()));
   });
-  expect((await Promise.all([router.assign(client, new Set()), pass(1000)]))[0]?.check.address.id).toBe('n1');
+  const [route] = await Promise.all([router.assign(client, new Set()), pass(1000)]);
+  expect(route?.check.address.id).toBe('n1');
   expect(generations.splice(0).map(([id]) => id)).toEqual(['n2', 'n1']);
   const staysFor = async (durationMs: number, next: Phase) => {
     phase = next;
@@ -83,7 +88,8 @@ async function connected(proxy?: 'n1') {
     void router.assign(new Socket(), new Set()).then((route) => given.push(route?.check.address.id ?? null));
     return given;
   };
-  return Object.assign(staysFor, { arrive, client, drained, generations });
+  const leave = () => route?.clients.delete(client);
+  return Object.assign(staysFor, { arrive, client, drained, generations, leave, nodes });
 }
 
 async function pass(durationMs: number): Promise<void> {
@@ -184,3 +190,30 @@ it.each([
   await staysFor(300, { n1: 'serves' });
   expect(given).toEqual([node]);
 });
+
+it.each<[Phase, string]>([
+  [{ n1: 'is paused', n2: 'leads' }, 'n1'],
+  [{ n1: 'serves', n2: 'leads' }, 'n2'],
+])('after the last client has left a node, %o gives the next one %s', async (phase, expected) => {
+  const staysFor = await connected();
+  await staysFor(300, { n1: 'serves', n2: 'leads' });
+  staysFor.leave();
+  const given = staysFor.arrive(phase);
+  await staysFor(500, phase);
+  expect(given).toEqual([expected]);
+});
+
+it.each([
+  [true, null],
+  [false, 'n2'],
+])(
+  'if the closed port of a proxy is a fault for clients (%s), a new client gets %s',
+  async (refusesClients, expected) => {
+    const staysFor = await connected('n1');
+    staysFor.leave();
+    await staysFor.nodes[0]?.stop();
+    const given = staysFor.arrive({ n1: 'serves', refusesClients });
+    await staysFor(3000, { n1: 'serves', refusesClients });
+    expect(given).toEqual([expected]);
+  },
+);

@@ -5,7 +5,7 @@
 
 import { createServer, type Server } from 'node:net';
 import { basename, dirname, resolve } from 'node:path';
-import { errorMessage, systemErrorCode, UserError } from '../../../base/errors/user-error.js';
+import { attempt, errorMessage, systemErrorCode, UserError } from '../../../base/errors/user-error.js';
 import { closeLeakedDescriptors } from '../../../base/process/inherited-descriptors.js';
 import { takeSocketLock } from '../../../base/process/socket-lock.js';
 import { isExposed } from '../../../base/system/bind-address.js';
@@ -24,6 +24,7 @@ import {
   listenAt,
   nodeLimits,
   readEndpoint,
+  readFaults,
   realHome,
   requireClusterRecord,
   settledMembersOf,
@@ -111,8 +112,14 @@ function readCluster(): ServedCluster {
     requestTimeoutMs,
     isRestarting: () => isRestartingNodes(home, name),
     progressedAtMs: (id) => progressedAtMs(home.nodeFolder(name, id)),
+    refusesClients,
     beginGeneration: tryGeneration,
   };
+}
+
+function refusesClients(id: string): boolean {
+  const parts = attempt(() => readFaults(home, name, id))?.flatMap((fault) => fault.parts) ?? [];
+  return parts.some((part) => part.of === 'clients' && part.rule.type === 'refuse');
 }
 
 /** A full disk must not keep clients from a node that serves. */

@@ -1,6 +1,6 @@
 /**
  * Faults injected into the connections between this node and its clients. The tools of conclave must keep seeing the node,
- * so their commands are not affected (see `contracts/faults/tool-commands.ts`), unless the node refuses new connections.
+ * so their commands (`contracts/faults/tool-commands.ts`) and their probes are not affected, unless the node refuses new connections.
  */
 import type { Scheduler } from '../../../base/host/scheduler.js';
 import type { ClientRule } from '../../../contracts/faults/client-rule.js';

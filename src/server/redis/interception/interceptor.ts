@@ -61,8 +61,17 @@ export class Interceptor implements ClientInterceptor {
     return !this.failures.isActive && !Interceptor.isNeeded(this.client, this.recorder);
   }
 
+  /** The faults of clients spare probes, because the endpoint and the tools would otherwise take the node for slow or dead. */
+  private get hasClientFaults(): boolean {
+    return this.client.server.clientFaults.isActive && !this.client.isProbe;
+  }
+
   get isCut(): boolean {
-    return this.client.server.clientFaults.isCut;
+    return this.hasClientFaults && this.client.server.clientFaults.isCut;
+  }
+
+  private get resets(): boolean {
+    return this.hasClientFaults && this.client.server.clientFaults.resets;
   }
 
   /** Whether replies must wait for the rest of their batch, because a fault may still lose all of them together. */
@@ -86,14 +95,14 @@ export class Interceptor implements ClientInterceptor {
 
   faultsChanged(): void {
     const { client } = this;
-    if (client.server.clientFaults.resets && !isToolCommand(nameIn(client.lastCommand))) client.reset();
+    if (this.resets && !isToolCommand(nameIn(client.lastCommand))) client.reset();
     for (const slot of this.withheld.splice(0)) this.withhold(slot);
   }
 
   /** The gate of the faults and the recorder, which a request meets before it reaches the server. */
   check(name: BinaryString): Verdict {
     if (this.recorder.follows(this.client) && this.recorder.batcher.holds(this.client, name)) return 'hold';
-    const { resets } = this.client.server.clientFaults;
+    const { resets } = this;
     if (!(resets || this.isCut) || !isForApplications(name)) return 'pass';
     return resets ? 'reset' : 'hold';
   }
@@ -171,15 +180,14 @@ export class Interceptor implements ClientInterceptor {
   }
 
   push(order: PushOrder, reply: Reply): void {
-    const { isClosed, output, protocol, server } = this.client;
+    const { isClosed, output, protocol } = this.client;
     if (this.undecidedPushes !== null) this.undecidedPushes.push([order, reply]);
-    else if (!isClosed)
-      output.push(order, reply, protocol, server.clientFaults.isActive ? this.withhold : null);
+    else if (!isClosed) output.push(order, reply, protocol, this.hasClientFaults ? this.withhold : null);
   }
 
   readonly withhold = (slot: ReplySlot, command: BinaryString = ''): void => {
     const { openedAtMs, output, server } = this.client;
-    if (!slot.isWithheld && !(server.clientFaults.isActive && isForApplications(nameIn(command)))) return;
+    if (!slot.isWithheld && !(this.hasClientFaults && isForApplications(nameIn(command)))) return;
     slot.isWithheld = true;
     if (this.isCut || server.clientFaults.isHalfOpen(openedAtMs)) this.withheld.push(slot);
     else

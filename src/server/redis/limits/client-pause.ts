@@ -64,15 +64,21 @@ export class ClientPause {
     return this.mode !== null || this.cancelHold !== null;
   }
 
+  /** Whether a client has begun a pause that has not ended. */
+  get isByClient(): boolean {
+    return this.mode !== null;
+  }
+
   /**
    * Whether a command must wait. `name` is in upper case; `writes`: for EXEC, whether the transaction changes keys;
-   * `words`: for a command with subcommands, all of it.
+   * `words`: for a command with subcommands, all of it. A probe may still read, since that is how it tells whether the node serves.
    */
-  holds(name: string, writes: boolean, words: readonly BinaryString[] = []): boolean {
+  holds(name: string, writes: boolean, words: readonly BinaryString[] = [], isProbe = false): boolean {
     if (!this.isActive || NEVER_PAUSED.has(name)) return false;
     const command = commandTable.get(name);
     const flags = command === undefined ? [] : calledIn(command.specification, words).flags;
-    return this.mode === 'ALL' || writes || flags.includes('write') || flags.includes('may_replicate');
+    const holdsReads = this.mode === 'ALL' && !isProbe;
+    return holdsReads || writes || flags.includes('write') || flags.includes('may_replicate');
   }
 
   private wait(): void {

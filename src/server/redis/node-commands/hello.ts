@@ -5,6 +5,7 @@
 
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
+import { PAUSED_FIELD } from '../../../contracts/report/probe-name.js';
 import { parseInteger } from '../../store/commands/integers.js';
 import { upToZero } from '../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
@@ -14,7 +15,8 @@ import { isMaster, modeOf } from '../endpoint/identity.js';
 import { checkPassword } from './auth.js';
 import { checkName, setName } from './client.js';
 
-type Caller = Viewer & Uses<'authenticated' | 'id' | 'interceptor' | 'markAsProbe' | 'name' | 'protocol'>;
+type Caller = Viewer &
+  Uses<'authenticated' | 'id' | 'interceptor' | 'isProbe' | 'markAsProbe' | 'name' | 'protocol', 'pause'>;
 
 const UNSUPPORTED = new ErrorReply('NOPROTO unsupported protocol version');
 const NEEDS_AUTHENTICATION = new ErrorReply(
@@ -71,5 +73,6 @@ function describe(client: Caller): Reply {
     ['mode', modeOf(client)],
     ['role', isMaster(client) && !client.interceptor?.failures.isOnReplica ? 'master' : 'replica'],
     ['modules', []],
+    ...(client.isProbe && client.server.pause.isByClient ? [[PAUSED_FIELD, 1] as const] : []),
   ]);
 }

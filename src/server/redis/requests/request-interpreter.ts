@@ -95,7 +95,7 @@ export class RequestInterpreter {
     const { pause } = this.client.server;
     if (!pause.isActive) return false;
     const name = upperCase(raw[0] ?? '');
-    return pause.holds(name, name === 'EXEC' && this.transaction?.writes === true, raw);
+    return pause.holds(name, name === 'EXEC' && this.transaction?.writes === true, raw, this.client.isProbe);
   }
 
   /** Leaves MULTI and forgets the watched keys. */

@@ -172,6 +172,17 @@ describe('CLIENT', () => {
     expect(await other.next(2)).toEqual(['PONG', null]);
   });
 
+  it('lets a probe read but not write during a pause, and tells only a probe of it', async () => {
+    const host = await startHost();
+    const [one, probe] = [await host.connect(), await host.connect()];
+    expect(await probe.call('HELLO 3 SETNAME conclave-probe')).not.toHaveProperty('paused');
+    await one.call('CLIENT PAUSE 1000000');
+    expect(await probe.ask('HELLO 3', 'GET k')).toMatchObject([{ paused: 1 }, null]);
+    probe.send('SET k 1');
+    expect(await one.call('HELLO 3')).not.toHaveProperty('paused');
+    expect(host.engine.asked).toEqual(['read GET k']);
+  });
+
   it('ends a pause when its time is up', async () => {
     const one = await client();
     expect(await one.ask('CLIENT PAUSE 20', 'PING', 'SET k 1')).toEqual(['OK', 'PONG', 'OK']);

@@ -2,6 +2,7 @@
 import { createServer } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { ClientRule } from '../../../../src/contracts/faults/client-rule.js';
+import { PROBE_NAME } from '../../../../src/contracts/report/probe-name.js';
 import { type Host, startHost, TestClient, turns, until } from '../harness.js';
 
 function begin({ faults }: Host, rule: ClientRule): void {
@@ -33,6 +34,19 @@ it('delays every reply, but not the requests', async () => {
   expect(performance.now() - sentMs).toBeGreaterThanOrEqual(60);
   begin(host, { type: 'delay', delayMs: 60_000 });
   await expectVisible(host);
+});
+
+it.each<ClientRule>([
+  { type: 'delay', delayMs: 600_000 },
+  { type: 'cut' },
+  { type: 'reset' },
+  { type: 'half-open' },
+])('$type spares the reads with which the endpoint checks the node', async (rule) => {
+  const host = await startHost();
+  const probe = await host.connect();
+  await probe.ask(`HELLO 3 SETNAME ${PROBE_NAME}`, 'EXISTS k');
+  begin(host, rule);
+  expect(await probe.ask('EXISTS k', 'CLUSTER INFO')).toEqual([0, expect.anything()]);
 });
 
 it('while clients are cut off, requests wait, and so do the replies to earlier ones', async () => {
