@@ -51,14 +51,6 @@ export class ReceiptBudget implements ReceiptUsage {
     this.holders.delete(holder);
   }
 
-  /** Receipts could otherwise carry deleted values into every later snapshot. */
-  forgetValues(): void {
-    for (const holder of this.holders.keys()) {
-      for (const table of holder.receipts.tables) table.forgetValues();
-      this.count(holder);
-    }
-  }
-
   private count(holder: Holder): void {
     const { bytes } = holder.receipts;
     const noted = this.holders.get(holder);

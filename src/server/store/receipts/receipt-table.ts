@@ -30,10 +30,12 @@ export const RECEIPT_EXPIRED = new ErrorReply(
   'UNKNOWNOUTCOME the cluster no longer remembers the write; it may or may not have happened',
 );
 
-interface Receipt {
+export interface Receipt {
   readonly number: number;
   readonly reply: Reply;
   readonly bytes: number;
+  /** Snapshots leave its reply out, so that a deleted value can be erased from the disk while its sender may still ask for it. */
+  isMemoryOnly?: true;
 }
 
 /** What is known of one sender. */
@@ -92,8 +94,13 @@ export class ReceiptTable {
     return this.records.size === 0;
   }
 
-  get hasValues(): boolean {
-    return [...this.records.values()].some(({ receipts }) => receipts.some(({ reply }) => hasValue(reply)));
+  /** The receipts that could bring a stored value into a snapshot. */
+  withValues(): readonly (readonly [Receipt, SenderRecord])[] {
+    return [...this.records.values()].flatMap((record) =>
+      record.receipts
+        .filter(({ isMemoryOnly, reply }) => !isMemoryOnly && hasValue(reply))
+        .map((receipt) => [receipt, record] as const),
+    );
   }
 
   recordOf(sender: number): SenderRecord {
@@ -162,15 +169,15 @@ export class ReceiptTable {
     }
   }
 
-  forgetValues(): void {
-    this.forgetReplies(({ reply }) => hasValue(reply));
-  }
-
+  /** For a snapshot. */
   write(output: OutputBuffer): void {
     output.writeFloat64(this.horizon);
     writeList(output, [...this.records], (_, [sender, record]) => {
       output.writeFloat64(sender);
-      writeRecord(output, record);
+      const receipts = record.receipts.map((each) =>
+        each.isMemoryOnly ? receiptOf(each.number, REPLY_NOT_KEPT) : each,
+      );
+      writeRecord(output, { ...record, receipts });
     });
   }
 

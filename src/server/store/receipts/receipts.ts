@@ -51,9 +51,9 @@ export class Receipts {
     return this.ofNodes.isEmpty && this.ofClients.isEmpty;
   }
 
-  /** Whether a reply may have a stored value in it. */
+  /** Whether a reply in a snapshot of them may have a stored value in it. */
   get hasValues(): boolean {
-    return this.ofNodes.hasValues || this.ofClients.hasValues;
+    return this.tables.some((table) => table.withValues().length > 0);
   }
 
   /** For a snapshot; null if no write ever had an id. */

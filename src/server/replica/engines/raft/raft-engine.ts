@@ -36,7 +36,7 @@ import {
   type MessageSource,
   type RaftNodeEngine,
 } from '../../contract/engine.js';
-import { asReadReply } from '../../contract/error-replies.js';
+import { asReadReply, stopping } from '../../contract/error-replies.js';
 import { excusesUnder } from '../../contract/timeouts.js';
 import { AppliedHistory } from './applied-history.js';
 import { ClockEntries } from './clock-entries.js';
@@ -124,7 +124,7 @@ export class RaftEngine implements RaftNodeEngine {
       catchUp: (done) => this.history.confirm((reply) => done(reply instanceof ErrorReply ? reply : null)),
     };
     this.receipts = parts.shares.receipts;
-    this.receiptKeeper = new ReceiptKeeper(parts);
+    this.receiptKeeper = new ReceiptKeeper(parts, settings.requestMs);
     this.clockEntries = new ClockEntries(parts);
     this.pending = new PendingWrites(settings.requestMs);
     this.router = parts.router ?? this.ownRouter();
@@ -275,8 +275,14 @@ export class RaftEngine implements RaftNodeEngine {
   }
 
   takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void {
-    this.receipts.forgetValues();
-    this.parts.snapshots.take(answer);
+    void this.keepValuesOffDisk().then(() =>
+      this.router.isStopped ? answer(stopping()) : this.parts.snapshots.take(answer),
+    );
+  }
+
+  /** Call this before a snapshot that a user has asked for. */
+  keepValuesOffDisk(): Promise<void> {
+    return this.receiptKeeper.keepValuesOffDisk(() => this.router.isStopped);
   }
 
   /** Accepts no new work; requests in progress are still answered. */

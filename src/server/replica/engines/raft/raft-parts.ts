@@ -29,6 +29,7 @@ export interface RaftParts {
     | 'after'
     | 'clusterVersion'
     | 'defer'
+    | 'every'
     | 'interpreter'
     | 'isFenced'
     | 'log'

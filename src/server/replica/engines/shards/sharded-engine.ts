@@ -132,8 +132,9 @@ export class ShardedEngine implements RaftNodeEngine {
   }
 
   takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void {
-    this.receipts.forgetValues();
-    this.dependencies.trimmer.take(answer);
+    const { cluster, held, trimmer } = this.dependencies;
+    const groups = [cluster, ...held.values()];
+    void Promise.all(groups.map(({ engine }) => engine.keepValuesOffDisk())).then(() => trimmer.take(answer));
   }
 
   /** The metadata group still takes the messages of the last writes: `ShardedReplica.handOver` stops it. */

@@ -99,6 +99,7 @@ class Rig {
       random: () => 0,
       clusterVersion: () => this.clusterVersion,
       after: (_delayMs: number, action: () => void) => this.startTimer(action),
+      every: () => () => {},
       defer: (action: () => void) => (this.collectsWrites ? void this.startTimer(action) : action()),
     };
     this.engine = new RaftEngine(

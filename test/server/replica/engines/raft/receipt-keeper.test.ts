@@ -1,9 +1,11 @@
-/** Receipts are small, go away by themselves, and carry no deleted value past a requested snapshot. */
+/** Receipts are small, go away by themselves, and carry no deleted value past a requested snapshot, which takes no reply from a client. */
 import { expect, it } from 'vitest';
 import { WRITE_IDS_VERSION } from '../../../../../src/contracts/versions/write-ids.js';
+import { stopping } from '../../../../../src/server/replica/contract/error-replies.js';
 import type { RaftEngine } from '../../../../../src/server/replica/engines/raft/raft-engine.js';
 import { RECEIPT_MS } from '../../../../../src/server/store/receipts/receipt-table.js';
 import { ScriptCluster } from '../../script-cluster.js';
+import { single } from '../../virtual-cluster.js';
 import { ShardedNodes } from '../shards/sharded-nodes.js';
 
 /** The only node that has forwarded a write is n2, and it has taken a secret. */
@@ -42,6 +44,75 @@ it.each(['no', 'an automatic'])(
     expect([receipts.isEmpty, receipts.encoded()?.includes('SECRET')]).toEqual([false, false]);
   },
 );
+
+const snapshotAt = (cluster: ScriptCluster, id: string) =>
+  cluster.call(id, (engine, done) => engine.takeSnapshot?.((taken) => done('index' in taken ? null : taken)));
+
+it('a node that catches up from a requested snapshot still gets the reply that it awaits', async () => {
+  const cluster = await withSecret();
+  await cluster.send('n1', 'RPUSH jobs job');
+  cluster.cutOff = 'n2';
+  const replies = cluster.post('n2', 'LPOP jobs');
+  await cluster.pass(20);
+  await cluster.lead('n3');
+  cluster.node('n3').replica?.engine.takeSnapshot?.(() => {});
+  await cluster.pass(600);
+  cluster.cutOff = null;
+  await cluster.until(() => replies.length > 0);
+  expect(replies).toEqual(['job']);
+});
+
+it('a client that asks long after requested snapshots gets its reply, which is in none of them', async () => {
+  const cluster = await withSecret();
+  const id = { sender: 1, number: 1, firstOpen: 1 };
+  await cluster.send('n1', 'SET token TOKEN', { ...single('GETDEL token'), id });
+  for (const node of ['n1', 'n2', 'n3']) expect(await snapshotAt(cluster, node)).toBeNull();
+  expect(cluster.nodes.map(({ raft }) => raft!.engine.store.receipts.hasValues)).toEqual([
+    false,
+    false,
+    false,
+  ]);
+  await cluster.lead('n3');
+  const inquiry = { kind: 'clock', id, isInquiry: true } as const;
+  expect(await cluster.call('n3', (engine, done) => engine.write(inquiry, done))).toBe('TOKEN');
+});
+
+it('a requested snapshot waits for no reply that its sender has, or has given up', async () => {
+  const cluster = await withSecret();
+  const taken: unknown[] = [];
+  cluster.node('n3').replica?.engine.takeSnapshot?.((report) => taken.push(report));
+  await cluster.send('n2', 'INCR k');
+  await cluster.pass(200);
+  await cluster.send('n2', 'RPUSH jobs job', 'LPOP jobs');
+  await cluster.pass(3000);
+  cluster.node('n1').replica?.engine.takeSnapshot?.((report) => taken.push(report));
+  await cluster.pass(200);
+  expect(taken).toMatchObject([{ index: expect.any(Number) }, { index: expect.any(Number) }]);
+});
+
+it('a node that stops while a requested snapshot waits takes none', async () => {
+  const cluster = await withSecret();
+  const { engine } = cluster.node('n3').raft!;
+  const taken = snapshotAt(cluster, 'n3');
+  engine.stopTakingWork();
+  expect([await taken, engine.store.receipts.hasValues]).toEqual([stopping(), true]);
+});
+
+it('a node without a replica gets its reply from a shard that restarts after a requested snapshot', async () => {
+  const nodes = await new ShardedNodes(4, 1).up();
+  const { planned } = nodes.state(0);
+  const outside = nodes.ids.find((id) => !planned.includes(id))!;
+  await nodes.ask(outside, 'RPUSH jobs job');
+  nodes.carries = ({ message }) => message.type !== 'shard' || message.message.type !== 'forwardReply';
+  const reply = nodes.send(outside, 'LPOP jobs');
+  await nodes.pass(100);
+  for (const id of planned) nodes.running.get(id)?.engine.takeSnapshot(() => {});
+  await nodes.pass(300);
+  for (const id of planned) nodes.kill(id);
+  nodes.carries = () => true;
+  for (const id of planned) await nodes.start(id);
+  expect([await nodes.ask(outside, 'RPUSH jobs next'), reply]).toEqual([[1], ['job']]);
+});
 
 it('all shards of a node keep to one bound, a quarter of the limit on data', async () => {
   const nodes = new ShardedNodes(3, 4);

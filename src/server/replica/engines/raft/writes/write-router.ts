@@ -77,7 +77,7 @@ export class WriteRouter {
   private requesters: (Requester | undefined)[] = [];
   private arrivals = 0;
   private readonly done = new DoneWrites();
-  private isStopped = false;
+  isStopped = false;
 
   constructor(private readonly group: RouterDependencies) {
     this.forwarded = new ForwardedWrites(group);
