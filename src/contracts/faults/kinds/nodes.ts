@@ -35,7 +35,8 @@ export const slowDisk: FaultKind<Rules> = {
 export const fullDisk: FaultKind<Rules> = {
   name: 'full-disk',
   summary: 'Let the disks of nodes be full.',
-  details: 'A node with a full disk keeps answering reads, but soon refuses writes.',
+  details:
+    'A node with a full disk keeps answering reads, but soon refuses writes. If it is the leader, writes fail on every node, until you heal the fault or run "conclave leader step-down".',
   examples: ['full-disk n2 --for 30s'],
   draw: ({ target }) => [target()],
   arguments: [NODES],

@@ -8,6 +8,8 @@ import { type Applying, describeApplying } from '../../../contracts/report/apply
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { ChangeOutcome, FailureReason } from '../../../protocols/paxos/effects.js';
 
+const STEP_DOWN = 'conclave leader step-down';
+
 export function noLeaderFound(waitedMs: number): ErrorReply {
   return new ErrorReply(
     `CLUSTERDOWN no leader was found within ${Math.round(waitedMs)} ms; a majority of the nodes must be up. Nothing was done`,
@@ -20,6 +22,8 @@ export function inShard(
   error: ErrorReply,
 ): ErrorReply {
   const { code, detail } = error;
+  if (code === 'MISCONF' && detail.endsWith(STEP_DOWN))
+    return new ErrorReply(`${error.message} --shard ${shard.id}`);
   if (code !== 'CLUSTERDOWN' && code !== 'UNKNOWNOUTCOME') return error;
   return new ErrorReply(`${code} shard ${shard.id} (${[...shard.replicas].sort().join(', ')}): ${detail}`);
 }
@@ -82,6 +86,11 @@ export function diskIsFull(node: NodeId): ErrorReply {
   return new ErrorReply(
     `MISCONF the disk of ${node} is full; nothing was done. Writes resume once there is space; reads still work`,
   );
+}
+
+/** A leader does not hand over by itself, so it refuses the writes of all nodes, even if the others have room. */
+export function leadersDiskIsFull(leader: NodeId): ErrorReply {
+  return new ErrorReply(`${diskIsFull(leader).message}. If the other nodes have space, run: ${STEP_DOWN}`);
 }
 
 export function stopping(): ErrorReply {

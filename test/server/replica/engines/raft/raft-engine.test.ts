@@ -5,6 +5,7 @@ import { encodeConfiguration } from '../../../../../src/protocols/consensus/conf
 import { EntryKind, LogEntry, type SnapshotMetadata } from '../../../../../src/protocols/consensus/types.js';
 import { RaftCore } from '../../../../../src/protocols/raft/core.js';
 import type { KeyCopy } from '../../../../../src/server/replica/contract/engine.js';
+import { inShard } from '../../../../../src/server/replica/contract/error-replies.js';
 import {
   type FollowersProgress,
   type ForwardOutcome,
@@ -297,8 +298,20 @@ describe('on a leader', () => {
     rig.disk.isShortOfRoom = true;
     rig.engine.write(command('SET', 'k', 'v'), take);
     rig.turn();
-    expect(replies.map(message)).toEqual([expect.stringMatching(/^MISCONF /)]);
+    expect(replies.map(message)).toEqual([expect.stringMatching(/^MISCONF .* reads still work$/)]);
     expect(rig.core.lastLogIndex).toBe(lastLogIndex);
+  });
+
+  it('the error for a full disk suggests a handover if there are other voters, and names a shard once', () => {
+    const rig = new Rig(['n1', 'n2', 'n3']);
+    rig.win(['n2']);
+    rig.disk.isShortOfRoom = true;
+    rig.engine.write(command('SET', 'k', 'v'), take);
+    rig.turn();
+    const error = replies[0] as ErrorReply;
+    expect(error.message).toMatch(/^MISCONF the disk of n1 is full; .* run: conclave leader step-down$/);
+    const shard = { id: 3, replicas: ['n1', 'n2', 'n3'] };
+    expect(inShard(shard, inShard(shard, error)).message).toBe(`${error.message} --shard 3`);
   });
 
   it('a write that exceeds the limit for uncommitted bytes waits for a commit, and is not overtaken', () => {

@@ -20,7 +20,13 @@ import { encodesScripts } from '../../../../store/commands/scripts/script-entrie
 import { OUT_OF_MEMORY } from '../../../../store/errors.js';
 import { isExpanding } from '../../../../store/growth.js';
 import type { Answer } from '../../../contract/engine.js';
-import { diskIsFull, stopping, tooManyWaiting, WITHDRAWN } from '../../../contract/error-replies.js';
+import {
+  diskIsFull,
+  leadersDiskIsFull,
+  stopping,
+  tooManyWaiting,
+  WITHDRAWN,
+} from '../../../contract/error-replies.js';
 import { isLeftBehind } from '../../../contract/host.js';
 import type { Forward, ForwardReminder } from '../../../contract/replica-message.js';
 import { hasTimedOut } from '../../../contract/timeouts.js';
@@ -336,7 +342,10 @@ export class WriteProposer {
 
   private proposeHere(batch: WriteBatch, timeMs: number): Admission {
     const { bytes, end, start, waiters } = batch;
-    if (this.parts.wal.isShortOfRoom) return reject(batch, diskIsFull(this.core.id));
+    if (this.parts.wal.isShortOfRoom) {
+      const { configuration, id } = this.core;
+      return reject(batch, configuration.voters.length > 1 ? leadersDiskIsFull(id) : diskIsFull(id));
+    }
     for (let at = start; at < end; at += ITEM_LENGTH_BYTES + readItemLength(bytes, at))
       setCommandTime(bytes, timeMs, at + ITEM_LENGTH_BYTES);
     const proposed = this.core.proposeRun(EntryKind.Command, bytes, start, end);
