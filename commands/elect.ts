@@ -15,7 +15,7 @@ export default class Elect extends HoldingCommand {
   static override description =
     `An election is a lock whose holder publishes a value, such as its address. Candidates lead in the order in which they came, each until its command ends. The token, the lease and the exit code are those of "conclave lock".
 
---observe prints the value of the present leader and of each new one, until Ctrl-C. With --json, it prints one object per line, also when there is no leader.`;
+--observe prints the value of the present leader, and again whenever the leader changes, until Ctrl-C. It may skip one that leads only briefly. With --json, it prints one object per line, also when there is no leader.`;
   static override usage = [
     'elect NAME [VALUE] [--ttl TIME] [--wait TIME] -- COMMAND...',
     'elect NAME --observe',
@@ -37,7 +37,7 @@ export default class Elect extends HoldingCommand {
 
   static override flags = {
     ...holdingFlags,
-    observe: boolean({ description: 'Print each leader instead of being a candidate.' }),
+    observe: boolean({ description: 'Follow who leads instead of being a candidate.' }),
   };
 
   async run(): Promise<void> {

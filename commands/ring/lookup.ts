@@ -25,7 +25,7 @@ const readsInput = ({ args }: Invocation): boolean => [args.keys].flat().include
 export default class RingLookup extends RingCommand {
   static override summary = 'Show which node owns a key.';
   static override description =
-    `Prints the hash of each key, the token that covers it, its owner, and its preference list: the nodes that hold replicas, owner first.
+    `Prints the hash of each key, the token that covers it, its owner, and its preference list: the nodes that hold replicas, owner first. With --json, prints one object for each key, each on its own line.
 
 For a cluster with shards, prints the slot of each key, its shard, and the replicas and leader that the nodes report. In JSON, hash and token are then those of the shard, and the owner is its leader, or else the replica that should lead.
 

@@ -98,7 +98,7 @@ export interface ClusterAccess {
   get(key: string): Promise<string | null>;
   /**
    * Sends any Redis command, such as `exec('INCR', 'visits')`. `SELECT` applies to all later calls, on any node. Transactions need a
-   * Redis client.
+   * Redis client. Later reads and writes wait behind a blocking command such as `BLPOP`.
    */
   exec(...command: string[]): Promise<Reply>;
   /** Like `exec`, but does nothing and rejects with FENCED unless the lock is still held. */
@@ -108,7 +108,7 @@ export interface ClusterAccess {
   lock(name: string, options?: LockOptions): Promise<Lock>;
   /** Like `lock`, and publishes `value` to observers for as long as this candidate leads. */
   elect(name: string, value: string, options?: LockOptions): Promise<Lock>;
-  /** The present leader of an election and then each new one; null while there is none. */
+  /** The present leader of an election, and then the leader after each change; null while there is none. It may skip one that leads only briefly. */
   observe(
     name: string,
     options?: { readonly signal?: AbortSignal | undefined },
