@@ -17,6 +17,7 @@ import { playScenario } from '../../src/verify/sim/scenario/play-scenario.js';
 import type { Conclave, Outcome } from '../commands/conclave.js';
 import { IS_CAMPAIGN } from '../seed.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
+import { expectKeptConnection } from './kept-connections.js';
 import { EXPIRY_MS, readAllKeys, SAMPLE_KEYS, withClient } from './sample-keys.js';
 import { newerSamples, readNewerSamples } from './sample-newer.js';
 import { LARGE_COLLECTIONS, readLargeCollections } from './sample-parts.js';
@@ -42,6 +43,7 @@ const REPEATED = [
   /^db357d01-(raft|paxos|shards|project|unsynced)/,
   /^7c832f9b-(shards|project|unsynced|stages|trust)/,
   /^c14345d1-(raft|paxos|etcd|project|unsynced|stages|trust)/,
+  /^f474347d-(raft|etcd|shards|project|unsynced|stages|trust)/,
 ];
 const STORED = storedFolders().filter((name) => IS_CAMPAIGN || !REPEATED.some((one) => one.test(name)));
 const storedAs = (kind: string): readonly string[] => STORED.filter((name) => name.endsWith(`-${kind}`));
@@ -289,6 +291,23 @@ test.each(storedAs('unsynced'))('the cluster %s keeps its mode, its keys and its
   expect(await conclave.json('revisions', 'greeting')).toMatchObject({ revisions });
   expect(await conclave.output('get', 'greeting', '--as-of', String(revisions[0].revision))).toBe('first');
   expect(await conclave.output('get', 'greeting', '--as-of', String(revisions[1].revision))).toBe('second');
+});
+
+test.each(storedAs('proxy'))('the cluster %s keeps its proxy, its keys and its connections', async (name) => {
+  const conclave = await storedHome(name);
+  const { folder } = conclave.home;
+  expect(filesLike(conclave, /p1.*\.snapshot$/)).not.toEqual([]);
+  expect(filesLike(conclave, /\.generation$/)).not.toEqual([]);
+  expect((await conclave.run(['doctor'])).stdout).not.toMatch(/damaged|lost|wipe/);
+  await conclave.output('up', '--timeout', '60s');
+  expect(await conclave.json('status')).toMatchObject({
+    keepConnections: true,
+    nodes: [{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }, { id: 'p1', proxy: true, reachable: true }],
+  });
+  expect(await readAllKeys(folder)).toEqual(SAMPLE_KEYS);
+  expect(await readCollections(folder)).toEqual(SAMPLE_COLLECTIONS);
+  await expectIdentifiedWrites(conclave, name);
+  await expectKeptConnection(conclave);
 });
 
 test.each(storedAs('rewind'))(

@@ -1,9 +1,11 @@
 /** Has an earlier commit store everything that it can, and packs the results. See `record.js`. */
+import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
+import { Redis } from 'ioredis';
 import { buildRelease } from './build-release.js';
 import { type Phase, withClient, writeSampleKeys } from './sample-keys.js';
 import { writeNewerSamples } from './sample-newer.js';
@@ -45,6 +47,8 @@ const hasParts = existsSync(join(release, 'src/server/etcd/parts'));
 const hasExpiringFields = existsSync(join(release, 'src/base/resp/catalog/field-expiry.ts'));
 /** The even placement of shards and the workload `failover` came with them. */
 const hasReceipts = existsSync(join(release, 'src/server/store/receipts'));
+/** The workload `connections` came with it. */
+const hasProxy = existsSync(join(release, 'src/cluster/local/members/proxy-node.ts'));
 
 /** The first step of a rewind begins its stage, and the second adds a part. */
 const KILL_AFTER_FIRST_PART = `import { subscribe } from 'node:diagnostics_channel';
@@ -224,6 +228,19 @@ async function recordShards(home: string): Promise<void> {
   pack(home, `${commit}-shards`);
 }
 
+/** The proxy has a snapshot and a log, and has forwarded a write. The endpoint has given it up once, and so has raised a generation. */
+async function recordProxy(home: string): Promise<void> {
+  await run(home, 'up --standalone --keep-connections');
+  await writeSamples(home, 'early');
+  for (const line of ['snapshot all', 'snapshot p1']) await run(home, line);
+  await writeSamples(home, 'late');
+  const client = new Redis(JSON.parse(await run(home, 'env --json')).REDIS_URL, { retryStrategy: null });
+  await client.multi().set('forwarded', 'once').del('forwarded').exec();
+  await Promise.all([once(client, 'end'), run(home, 'node pause p1')]);
+  for (const line of ['node kill all', 'node kill p1']) await run(home, line);
+  pack(home, `${commit}-proxy`);
+}
+
 /** The cluster rests after `dev`, and has a key that its file of data lacks. The folder's name is not valid for a cluster. */
 async function recordProject(home: string): Promise<void> {
   const cwd = join(home, 'Café Shop');
@@ -332,6 +349,11 @@ async function recordFiles(home: string): Promise<void> {
       'sim shrink 1 --workload expiry --bug acknowledge-before-fsync --output expiry-plan.json',
     );
   if (hasReceipts) await shrink('forward-again-unseen', 18, 'failover-plan.json');
+  if (hasProxy)
+    await run(
+      home,
+      'sim shrink 1 --workload connections --bug acknowledge-before-fsync --output connections-plan.json',
+    );
   if (!isFirst) {
     await run(
       home,
@@ -370,6 +392,7 @@ for (const engine of isFirst ? ['raft', 'paxos'] : ['raft', 'paxos', 'etcd']) {
   await inHome((home) => recordCluster(home, engine));
 }
 if (hasStructures) await inHome(recordShards);
+if (hasProxy) await inHome(recordProxy);
 if (commit === '7c832f9b') await inHome(recordHeads);
 if (hasProjects) await inHome(recordProject);
 if (hasPast)

@@ -15,6 +15,7 @@ import { HistoryClients } from '../process/history-clients.js';
 import { IS_CAMPAIGN } from '../seed.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { BUILDING, buildRelease, hasHistory } from './build-release.js';
+import { expectKeptConnection } from './kept-connections.js';
 import { withClient } from './sample-keys.js';
 
 const FIRST = '2cb29b9';
@@ -29,6 +30,7 @@ const NINTH = 'db357d01';
 const TENTH = '7c832f9b';
 const ELEVENTH = 'c14345d1';
 const TWELFTH = 'f474347d';
+const THIRTEENTH = 'e3ad604fd';
 /** For each release, an effect of a later one. The latest releases have them all. */
 const UNKNOWN_EFFECTS: Readonly<Record<string, string>> = {
   [SECOND]: 'lose-reply',
@@ -54,6 +56,8 @@ const FROM_MIDDLE_RELEASES = [
   ...everyKindFrom(TENTH),
   // This is the last release without receipts and drains.
   ...everyKindFrom(ELEVENTH),
+  // This is the last release without generations of connections.
+  ...everyKindFrom(TWELFTH),
 ];
 const SCRIPTS_WARNING = 'has Lua scripts';
 const FILL_HASH = "return redis.call('HSET', KEYS[1], 'kept', 1, 'brief', 1)";
@@ -139,7 +143,7 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
   it.for([
     // Every kind of cluster comes from the newest release. The tests below also upgrade Paxos and etcd from the second, without clients.
     ...(IS_CAMPAIGN ? ENGINE_NAMES : (['raft'] as const)).map((engine) => [SECOND, engine, []] as const),
-    ...everyKindFrom(TWELFTH),
+    ...everyKindFrom(THIRTEENTH),
     ...(IS_CAMPAIGN ? FROM_MIDDLE_RELEASES : []),
   ])(`from %s keeps serving under %s %j (seed ${SEED})`, async ([commit, engine, flags], { skip }) => {
     skip(engine === 'etcd' && !hasEtcd, 'needs etcd');
@@ -152,7 +156,7 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
       `${ELECTION_TIMEOUT_MS}`,
     );
     await expectAdvice(conclave);
-    const isRecent = [TENTH, ELEVENTH, TWELFTH].includes(commit);
+    const isRecent = [TENTH, ELEVENTH, TWELFTH, THIRTEENTH].includes(commit);
     if (isRecent) await conclave.output('exec', 'EVAL', FILL_HASH, '1', 'hash');
     const effect = UNKNOWN_EFFECTS[commit];
     if (effect !== undefined)
@@ -179,6 +183,16 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
     await expect
       .poll(() => withClient(conclave.home.folder, (client) => client.hkeys('hash')))
       .toEqual(['kept']);
+  });
+
+  it(`from ${THIRTEENTH} includes the proxy, which then keeps connections`, async () => {
+    const { conclave } = await oldCluster(THIRTEENTH, '--standalone', '--keep-connections');
+    expect(await conclave.json('status')).toMatchObject({
+      otherVersions: [{ nodes: ['n1', 'n2', 'n3', 'p1'] }],
+    });
+    await conclave.output('upgrade');
+    await expectUpgraded(conclave);
+    await expectKeptConnection(conclave);
   });
 
   it.each(OWN_ENGINE_NAMES)(`from ${FIRST} restarts all nodes together under %s`, async (engine) => {
