@@ -20,7 +20,7 @@ export default class Backup extends BaseCommand {
 
 Under Raft and on etcd, the file shows all keys at one moment, with every write that was acknowledged before the command began. With shards, that holds for each shard by itself; if one cannot be read, the backup fails. Under Paxos, which has no common log, that holds for each key by itself: keys that change during the backup may be from different moments.
 
-The file appears under its name only once it is complete, and replaces an older one, whose permissions it keeps. At a terminal, it asks first if that file is of another kind, or if there are no keys to write. If its name ends in .gz, it is compressed.`;
+The file appears under its name only once it is complete, and replaces an older one, whose permissions it keeps. If that file is of another kind, or there are no keys to write, it is kept as FILE.replaced. If its name ends in .gz, it is compressed.`;
   static override examples = [
     '<%= config.bin %> backup monday.backup',
     '<%= config.bin %> backup monday.backup.gz',
@@ -59,7 +59,7 @@ The file appears under its name only once it is complete, and replaces an older 
     const progress = this.progress();
     const write = (): Promise<SavedKeys> =>
       this.context.interruptible((signal) =>
-        runBackup({ ...request, onEmpty: () => file?.confirmEmpty(progress, signal) }, signal, progress),
+        runBackup({ ...request, onEmpty: () => file?.confirmEmpty(progress) }, signal, progress),
       );
     const saved = await (file?.writeWith(write) ?? write()).catch((error: unknown) => {
       throw isStreamed && outputEnded.aborted ? incompleteOutput() : error;
@@ -70,6 +70,12 @@ The file appears under its name only once it is complete, and replaces an older 
     const move = operationOf(backend, 'move');
     if (move !== undefined)
       this.context.writeMessage(`Warning: ${describeUnfinished(backend.name, { ...move, pid: null })}\n`);
-    return { cluster: backend.name, engine: backend.engine, file: args.file, ...saved };
+    return {
+      cluster: backend.name,
+      engine: backend.engine,
+      file: args.file,
+      ...saved,
+      replaced: file?.replaced,
+    };
   }
 }

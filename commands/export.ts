@@ -20,7 +20,7 @@ export default class Export extends DataCommand {
   static override description =
     `Covers all types and databases. Keys, fields and members are sorted, so that git can compare two exports, and times to live count from the moment of loading. Load the file with "conclave import FILE", or into Redis with "redis-cli < FILE". A warning names what commands cannot express, such as locks.
 
-The file appears only once it is complete, and replaces an older one, whose permissions it keeps. At a terminal, it asks first if that file is of another kind, or if there are no keys to write. If its name ends in .gz, it is compressed. For a copy with checksums and exact expiry times, use "conclave backup".`;
+The file appears only once it is complete, and replaces an older one, whose permissions it keeps. If that file is of another kind, or there are no keys to write, it is kept as FILE.replaced. If its name ends in .gz, it is compressed. For a copy with checksums and exact expiry times, use "conclave backup".`;
   static override examples = [
     '<%= config.bin %> export fixtures/keys.redis',
     '<%= config.bin %> export users.redis --prefix user:',
@@ -61,7 +61,7 @@ The file appears only once it is complete, and replaces an older one, whose perm
     const write = (): Promise<Exported> =>
       this.transfer(flags, (options, progress) => {
         const onProgress = isStreamed && process.stdout.isTTY ? undefined : options.onProgress;
-        const onEmpty = (): Promise<void> | undefined => file?.confirmEmpty(progress, options.signal);
+        const onEmpty = (): Promise<void> | undefined => file?.confirmEmpty(progress);
         const target = file?.name ?? new StandardOutput('export');
         return runExport(backend, target, choice, { ...options, onEmpty, onProgress }, flags['as-of']);
       });
@@ -76,6 +76,7 @@ The file appears only once it is complete, and replaces an older one, whose perm
       this.remark(literalRemark(prefix, 'prefix', (pattern) => `Use --match ${pattern}`));
     for (const warning of exported.warnings) this.remark(`Warning: ${warning}\n`);
     if (asOf === undefined) this.warnOfMissingKeys(backend, copiesKeys);
-    return { cluster: backend.name, file: args.file, ...result, ...(asOf && { asOf: momentToJson(asOf) }) };
+    const moment = asOf && { asOf: momentToJson(asOf) };
+    return { cluster: backend.name, file: args.file, ...result, ...moment, replaced: file?.replaced };
   }
 }

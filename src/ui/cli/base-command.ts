@@ -229,15 +229,14 @@ export abstract class BaseCommand extends Command {
     await confirm(question, '--yes', isQuiet, process, signal);
   }
 
-  /** Replacing a file never needs `--yes`: a slip causes a question only where a person can answer it. */
+  /** Only a prompt asks before it replaces a file. A terminal does not show that anybody is there to answer. */
   protected outputs({ yes }: { readonly yes: boolean }): ChooseOutput {
     return async (name, kind) => {
       const { OutputFile } = await import('./output-file.js');
-      const { canConfirm } = await import('../terminal/confirm.js');
-      const canAsk = this.asksAtPrompt || (this.context.ownsTerminal && !this.jsonEnabled() && canConfirm());
       return OutputFile.choose(name, kind, {
-        confirm: canAsk && !yes ? (question, signal) => this.confirm(question, { signal }) : undefined,
-        writeMessage: (text) => this.context.writeMessage(text),
+        confirm: this.asksAtPrompt ? (question) => this.confirm(question) : undefined,
+        isConfirmed: yes,
+        writeMessage: (text) => this.remark(text),
       });
     };
   }

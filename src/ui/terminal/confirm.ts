@@ -8,10 +8,6 @@ interface Dialogue {
   readonly stderr: NodeJS.WriteStream;
 }
 
-export function canConfirm({ stdin, stderr }: Dialogue = process): boolean {
-  return stdin.isTTY === true && stderr.isTTY === true;
-}
-
 /** Throws unless the user answers yes. Without a terminal, the error names the flag that confirms. */
 export async function confirm(
   question: string,
@@ -20,7 +16,7 @@ export async function confirm(
   { stdin, stderr }: Dialogue = process,
   signal?: AbortSignal,
 ): Promise<void> {
-  if (isQuiet || !canConfirm({ stdin, stderr })) {
+  if (isQuiet || stdin.isTTY !== true || stderr.isTTY !== true) {
     throw usageError(
       'CONFIRMATION_NEEDED',
       `${question} There is no terminal to confirm on.`,

@@ -1,7 +1,7 @@
 /** What commands ask and say before they replace a file or delete data. They run on the cluster of the main path. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { UserError } from '../../../src/base/errors/user-error.js';
 import { LocalClusters } from '../../../src/cluster/local/local-clusters.js';
 import { collectingContext, commandsInProcess } from '../../ui/cli/commands-in-process.js';
@@ -13,11 +13,12 @@ const NOTES = '# My notes\n';
 
 interface Conversation {
   readonly code: number;
+  readonly stdout: Buffer;
   readonly stderr: string;
   readonly questions: readonly string[];
 }
 
-/** Without an answer, there is no prompt to ask at. */
+/** Without an answer, the line is typed in a shell. */
 async function typeAtPrompt(conclave: Conclave, line: string, answer?: 'yes' | 'no'): Promise<Conversation> {
   const { context, outcome } = collectingContext(LocalClusters.of({ CONCLAVE_HOME: conclave.home.folder }));
   const questions: string[] = [];
@@ -30,7 +31,7 @@ async function typeAtPrompt(conclave: Conclave, line: string, answer?: 'yes' | '
   const name = words.splice(0, /^(sim|fault) /.test(line) ? 2 : 1).join(' ');
   await (await commandsInProcess()).run(name, words, {
     ...context,
-    ...(answer && { confirm, confirmCommand }),
+    ...(answer ? { confirm, confirmCommand } : { ownsTerminal: true }),
   });
   return { ...outcome(), questions };
 }
@@ -80,16 +81,35 @@ export function testOutputFiles(conclave: Conclave): void {
     expect(readFileSync(file, 'utf8')).toBe('');
   });
 
-  test.each([
-    ['without a terminal', '', undefined],
-    ['with --json', ' --json', 'no'],
-  ] as const)('export replaces any file %s, and says so once', async (_, flag, answer) => {
+  test('in a shell with a terminal, export keeps a file of another kind instead of asking', async () => {
+    for (const stream of [process.stdin, process.stderr]) {
+      const { isTTY } = stream;
+      stream.isTTY = true;
+      onTestFinished(() => void Object.assign(stream, { isTTY }));
+    }
     const file = fileWith(NOTES);
-    expect(await type(`export ${file} --prefix none${flag}`, answer)).toMatchObject({
+    expect(await type(`export ${file} --prefix none`)).toMatchObject({
       code: 0,
-      questions: [],
-      stderr: `Replaced ${file} (11 bytes), which did not look like an export.\n`,
+      stderr: `Replaced ${file} (11 bytes), which did not look like an export.\nThe old file is kept as ${file}.replaced\n`,
     });
+    expect([file, `${file}.replaced`].map((name) => readFileSync(name, 'utf8'))).toEqual(['', NOTES]);
+  });
+
+  test.each([
+    ['export FILE', ''],
+    ['backup FILE', ''],
+    ['trace --svg FILE get saved', ''],
+    ['play election --html FILE', expect.stringMatching(/^Saved [^\n]*\n$/)],
+  ])('with --json, only the result of %s names the replaced file', async (words, stderr) => {
+    const file = fileWith(NOTES);
+    const line = words.replace('FILE', `${file} --json`);
+    for (const keptAs of [`${file}.replaced`, null]) {
+      const { size: bytes } = statSync(file);
+      const outcome = await type(line, 'no');
+      expect(outcome).toMatchObject({ code: 0, questions: [], stderr });
+      expect(JSON.parse(String(outcome.stdout)).replaced).toEqual({ file, bytes, keptAs });
+    }
+    expect(readFileSync(`${file}.replaced`, 'utf8')).toBe(NOTES);
   });
 
   test('sim shrink asks before it starts to work', async () => {
@@ -129,5 +149,17 @@ export function testOutputFiles(conclave: Conclave): void {
       questions: [expect.stringContaining('There are no keys to write.')],
     });
     expect(readFileSync(file)).toEqual(before);
+    await type(`backup ${file}`);
+    expect(readFileSync(`${file}.replaced`)).toEqual(before);
   });
+
+  test.each(['backup FILE', 'backup FILE.gz', 'export FILE.gz'])(
+    '%s sees no slip if the old file has no keys either',
+    async (words) => {
+      await output('exec FLUSHALL');
+      const line = words.replace('FILE', fileWith(''));
+      await type(line);
+      expect(await type(line, 'no')).toMatchObject({ code: 0, questions: [] });
+    },
+  );
 }

@@ -36,7 +36,7 @@ import { type RunOrder, SuiteRun } from '../../../verify/explore/suite/suite-run
 import { runUndisturbed, type WatchedRun } from '../../../verify/explore/suite/undisturbed-run.js';
 import type { CommandContext } from '../command-context.js';
 import { formatIncident } from '../notes/incident-note.js';
-import type { ChooseOutput } from '../output-file.js';
+import type { ChooseOutput, Replaced } from '../output-file.js';
 import {
   eventText,
   formatExploration,
@@ -99,8 +99,12 @@ export async function exploreTests(
       repeatLine(setup, { ...flags, 'in-order': isInOrder }, tests, fault),
   });
   const isStrict = flags.strict === true;
-  await print(setup, found, asJson, flags.errors === true);
-  await report?.write(junitOf(found, isStrict, flags.atomic));
+  // The result names the file that the report replaces, and is printed even if the report cannot be written.
+  try {
+    await report?.write(junitOf(found, isStrict, flags.atomic));
+  } finally {
+    await print(setup, found, asJson, flags.errors === true, report?.replaced);
+  }
   if (found.stoppedBy !== null) return context.interruption?.exitCode ?? 1;
   const { findings, halfDone, isComplete, undecided } = found;
   const added = reason === undefined ? [] : entriesToAccept(found, reason);
@@ -204,12 +208,13 @@ async function print(
   found: Exploration,
   asJson: boolean,
   listsErrors: boolean,
+  replaced?: Replaced,
 ): Promise<void> {
   if (asJson) {
     for (const warning of found.warnings) context.writeMessage(`Warning: ${visible(warning)}\n`);
     for (const line of [...halfDoneLines(found), ...undecidedLines(found)]) context.writeMessage(`${line}\n`);
     if (!found.isComplete) context.writeMessage(`${incompleteText(found)}\n`);
-    context.writeJson(found);
+    context.writeJson({ ...found, replaced });
   } else {
     context.writeMessage('\n');
     context.write(formatExploration(found, context.paint, listsErrors));

@@ -61,7 +61,7 @@ export const PROMPT_YES_FLAG: BooleanFlag<boolean> = {
 export function replacingYesFlag(...naming: readonly string[]): BooleanFlag<boolean> {
   return {
     ...yesFlag(...naming),
-    description: 'Replace an existing file without asking, even if that looks like a mistake.',
+    description: 'Replace an existing file for good, even if that looks like a mistake.',
   };
 }
 

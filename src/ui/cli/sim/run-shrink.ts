@@ -16,7 +16,7 @@ import type { Plan } from '../../../verify/sim/plan.js';
 import { clientCountOf } from '../../../verify/sim/plan.js';
 import { faultSentence } from '../../../verify/sim/transcript/fault-text.js';
 import type { CommandContext } from '../command-context.js';
-import type { ChooseOutput } from '../output-file.js';
+import type { ChooseOutput, Replaced } from '../output-file.js';
 import { countText, nodesText } from './figures.js';
 import { planFileText } from './plan-file.js';
 import { flagWords, type PlanRequest, planOf } from './plan-flags.js';
@@ -36,6 +36,7 @@ export interface ShrinkRequest {
 export interface ShrinkResult {
   readonly original: Plan;
   readonly shrunk: Shrunk;
+  readonly replaced?: Replaced | undefined;
 }
 
 /** Throws `NO_VIOLATION` if there is nothing to shrink, `InterruptedError` on Ctrl-C. */
@@ -55,7 +56,7 @@ export async function runShrink(request: ShrinkRequest): Promise<ShrinkResult> {
   await file?.write(
     planFileText({ plan: shrunk.plan, bug: choices.bug, invariant: shrunk.violation.invariant }),
   );
-  return { original, shrunk };
+  return { original, shrunk, replaced: file?.replaced };
 }
 
 async function shrinkInWorker(
@@ -120,7 +121,7 @@ export function formatShrunk(
 }
 
 /** The output of `--json`, described in docs/internals/simulator.md. */
-export function shrunkToJson({ original, shrunk }: ShrinkResult, request: ShrinkRequest): unknown {
+export function shrunkToJson({ original, replaced, shrunk }: ShrinkResult, request: ShrinkRequest): unknown {
   const { plan, violation, runs, isSmallest } = shrunk;
   return {
     seed: request.seed,
@@ -128,6 +129,7 @@ export function shrunkToJson({ original, shrunk }: ShrinkResult, request: Shrink
     ...violation,
     runs,
     isSmallest,
+    replaced,
     faultsBefore: original.faults.length,
     faults: plan.faults.map((fault) => faultSentence(fault, plan.nodes)),
     output: request.output,

@@ -43,7 +43,7 @@ export async function printTrace(request: TraceRequest): Promise<object> {
   if (exitCode !== 0) context.setExitCode(exitCode);
   if (isJson) context.writeMessage(run.outcome.messages);
   else printAsText(run, request);
-  return toJson(run, request);
+  return { ...toJson(run, request), replaced: svg?.replaced };
 }
 
 function printAsText({ lost, outcome, trace }: TracedRun, request: TraceRequest): void {

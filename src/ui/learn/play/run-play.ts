@@ -151,6 +151,7 @@ async function playThrough(
       passed: problems.length === 0,
       problems,
       steps: stepsToJson(frames),
+      replaced: page?.replaced,
     });
     return;
   }

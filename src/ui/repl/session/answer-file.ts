@@ -21,11 +21,11 @@ export async function beginAnswerFile(name: string, run: Run): Promise<string> {
     writeMessage: (text) => run.writeMessage(text),
   });
   // Answers are appended one by one, so the file is emptied in place, and a program that follows it goes on.
-  await file.writeWith(() =>
+  const empty = (): Promise<void> =>
     writeFile(path, '').catch((error: unknown) => {
       throw notWritable(error, path);
-    }),
-  );
+    });
+  await file.writeWith(empty, true);
   return path;
 }
 
