@@ -9,16 +9,17 @@ import {
   usageError,
 } from '../../../base/errors/user-error.js';
 import { expandHome } from '../../../base/input/user-file.js';
+import type { OutputFile } from '../../cli/output-file.js';
 import type { Run, Sink } from './run.js';
 import type { SettingValues } from './settings.js';
 
-/** Creates or truncates the file and returns its full path. Throws if it cannot be written. */
-export async function beginAnswerFile(name: string, run: Run): Promise<string> {
+/** Creates or truncates the file and returns it under its full path. `isQuiet`: the answer names what it replaces. Throws if it cannot be written. */
+export async function beginAnswerFile(name: string, run: Run, isQuiet: boolean): Promise<OutputFile> {
   const path = resolve(expandHome(name));
   const { OutputFile } = await import('../../cli/output-file.js');
   const file = await OutputFile.choose(path, 'a file of answers', {
     confirm: run.confirm,
-    writeMessage: (text) => run.writeMessage(text),
+    writeMessage: isQuiet ? () => undefined : run.writeMessage,
   });
   // Answers are appended one by one, so the file is emptied in place, and a program that follows it goes on.
   const empty = (): Promise<void> =>
@@ -26,7 +27,7 @@ export async function beginAnswerFile(name: string, run: Run): Promise<string> {
       throw notWritable(error, path);
     });
   await file.writeWith(empty, true);
-  return path;
+  return file;
 }
 
 /** Redirects answers to the file, if one is set, and leaves messages to `sink`. */

@@ -2,6 +2,7 @@
 import { suggest } from '../../../base/errors/did-you-mean.js';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { readFrom } from '../../../base/errors/wrong-value.js';
+import type { OutputFile } from '../../cli/output-file.js';
 import { beginAnswerFile } from './answer-file.js';
 import type { RedisLine } from './redis-line.js';
 import type { Run } from './run.js';
@@ -26,13 +27,15 @@ export async function changeSetting(
   if (more.length > 0) {
     throw usageError('USAGE', `".${name}" takes one value.`, `Usage: .${name} ${definition.usage}`);
   }
+  const isJson = settings.mode === 'json';
+  let file: OutputFile | undefined;
   if (value !== undefined) {
     if (redis.boundTo !== null && CONNECTION_SETTINGS.includes(name)) throw connectionBoundError(name);
     if (name === 'cluster' && value !== cluster && run.switchCluster !== undefined)
       return run.switchCluster(value);
     if (name === 'at') checkNode(options, value);
-    const meant = name === 'output' && value !== 'screen' ? await beginAnswerFile(value, run) : value;
-    readFrom(`.${name}`, meant, (text) => definition.set(settings, text));
+    if (name === 'output' && value !== 'screen') file = await beginAnswerFile(value, run, isJson);
+    readFrom(`.${name}`, file?.name ?? value, (text) => definition.set(settings, text));
     if (name === 'cluster') settings.at = null;
     if (name === 'consistency')
       redis.dropSetup((command) => command === 'READONLY' || command === 'READWRITE');
@@ -42,7 +45,8 @@ export async function changeSetting(
   }
   const shown = definition.show(settings);
   // Showing a setting is an answer; changing it is only a remark.
-  if (value === undefined || settings.mode === 'json') run.writeText(`${name} ${shown}\n`, { [name]: shown });
+  if (value === undefined || settings.mode === 'json')
+    run.writeText(`${name} ${shown}\n`, { [name]: shown, replaced: file?.replaced });
   else run.writeMessage(`${name} ${shown}\n`);
 }
 

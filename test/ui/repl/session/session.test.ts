@@ -1,5 +1,5 @@
 /** Complete sessions on a cluster within the test process: output, settings and interruptions. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Interruption } from '../../../../src/base/system/interruption.js';
@@ -130,6 +130,16 @@ describe('a setting', () => {
     expect(await ask('get a')).toBe('1\n');
     expect(readFileSync(file, 'utf8')).toBe('1\n1\n');
     expect(await ask(`.output ${file}`)).toBe(`Replaced ${file} (4 bytes).\noutput ${file}\n`);
+  });
+
+  test('in JSON mode, the answer of .output names the replaced file', async () => {
+    const { ask } = await openTestSession();
+    const file = join(temporaryFolder(), 'seed.redis');
+    writeFileSync(file, 'SET a 1\n');
+    await ask('.mode json');
+    const replaced = { file, bytes: 8, keptAs: `${file}.replaced` };
+    expect(JSON.parse(await ask(`.output ${file}`))).toEqual({ output: file, replaced });
+    expect(readFileSync(replaced.keptAs, 'utf8')).toBe('SET a 1\n');
   });
 
   test('.timer shows how long commands take, but not settings', async () => {
