@@ -11,7 +11,7 @@ import { ignored, withAny } from '../src/ui/cli/flags/ignored-flags.js';
 export default class Upgrade extends BaseCommand {
   static override summary = 'Move a running cluster to the installed version.';
   static override description =
-    `Starts the nodes that are down, then restarts the outdated ones one at a time, the leader last. Before each, it waits up to --timeout for a healthy cluster. With three or more voters, the cluster keeps serving, unless its nodes are too old to connect to new ones. For an attached cluster, only the gateway restarts.
+    `Restarts the endpoint, also if only that is outdated. Starts the nodes that are down, then restarts the outdated ones one at a time, the leader last. Before each, it waits up to --timeout for a healthy cluster. With three or more voters, the cluster keeps serving, unless its nodes are too old to connect to new ones. For an attached cluster, only the gateway restarts.
 
 On etcd, it then lets the prefix store hash fields that expire, which gateways before 0.10.0 cannot read, and large collections in parts. Other machines may use the prefix of an attached cluster, so there it asks first. Without a terminal or --yes, it leaves that prefix as it is, names the remaining step, and exits with code 0. It lists the gateways of the prefix, but cannot see those before 0.10.0. If a listed one is too old, the prefix stays as it is, and --yes exits with code 1.
 

@@ -1,6 +1,7 @@
 /** `upgrade`, on a computer in memory whose nodes claim to be of another release. */
 
 import { expect, test } from 'vitest';
+import { ENDPOINT } from '../../src/cluster/local/registry/endpoint-file.js';
 import { upgradeCluster } from '../../src/cluster/local/upgrade/upgrade.js';
 import { dies, hangs, isDeaf, once } from '../cluster/local/memory/behaviours.js';
 import { Desk } from '../cluster/local/memory/desk.js';
@@ -97,4 +98,67 @@ test('a command that only wakes a cluster leaves its data to upgrade', async () 
   // The command would also start a watchdog, which is a real process.
   await upgradeCluster(desk.home, 'default', { timeoutMs: 5000 }, () => undefined);
   expect(await desk.column('versions')).toMatchObject([{ cluster: INSTALLED_RELEASE.clusterVersion }]);
+});
+
+/** Only its endpoint runs another release. Undefined: one that did not record its version. */
+async function withEndpointOf(release: string | undefined, ...lines: readonly string[]): Promise<Desk> {
+  const desk = new Desk();
+  await desk.output(...lines);
+  const file = desk.home.nodeProcessFile('default', ENDPOINT);
+  desk.files.save(file, JSON.stringify({ ...Object(desk.files.readJson(file)), release }));
+  return desk;
+}
+
+test.each([
+  [undefined, 'an earlier conclave'],
+  ['0.1.0', 'conclave 0.1.0'],
+])('an endpoint of release %s is reported, and upgrade restarts only that', async (release, words) => {
+  const desk = await withEndpointOf(release, 'up --endpoint', 'node stop n3');
+  const before = desk.pids();
+  const sentence = `The endpoint of "default" runs ${words}, but`;
+  expect(await desk.output('status')).toContain(sentence);
+  expect((await desk.type('doctor')).stdout).toContain(sentence);
+  expect(await desk.json('status')).toMatchObject({
+    endpoint: { otherVersion: { version: release ?? 'unknown', command: 'conclave upgrade' } },
+  });
+  expect(await desk.json('upgrade')).toMatchObject({ outcome: 'upgraded', endpointChange: 'restarted' });
+  expect(desk.pids().filter((pid) => !before.includes(pid))).toHaveLength(1);
+  expect(await desk.output('status')).not.toContain('upgrade');
+  expect(await desk.output('upgrade')).toContain('already runs');
+});
+
+test('upgrade restarts an endpoint whose process is not on file', async () => {
+  const desk = await withEndpointOf(undefined, 'up --endpoint --nodes 1');
+  desk.files.remove(desk.home.nodeProcessFile('default', ENDPOINT));
+  expect(await desk.json('upgrade')).toMatchObject({ endpointChange: 'restarted' });
+});
+
+test('neither upgrade nor up replaces a newer endpoint', async () => {
+  const desk = await withEndpointOf('99.0.0', 'up --endpoint --nodes 1');
+  const pids = desk.pids();
+  expect((await desk.fails('upgrade', 'PEER_TOO_NEW')).message).toContain('The endpoint');
+  await desk.output('up');
+  expect(desk.pids()).toEqual(pids);
+});
+
+test.each([
+  ['up', 'status'],
+  ['up --keep-connections', 'status'],
+  ['up', 'node stop all'],
+])('%s replaces an endpoint that alone is outdated, after %s', async (line, earlier) => {
+  const desk = await withEndpointOf(undefined, 'up --endpoint --nodes 1', earlier);
+  expect(await desk.output(`${line} --dry-run`)).toContain('Restart the endpoint');
+  const { endpoint } = await desk.json('status');
+  await desk.output(line);
+  const status = await desk.json('status');
+  expect(status.endpoint?.pid).not.toBe(endpoint?.pid);
+  expect(status.endpoint).not.toHaveProperty('otherVersion');
+});
+
+test('up leaves an outdated endpoint to upgrade while nodes are outdated too', async () => {
+  const desk = await withEndpointOf(undefined, 'up --keep-connections --nodes 1');
+  desk.node('n1').release = { ...INSTALLED_RELEASE, version: '0.12.0' };
+  const pids = desk.pids();
+  expect(await desk.output('up')).toContain('It may not keep connections.\nRun: conclave upgrade');
+  expect(desk.pids()).toEqual(pids);
 });

@@ -92,6 +92,8 @@ export type EndpointStatus = Pick<
   readonly standalone?: true;
   /** Present if it listens on this address as well as on loopback. Unlike `host`, it can be a wildcard. */
   readonly bind?: string;
+  /** Present if it runs another version than the installed one. */
+  readonly otherVersion?: OtherVersion;
 };
 
 export type ShardStatus = Omit<ShardState, 'electorates' | 'reports'>;

@@ -1,12 +1,17 @@
-/** Nodes that run another version of conclave than the installed one, and what an upgrade reports. */
+/** Processes that run another version of conclave than the installed one, and what an upgrade reports. */
 
 import type { GatewayReport } from '../../contracts/report/etcd-report.js';
 import type { PrefixGateways } from './gateways.js';
 
+export const UNKNOWN_VERSION = 'unknown';
+
 export interface OtherVersion {
+  /** `UNKNOWN_VERSION` for an endpoint of a release before 0.13.0. */
   readonly version: string;
   /** Of an attached cluster, the gateway to it. */
   readonly nodes: readonly string[];
+  /** Present if it is the endpoint that runs this version. There are no nodes then. */
+  readonly endpoint?: true;
   readonly installed: string;
   /** The command that upgrades them; null if they are newer than the installed version. */
   readonly command: string | null;
@@ -29,6 +34,8 @@ export interface UpgradeResult extends Partial<PrefixGateways> {
   readonly downtime: string | null;
   /** In the order in which they were started. */
   readonly nodes: readonly UpgradedNode[];
+  /** Present if the endpoint was restarted. */
+  readonly endpointChange?: 'restarted';
   /** How etcd now stores large collections. Left out for other engines, and if the layout was to be kept. */
   readonly collections?: 'parts' | 'whole' | 'unknown';
   /** Whether the prefix now allows hash fields that expire. Present if `collections` is known. */
@@ -57,7 +64,9 @@ export function describeDataUpgrade(cluster: string, version: string): string {
 }
 
 export function describeOtherVersion(cluster: string, other: OtherVersion): string {
-  const { command, installed, nodes, version } = other;
-  const text = `${nodes.join(', ')} of "${cluster}" ${nodes.length === 1 ? 'runs' : 'run'} conclave ${version}, but ${installed} is installed.`;
+  const { command, endpoint, installed, nodes, version } = other;
+  const who = endpoint ? 'The endpoint' : nodes.join(', ');
+  const release = endpoint && version === UNKNOWN_VERSION ? 'an earlier conclave' : `conclave ${version}`;
+  const text = `${who} of "${cluster}" ${nodes.length > 1 ? 'run' : 'runs'} ${release}, but ${installed} is installed.`;
   return command === null ? `${text} Install ${version} or later.` : text;
 }

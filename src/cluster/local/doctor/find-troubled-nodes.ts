@@ -17,7 +17,7 @@ import { type ClusterRecord, isBeingChanged, readableRecords } from '../registry
 import type { Home } from '../registry/home.js';
 import { readLock } from '../registry/operation-lock.js';
 import { isQuorumUnknown } from '../state/observed-node.js';
-import { otherVersionsOf } from '../state/other-versions.js';
+import { otherEndpointVersions, otherVersionsOf } from '../state/other-versions.js';
 import {
   membersAmong,
   type ObservedNode,
@@ -77,13 +77,14 @@ export async function findTroubledNodes(home: Home, { earlier }: Examination): P
           problem(record, 'gateway warning', `"${record.name}": ${warning}`, undefined),
         ),
         ...describeStrays(home, record, nodes, failed),
-        ...otherVersionsOf(record, reportsOf(nodes)).map((other) =>
-          problem(
-            record,
-            'other version',
-            describeOtherVersion(record.name, other),
-            other.command ?? undefined,
-          ),
+        ...[...otherVersionsOf(record, reportsOf(nodes)), ...otherEndpointVersions(home, record)].map(
+          (other) =>
+            problem(
+              record,
+              'other version',
+              describeOtherVersion(record.name, other),
+              other.command ?? undefined,
+            ),
         ),
         ...describeFullMemory(record, nodes),
         ...describeQuorum(record, nodes, failed),

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { hasCode, UserError } from '../../../base/errors/user-error.js';
+import { packageVersion } from '../../../base/system/package-version.js';
 import { DRAIN_TIMES } from '../../../contracts/draining/draining.js';
 import { clusterOption, type UpResult } from '../../api/clusters.js';
 import type { EndpointChoice } from '../../api/endpoint.js';
@@ -75,14 +76,15 @@ function noSuchAddress(bind: string | undefined, hint: string): UserError {
   );
 }
 
-/** Like `arrangeEndpoint`, but also replaces an endpoint that hangs, and says what was done. */
+/** Like `arrangeEndpoint`, but also replaces an endpoint that hangs or is outdated, and says what was done. */
 export async function changeEndpoint(
   home: Home,
   record: ClusterRecord,
   choice: EndpointChoice,
-  isNew: boolean,
+  { isNew, isOutdated }: { readonly isNew: boolean; readonly isOutdated: boolean },
 ): Promise<{ readonly status: EndpointStatus | null; readonly change: UpResult['endpointChange'] }> {
   const before = isNew ? null : await stopHungEndpoint(home, record);
+  if (isOutdated) await stopEndpoint(home, record.name);
   await arrangeEndpoint(home, record, choice);
   const status = await endpointStatus(home, record);
   return { status, change: changeBetween(before, status) };
@@ -207,6 +209,6 @@ async function removeEndpoint(home: Home, cluster: string): Promise<void> {
 async function launch(home: Home, cluster: string): Promise<string> {
   const logFile = home.nodeLogFile(cluster, ENDPOINT);
   const { answer, identity } = await home.machine.startEndpoint(endpointFile(home, cluster), logFile);
-  if (identity !== null) recordProcess(home, cluster, ENDPOINT, identity);
+  if (identity !== null) recordProcess(home, cluster, ENDPOINT, { ...identity, release: packageVersion() });
   return answer;
 }

@@ -1,10 +1,9 @@
 /** Starts node processes that outlive the command that started them, unless it keeps them in the foreground. */
 
 import { hasCode } from '../../../base/errors/user-error.js';
-import type { ProcessIdentity } from '../../../base/process/process-identity.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import type { NodeOrder, StartedProcess } from '../machine.js';
-import { writeNodeConfiguration, writeNodeProcess } from '../processes/node-files.js';
+import { type RecordedProcess, writeNodeConfiguration, writeNodeProcess } from '../processes/node-files.js';
 import { gatewayDownError, isSupervised, kindOf } from '../registry/cluster-kind.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -38,7 +37,7 @@ export async function launchNode(
  * Records the process of a node. On a full disk the node runs without a record, and is found in the process
  * table.
  */
-export function recordProcess(home: Home, cluster: string, id: string, identity: ProcessIdentity): void {
+export function recordProcess(home: Home, cluster: string, id: string, identity: RecordedProcess): void {
   try {
     writeNodeProcess(home, cluster, id, identity);
     new IncidentFile(home.clusterFolder(cluster), Date.now).mark('end', `process ${id}`);

@@ -9,6 +9,8 @@ import type { Home } from '../registry/home.js';
 import { markParts } from '../registry/parts-mark.js';
 import { hasEarlierData, holdVersion, releaseVersion } from '../registry/version-hold.js';
 import { informedGateways } from '../state/etcd-gateways.js';
+import { otherEndpointVersions } from '../state/other-versions.js';
+import { clusterStatus } from '../state/status.js';
 import type { NodesOptions, RunningNodes } from './await-nodes.js';
 
 /** Call it before the nodes start, and its result once they run. That tells whether earlier releases are shut out from now on. */
@@ -32,6 +34,12 @@ export function admitUpgrade(
     if (hasParts) markParts(home, record.name, true);
     return hasParts;
   };
+}
+
+/** Whether only the endpoint runs an earlier release. A start then replaces it, and otherwise leaves all processes to `upgrade`. */
+export async function isEndpointLeftBehind(home: Home, record: ClusterRecord): Promise<boolean> {
+  if (!otherEndpointVersions(home, record).some(({ command }) => command !== null)) return false;
+  return (await clusterStatus(home, record)).otherVersions === undefined;
 }
 
 /** It is the node that answers a client of the endpoint, and one before 0.3 always calls itself a cluster. */

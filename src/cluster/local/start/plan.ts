@@ -205,9 +205,10 @@ function endpointChoiceOf(choice: EndpointChoice, { keepsConnections }: Shape): 
 /** The plan in words. It shows no password. */
 export function describePlan({ name }: UpRequest, observed: Observed, plan: StartPlan): UpPlan {
   const { changedKeys, data, nodes, refused, shape, unapplied } = plan;
-  const { endpoint: present, isEndpointRunning, record } = observed;
+  const { endpoint: present, isEndpointOutdated, isEndpointRunning, record } = observed;
   const endpoint = endpointAfter(present, plan.endpoint);
-  const isSame = JSON.stringify(endpoint) === JSON.stringify(endpointAfter(present, {}));
+  const isSame =
+    !isEndpointOutdated && JSON.stringify(endpoint) === JSON.stringify(endpointAfter(present, {}));
   const verb = present === null ? 'Add' : isSame ? 'Start' : 'Restart';
   const kind = endpoint?.standalone ? 'standalone endpoint' : 'endpoint';
   const place = `${endpoint?.port ? `port ${endpoint.port}` : 'a free port'}${endpoint?.bind ? `, also at ${endpoint.bind}` : ''}`;

@@ -18,6 +18,8 @@ export interface Observed {
   readonly record: ClusterRecord | null;
   readonly endpoint: EndpointSettings | null;
   readonly isEndpointRunning: boolean;
+  /** It runs an earlier release, and no node does. */
+  readonly isEndpointOutdated?: boolean;
   /** The nodes that the cluster needs and that have no process. */
   readonly down: readonly string[];
   /** All nodes are down. */

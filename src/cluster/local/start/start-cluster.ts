@@ -45,7 +45,12 @@ import { withEndpoint } from '../state/endpoint-status.js';
 import { clusterStatus, withUnfinished } from '../state/status.js';
 import { endReservation, withAddress } from './address.js';
 import { type NodesOptions, type RunningNodes, startMissingNodes, startNewNodes } from './await-nodes.js';
-import { admitUpgrade, requireOwnVersion, requireStandaloneNodes } from './earlier-data.js';
+import {
+  admitUpgrade,
+  isEndpointLeftBehind,
+  requireOwnVersion,
+  requireStandaloneNodes,
+} from './earlier-data.js';
 import { type StartContext, withInitialData } from './initial-data.js';
 import { newRecord } from './new-cluster.js';
 import { describePlan, planStart, type StartPlan } from './plan.js';
@@ -114,7 +119,10 @@ export async function startLocked(
       if (plan.endpoint.standalone) requireStandaloneNodes(status);
       const endpoint = await (purpose === 'wake'
         ? resumeEndpoint(home, nodes.record)
-        : changeEndpoint(home, nodes.record, plan.endpoint, isNew));
+        : changeEndpoint(home, nodes.record, plan.endpoint, {
+            isNew,
+            isOutdated: observed.isEndpointOutdated === true,
+          }));
       const isUpgraded = await finishUpgrade(nodes, waiting);
       const record = saveOutcome(home, request, plan, planned);
       // Nobody expects certain ports of a temporary cluster.
@@ -186,6 +194,7 @@ async function observe(home: Home, name: string): Promise<Observed> {
     record,
     endpoint,
     isEndpointRunning: isRunning(ENDPOINT),
+    isEndpointOutdated: record !== null && (await isEndpointLeftBehind(home, record)),
     down,
     isStopped,
     hasEarlierData: record !== null && hasEarlierData(home, record),

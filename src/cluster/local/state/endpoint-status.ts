@@ -8,6 +8,7 @@ import { processesOf } from '../processes/process-table.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import { ENDPOINT, hostOf, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
+import { otherEndpointVersions } from './other-versions.js';
 import { nodeProcessStateNow } from './status.js';
 
 /** Null if the cluster has no endpoint. */
@@ -44,6 +45,7 @@ export async function endpointStatus(
     reachable || distance === 'hidden'
       ? 'running'
       : nodeProcessStateNow(home, name, ENDPOINT, alive ?? onFile);
+  const [otherVersion] = otherEndpointVersions(home, record, distance === 'hidden');
   return {
     host,
     port,
@@ -53,6 +55,7 @@ export async function endpointStatus(
     ...(distance && { outOfSight: true }),
     ...(standalone ? { standalone } : {}),
     ...(bind === undefined ? {} : { bind }),
+    ...(otherVersion && { otherVersion }),
   };
 }
 

@@ -1,10 +1,13 @@
-/** Compares the versions that nodes report with the installed one. */
+/** Compares the versions of the nodes and the endpoint with the installed one. */
 
 import { packageVersion } from '../../../base/system/package-version.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
-import type { OtherVersion } from '../../api/upgrade.js';
+import { type OtherVersion, UNKNOWN_VERSION } from '../../api/upgrade.js';
+import { readIfAllowed } from '../processes/node-files.js';
 import { kindOf, upgradeCommand } from '../registry/cluster-kind.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
+import { ENDPOINT } from '../registry/endpoint-file.js';
+import type { Home } from '../registry/home.js';
 
 export function otherVersionsOf(
   record: ClusterRecord,
@@ -18,12 +21,44 @@ export function otherVersionsOf(
     const nodes = kindOf(record).ownsNodes
       ? reports.filter((one) => one.conclaveVersion === version)
       : record.members;
-    const isNewer = version.localeCompare(installed, 'en', { numeric: true }) > 0;
-    return {
+    return otherVersion(
+      record,
       version,
-      nodes: nodes.map(({ id }) => id),
       installed,
-      command: isNewer ? null : upgradeCommand(record),
-    };
+      nodes.map(({ id }) => id),
+    );
   });
+}
+
+/**
+ * The version that the endpoint runs; null if no process of it is on file. `isElsewhere`: it runs in another container, where its
+ * process cannot be seen.
+ */
+export function endpointVersion(home: Home, cluster: string, isElsewhere = false): string | null {
+  const onFile = readIfAllowed(home, cluster, ENDPOINT);
+  if (onFile === null || (!isElsewhere && home.machine.stateOf(onFile) === 'ended')) return null;
+  return typeof onFile.release === 'string' ? onFile.release : UNKNOWN_VERSION;
+}
+
+/** Empty unless the endpoint is known to run another version. */
+export function otherEndpointVersions(
+  home: Home,
+  record: ClusterRecord,
+  isElsewhere = false,
+): readonly OtherVersion[] {
+  const version = endpointVersion(home, record.name, isElsewhere);
+  if (version === null) return [];
+  const installed = packageVersion();
+  return version === installed ? [] : [{ ...otherVersion(record, version, installed, []), endpoint: true }];
+}
+
+function otherVersion(
+  record: ClusterRecord,
+  version: string,
+  installed: string,
+  nodes: readonly string[],
+): OtherVersion {
+  const isNewer =
+    version !== UNKNOWN_VERSION && version.localeCompare(installed, 'en', { numeric: true }) > 0;
+  return { version, nodes, installed, command: isNewer ? null : upgradeCommand(record) };
 }

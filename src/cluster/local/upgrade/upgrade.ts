@@ -1,6 +1,6 @@
 /**
- * Restarts the nodes of a running cluster with the installed version. Only the intent is saved: what is left to do follows from
- * the versions that the nodes report.
+ * Restarts the nodes and the endpoint of a running cluster with the installed version. Only the intent is saved: what is left to
+ * do follows from the versions that they run. No other process of a cluster outlives the command or the node that started it.
  */
 
 import { UserError } from '../../../base/errors/user-error.js';
@@ -24,15 +24,16 @@ import { leadersLast, restartInTurn, type Turn } from '../nodes/restart-in-turn.
 import { LocalRestartable } from '../nodes/restartable.js';
 import { awaitWholeShards } from '../nodes/whole-shards.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
+import { processesOf } from '../processes/process-table.js';
 import { processesBeforeStart } from '../processes/stop-nodes.js';
 import { isSupervised, kindOf, upgradeCommand } from '../registry/cluster-kind.js';
 import { type ClusterRecord, neededMembersOf, requireClusterRecord } from '../registry/cluster-record.js';
-import { knownEndpoint } from '../registry/endpoint-file.js';
+import { ENDPOINT, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { endOperation, operationOf, saveOperation } from '../registry/operations.js';
 import { hasEarlierData, releaseVersion } from '../registry/version-hold.js';
 import { awaitNodes } from '../state/node-progress.js';
-import { otherVersionsOf } from '../state/other-versions.js';
+import { endpointVersion, otherEndpointVersions, otherVersionsOf } from '../state/other-versions.js';
 import { membersAmong, type ObservedNode, observeLocalNodes, reportsOf } from '../state/status.js';
 import { describeProblem, groupTroubles } from '../state/trouble.js';
 import { requirementOf, waitFor } from '../state/wait-for.js';
@@ -71,27 +72,44 @@ async function upgradeNodes(target: UpgradedNodes, onStep: OnUpgradeStep): Promi
   const result = { cluster, version: packageVersion(), downtime: downtimeOf(record, plan), nodes: [] };
   const upgradesProcesses = plan.outdated.length > 0 || operationOf(record, 'upgrade') !== undefined;
   const upgradesData = hasEarlierData(home, record);
-  if (!upgradesProcesses && !(upgradesData && nodes.some(isAlive)))
-    return { ...result, outcome: nodes.some(isAlive) ? 'up to date' : 'not running' };
+  const restartsEndpoint =
+    knownEndpoint(home, cluster) !== null && (upgradesProcesses || mayBeOutdatedEndpoint(home, cluster));
+  const ofEndpoint = restartsEndpoint ? ({ endpointChange: 'restarted' } as const) : {};
+  const operation: Operation = { kind: 'upgrade', command: upgradeCommand(record) };
+  if (!upgradesProcesses && !(upgradesData && nodes.some(isAlive))) {
+    if (!restartsEndpoint) return { ...result, outcome: nodes.some(isAlive) ? 'up to date' : 'not running' };
+    // No node restarts, so the cluster need not be healthy.
+    saveOperation(home, record, operation);
+    await restartEndpoint(home, cluster, onStep);
+    endOperation(home, record, operation);
+    return { ...result, ...ofEndpoint, outcome: 'upgraded' };
+  }
   // An upgrade that cannot begin leaves nothing unfinished.
   if (!plan.isAtOnce && plan.absent.length === 0) await target.awaitHealth();
 
-  const operation: Operation = { kind: 'upgrade', command: upgradeCommand(record) };
   saveOperation(home, record, operation);
   if (result.downtime !== null) onStep(`Clients are not served for a moment: ${result.downtime}.`);
   // The endpoint goes first, because a new one understands old nodes, but not always the reverse.
-  if (upgradesProcesses && knownEndpoint(home, cluster) !== null) {
-    onStep('Restarting the endpoint; its clients have to connect again.');
-    await stopEndpoint(home, cluster);
-    await startEndpoint(home, cluster);
-  }
+  if (restartsEndpoint) await restartEndpoint(home, cluster, onStep);
   const done = await restartAll(target, plan, onStep);
   await target.awaitHealth();
   releaseVersion(home, record);
   await target.awaitClusterVersion();
   endOperation(home, record, operation);
   if (upgradesData) onStep(describeDataUpgrade(cluster, result.version));
-  return { ...result, nodes: done, outcome: 'upgraded' };
+  return { ...result, ...ofEndpoint, nodes: done, outcome: 'upgraded' };
+}
+
+/** Also true for a process that is not on file, since its version is unknown. */
+function mayBeOutdatedEndpoint(home: Home, cluster: string): boolean {
+  const isRunning = (processesOf(home, cluster, [ENDPOINT]).get(ENDPOINT) ?? []).length > 0;
+  return isRunning && endpointVersion(home, cluster) !== packageVersion();
+}
+
+async function restartEndpoint(home: Home, cluster: string, onStep: OnUpgradeStep): Promise<void> {
+  onStep('Restarting the endpoint; its clients have to connect again.');
+  await stopEndpoint(home, cluster);
+  await startEndpoint(home, cluster);
 }
 
 /** Waits for nodes that an interrupted upgrade has only just launched. Throws if the version of one stays unknown. */
@@ -170,10 +188,10 @@ class UpgradedGateway extends UpgradedNodes {
   }
 }
 
-/** Throws if a node is newer than the installed version. */
+/** Throws if a process is newer than the installed version. */
 function planUpgrade(home: Home, record: ClusterRecord, nodes: readonly ObservedNode[]): UpgradePlan {
   const others = otherVersionsOf(record, reportsOf(nodes));
-  const newer = others.find(({ command }) => command === null);
+  const newer = [...others, ...otherEndpointVersions(home, record)].find(({ command }) => command === null);
   if (newer !== undefined) {
     throw new UserError(
       FORMATS.peerProtocol.code,

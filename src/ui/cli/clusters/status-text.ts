@@ -25,7 +25,7 @@ import {
   OUT_OF_SIGHT_HINT,
   type PartialMembership,
 } from '../../../cluster/api/status.js';
-import { describeOtherVersion } from '../../../cluster/api/upgrade.js';
+import { describeOtherVersion, UNKNOWN_VERSION } from '../../../cluster/api/upgrade.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
 import { describeLongScript } from '../../../contracts/report/long-script.js';
 import { roundsPerOperation } from '../../../contracts/report/paxos-report.js';
@@ -154,6 +154,7 @@ export function formatStatus(
     const advice = other.command === null ? '' : ` Run: ${other.command}`;
     notes.push(`${describeOtherVersion(status.cluster, other)}${advice}`);
   }
+  notes.push(...endpointVersionNotes(status, width));
   if (status.outOfSight) notes.push(describeOutOfSight(status.cluster), ...OUT_OF_SIGHT_HINT.split('\n'));
   else if (status.endpoint?.reachable === false && status.nodes.some(({ reachable }) => reachable))
     notes.push(
@@ -194,6 +195,18 @@ function formatEndpoint({ endpoint }: ClusterStatus, paint: Paint): string {
   const state = endpointState(endpoint);
   const wildcard = bind === undefined || bind === host ? '' : `bound to ${bind}   `;
   return `endpoint ${bracketed(host)}:${port}   ${wildcard}${standalone ? 'standalone   ' : ''}${paint(state === 'no answer' || state === 'not visible' ? 'yellow' : PROCESS_COLOURS[state], state)}${pid === null ? '' : `   pid ${pid}`}\n`;
+}
+
+function endpointVersionNotes(
+  { cluster, endpoint, keepConnections }: ClusterStatus,
+  width: number,
+): readonly string[] {
+  const other = endpoint?.otherVersion;
+  if (other === undefined) return [];
+  // The endpoint of 0.11.0 ignores the proxy, and cannot be told from that of 0.12.0.
+  const doubt = keepConnections && other.version === UNKNOWN_VERSION ? ' It may not keep connections.' : '';
+  const lines = wrapWords(describeOtherVersion(cluster, other) + doubt, width);
+  return other.command === null ? lines : [...lines, `Run: ${other.command}`];
 }
 
 function longScriptNotes({ longScripts = [] }: ClusterStatus, option: string): readonly string[] {
