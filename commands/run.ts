@@ -17,7 +17,7 @@ export default class Run extends TemporaryCommand {
 
 The command finds the cluster in its environment: REDIS_URL, or REDIS_HOST, REDIS_PORT and REDIS_PASSWORD, have the endpoint or else the first node, and CONCLAVE_NODES lists all of them as HOST:PORT,HOST:PORT. Every conclave command that it runs works on this cluster. If it sends a Redis command that the cluster does not support, or the cluster fails it without an injected fault, a note says so, unless the setting dev-notes is off.
 
-With --standalone, the command sees one ordinary Redis that survives the loss of a node. With --chaos or --schedule, faults strike while the command runs. If it fails, conclave prints the faults and the command that repeats them, and keeps the schedule and the logs of the nodes.
+With --standalone, the command sees one ordinary Redis that survives the loss of a node. With --chaos or --schedule, faults strike while the command runs. If it fails, conclave prints the faults and the command that repeats them, and keeps the schedule and the logs of the nodes. With any faults, the caches of Go, Nx, Turborepo and Wireit are off, so that the tests really run.
 
 --explore works like "conclave explore", but counts the whole command as one test, and lets no injected error excuse a failure. --explore implies --standalone, unless there are shards or you give --endpoint or --no-endpoint.
 

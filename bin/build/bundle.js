@@ -296,6 +296,11 @@ const modules = [
   ...(await bundle('slides', [{ page: `${SLIDES}/main.ts` }], { format: 'iife' }, [
     copying(SLIDES, ['style.css']),
   ])),
+  ...(await bundle(
+    'task-runners',
+    [{ 'preload.cjs': `${SOURCES_BY_FOLDER['task-runners']}/preload.ts` }],
+    formatByExtension,
+  )),
   ...(await bundle('adapters', adapters, formatByExtension, [
     copying(ADAPTERS, [
       'conclave_pytest.py',

@@ -33,5 +33,6 @@ export const SOURCES_BY_FOLDER = {
   adapters: 'src/verify/explore/adapters',
   'shell-scripts': 'src/ui/cli/completion/scripts',
   slides: 'src/ui/learn/play/page/browser',
+  'task-runners': 'src/verify/chaos/task-runners',
   timeline: 'src/verify/torture/timeline/page',
 };

@@ -1,9 +1,10 @@
 /** `conclave run --chaos` and `--schedule`. */
-import { readdirSync, readFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { IS_CAMPAIGN } from '../seed.js';
+import { temporaryFolder } from '../temporary-folder.js';
 import { Conclave, type Outcome } from './conclave.js';
 
 const SHOP = [process.execPath, fileURLToPath(new URL('../../examples/retry/shop.js', import.meta.url))];
@@ -28,6 +29,26 @@ test('chaos finds the retry bug of the example, and in a campaign the fixed exam
   expect(readdirSync(dirname(file))).toEqual(['n1.log', 'n2.log', 'n3.log', 'schedule.txt', 'timeline.txt']);
   if (IS_CAMPAIGN) expect(await run(flags, [...SHOP, '--fixed'])).toMatchObject({ code: 0 });
   expect(conclave.pids()).toEqual([]);
+});
+
+test.each([
+  [[], false],
+  [['--chaos'], true],
+  [['--schedule', '-'], true],
+  [['--fault', 'slow-disk n1 1ms'], true],
+])('with the flags %j, task runners lose their caches: %s', async (flags, isUncached) => {
+  const folder = temporaryFolder();
+  mkdirSync(join(folder, 'turbo/bin'), { recursive: true });
+  writeFileSync(
+    join(folder, 'turbo/bin/turbo'),
+    'const { argv, env } = process; console.log(argv.slice(2).join(), env.GOFLAGS, env.TURBO_CACHE, env.TURBO_CONCURRENCY)',
+  );
+  const command = [process.execPath, join(folder, 'turbo/bin/turbo'), 'test', '--force'];
+  const options = { input: '60s kill n1', env: { GOFLAGS: '-v' } };
+  const { stdout } = await conclave.run(['run', '--nodes=1', ...flags, '--', ...command], options);
+  expect(stdout).toBe(
+    isUncached ? 'test -v -count=1 local:,remote: undefined\n' : 'test,--force -v undefined undefined\n',
+  );
 });
 
 test('shrinking leaves the fault that matters', async () => {

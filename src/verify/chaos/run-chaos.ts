@@ -73,7 +73,7 @@ export class ChaosRuns {
     const where = empty.length === passed.length ? '' : ` in ${empty.length} of ${passed.length} runs`;
     const advice = this.options.chaos ? 'lower --interval' : 'begin the faults earlier';
     const warning = empty.every(({ commands }) => commands === 0)
-      ? `No client sent a command${where}, so nothing was tested.\nDoes the application connect to $REDIS_URL?`
+      ? `No client sent a command${where}, so nothing was tested.\nDoes the application connect to $REDIS_URL? Did a build tool skip the tests?`
       : `No fault met a connected client${where}, so nothing was tested.\nLet the command run longer, ${advice}, or use --explore.`;
     this.say(this.setup.context.paintMessage('yellow', `Warning: ${warning}`));
   }

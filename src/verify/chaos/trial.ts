@@ -24,6 +24,7 @@ import { repeatsText } from '../../contracts/faults/repeats.js';
 import type { TrafficCounts } from '../../contracts/recording/recording.js';
 import { DataLosses } from './data-losses.js';
 import { Encounters, stepKindOf } from './encounters.js';
+import { withoutTaskCaches, withTaskRunnerPreload } from './task-runners/task-caches.js';
 
 /** Tells the user if the command does not use its cluster, or sends what that does not support. */
 export interface TrialNotes {
@@ -133,7 +134,9 @@ async function runSupervised(setup: TrialSetup, supervisor: Supervisor, plan?: P
       signal.throwIfAborted();
       return [started, planned, recording] as const;
     });
-    const environment = { ...process.env, ...variablesOf(backend) };
+    const hasFaults = plan !== undefined || setup.faults.length > 0;
+    const inherited = hasFaults ? withoutTaskCaches(withTaskRunnerPreload(process.env)) : process.env;
+    const environment = { ...inherited, ...variablesOf(backend) };
     const counts = (): TrafficCounts => recorder?.counts() ?? { commands: 0, connections: 0 };
     const trial = await runUnder(backend, steps, { command, environment, stdio }, supervisor, losses, counts);
     if (trial.interruption === null) await setup.notes?.endRun();

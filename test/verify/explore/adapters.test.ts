@@ -4,10 +4,10 @@ import { existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as v from 'valibot';
 import { expect, test } from 'vitest';
+import { cleanUpWireit, prepareWireit } from '../../../src/verify/chaos/task-runners/wireit.js';
 import { callbackName } from '../../../src/verify/explore/adapters/callback-name.js';
 import { crashedAt, describeError, isAssertion } from '../../../src/verify/explore/adapters/errors.js';
 import { oldClientWarning } from '../../../src/verify/explore/adapters/old-clients.js';
-import { cleanUpWireit, prepareWireit } from '../../../src/verify/explore/adapters/wireit.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 
 function write(file: string, content: object = {}): void {

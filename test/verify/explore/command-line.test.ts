@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { CommandLine } from '../../../src/verify/explore/adapters/command-line.js';
+import { CommandLine } from '../../../src/base/text/command-line.js';
 import { adaptWrapper } from '../../../src/verify/explore/adapters/wrappers.js';
 
 test.each([

@@ -6,15 +6,22 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { newMark, withMark } from '../../../src/base/process/marks.js';
 import { parsePsText } from '../../../src/base/process/table/ps-table.js';
-import { adapterEnvironment, loaderOf } from '../../../src/verify/explore/adapters/environment.js';
+import { withoutTaskCaches } from '../../../src/verify/chaos/task-runners/task-caches.js';
+import {
+  adapterEnvironment,
+  exploringEnvironment,
+  loaderOf,
+} from '../../../src/verify/explore/adapters/environment.js';
 import { AdapterWatchdog } from '../../../src/verify/explore/suite/lost-adapters.js';
 import type { Run, RunOrder } from '../../../src/verify/explore/suite/suite-run.js';
-import { withoutTaskCaches } from '../../../src/verify/explore/suite/task-caches.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 import { exploreSuite, safe, unsafe } from './simulated-suite.js';
 
 test('the manual lists exactly the variables that change, and PATH is not among them', () => {
-  const { PATH, ...changed } = withoutTaskCaches(adapterEnvironment({ PATH: process.env.PATH }));
+  const { PATH, ...changed } = exploringEnvironment(
+    { PATH: process.env.PATH },
+    { standIns: [], usesAdapters: true },
+  );
   const section = /^## The environment$(.*?)^#/ms.exec(
     readFileSync('docs/reference/test-runners.md', 'utf8'),
   )![1]!;
@@ -37,6 +44,10 @@ test('the flags of `go env -w` stay, unless the variable overrides them', () => 
   writeFileSync(GOENV, 'CGO_ENABLED=0\nGOFLAGS=-tags=redis -v\n');
   expect(withoutTaskCaches({ GOENV }).GOFLAGS).toBe('-tags=redis -v -count=1');
   expect(withoutTaskCaches({ GOENV, GOFLAGS: '-race' }).GOFLAGS).toBe('-race -count=1');
+});
+
+test("the user's own count of Go's tests stays", () => {
+  expect(withoutTaskCaches({ GOFLAGS: '-count=5 -v' }).GOFLAGS).toBe('-count=5 -v');
 });
 
 test.skipIf(!existsSync('/bin/bash'))('a stand-in keeps odd variables, and leaves PATH', () => {

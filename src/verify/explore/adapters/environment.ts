@@ -2,6 +2,11 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { builtFile } from '../../../base/system/built-file.js';
+import {
+  preloadOption,
+  withoutTaskCaches,
+  withTaskRunnerPreload,
+} from '../../chaos/task-runners/task-caches.js';
 
 /** The languages for which stand-in.sh can put a lost adapter back. */
 export const LANGUAGES = ['node', 'python'] as const;
@@ -24,7 +29,7 @@ export function loaderOf(language: Language): Loader {
       value: folder,
       programs: ['python', 'python3', 'pytest'],
     };
-  const value = `--require "${join(folder, 'preload.cjs').replace(/["\\]/g, '\\$&')}"`;
+  const value = preloadOption('adapters', 'preload.cjs');
   return { variable: 'NODE_OPTIONS', separator: ' ', value, programs: ['node'] };
 }
 
@@ -79,5 +84,21 @@ export function adapterEnvironment(
         .join(' '),
     ),
     ...added('SPEC_OPTS', ' ', `--require ${join(folder, 'conclave_rspec').replace(/[\s'"\\]/g, '\\$&')}`),
+  };
+}
+
+/** The whole environment of a run of `explore`, apart from the variables of conclave itself. */
+export function exploringEnvironment(
+  environment: NodeJS.ProcessEnv,
+  { standIns, usesAdapters }: { readonly standIns: readonly Language[]; readonly usesAdapters: boolean },
+): NodeJS.ProcessEnv {
+  return {
+    // Requests cannot be told apart by package, and a task that fails would end the others in the middle of a test.
+    NX_PARALLEL: '1',
+    TURBO_CONCURRENCY: '1',
+    WIREIT_PARALLEL: '1',
+    ...withoutTaskCaches(
+      usesAdapters ? adapterEnvironment(environment, standIns) : withTaskRunnerPreload(environment),
+    ),
   };
 }

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import Module, { createRequire } from 'node:module';
 import { delimiter, join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
-import { CommandLine } from './command-line.js';
+import { CommandLine } from '../../../base/text/command-line.js';
 import { Connection, commandDigest, gateExit } from './connection.js';
 import { EMPTY_IMPORT, needsEmptyImport } from './overlap/node-entry.js';
 import { OVERLAP_VARIABLE } from './overlap/protocol.js';

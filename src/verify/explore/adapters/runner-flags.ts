@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { CommandLine } from './command-line.js';
+import type { CommandLine } from '../../../base/text/command-line.js';
 import { OVERLAP_VARIABLE } from './overlap/protocol.js';
 import { wrapVitestConfig } from './overlap/vitest-flags.js';
 import { TESTS_VARIABLE } from './protocol.js';

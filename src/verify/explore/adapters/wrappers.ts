@@ -1,10 +1,10 @@
-/** Keeps the programs that start test runners from storing or reusing results, where no variable of task-caches.ts can do that. */
+/** Keeps the programs that start test runners from storing or reusing results. */
 import { dirname, join } from 'node:path';
-import { CommandLine } from './command-line.js';
+import { CommandLine } from '../../../base/text/command-line.js';
+import { adaptTaskRunner } from '../../chaos/task-runners/adapt-task-runner.js';
 import { gateExit } from './connection.js';
 import { COVERAGE_RUNNER, SOCKET_VARIABLE } from './protocol.js';
 import { isRerun } from './selection.js';
-import { prepareWireit } from './wireit.js';
 
 /** The explorer removes the folder of its socket after the run. */
 const runFolder = (): string => dirname(process.env[SOCKET_VARIABLE] ?? '');
@@ -37,16 +37,8 @@ function withoutCoverage(tool: string, words: string[]): string[] {
 
 /** Returns the arguments that the program is to get. */
 export function adaptWrapper(program: string, words: string[]): string[] {
-  const tool = /\/(nyc|c8|turbo|wireit)\/bin\/\1(\.js)?$/.exec(program)?.[1];
-  if (tool === 'nyc' || tool === 'c8') {
-    gateExit(COVERAGE_RUNNER);
-    return isRerun() ? withoutCoverage(tool, words) : words;
-  }
-  if (tool === 'wireit') prepareWireit(process.cwd(), runFolder());
-  if (tool !== 'turbo') return words;
-  // These flags would override the variables.
-  const line = new CommandLine(words);
-  line.remove('force|remoteonly|remotecachereadonly', 'switch');
-  line.remove('cache|envmode', 'value');
-  return line.words;
+  const tool = /\/(nyc|c8)\/bin\/\1(\.js)?$/.exec(program)?.[1];
+  if (tool === undefined) return adaptTaskRunner(program, words, runFolder());
+  gateExit(COVERAGE_RUNNER);
+  return isRerun() ? withoutCoverage(tool, words) : words;
 }

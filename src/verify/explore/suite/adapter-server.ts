@@ -12,6 +12,7 @@ import { parseJson } from '../../../base/input/json-file.js';
 import { checkShape } from '../../../base/input/schema.js';
 import { pagePath } from '../../../base/system/page-path.js';
 import { temporaryFolderForSocket } from '../../../base/system/socket-path.js';
+import { cleanUpWireit } from '../../chaos/task-runners/wireit.js';
 import {
   type AdapterMessage,
   GATE_VARIABLE,
@@ -21,7 +22,6 @@ import {
   TESTS_VARIABLE,
   type TestId,
 } from '../adapters/protocol.js';
-import { cleanUpWireit } from '../adapters/wireit.js';
 import type { Gates } from './gates.js';
 import { FRAMES } from './places.js';
 

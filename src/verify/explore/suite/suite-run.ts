@@ -8,7 +8,7 @@ import type { ProgramOrder } from '../../../base/process/program-thread.js';
 import { runProgram } from '../../../base/process/run-program.js';
 import { GRACE_MS, type Supervisor } from '../../../base/process/supervisor.js';
 import { durationText, WAIT_MS_MAX } from '../../../base/text/duration.js';
-import { adapterEnvironment, type Language } from '../adapters/environment.js';
+import { exploringEnvironment, type Language } from '../adapters/environment.js';
 import { type BodyRecord, OVERLAP_VARIABLE, type OverlapOrder } from '../adapters/overlap/protocol.js';
 import {
   type AdapterMessage,
@@ -34,7 +34,6 @@ import {
   type Observation,
 } from './reused-cluster.js';
 import { type Stray, StrayFinder } from './strays.js';
-import { withoutTaskCaches } from './task-caches.js';
 
 const NO_BODY: Observation = {
   recording: { commands: 0, requests: [], titles: new Map(), limits: [] },
@@ -198,9 +197,7 @@ export class SuiteRun implements AdapterListener {
       this.running = { id: null, startedMs, endBody, observation: NO_BODY };
     const server = order.usesAdapters ? await serveAdapters(order, this, this.gates) : null;
     const commandCode = await this.runCommand({
-      ...withoutTaskCaches(
-        order.usesAdapters ? adapterEnvironment(process.env, order.standIns) : process.env,
-      ),
+      ...exploringEnvironment(process.env, order),
       [RERUN_VARIABLE]: order.isRerun ? '1' : undefined,
       [PLACES_VARIABLE]: order.findsPlaces ? this.placesFile : undefined,
       [WAITS_VARIABLE]: order.findsPlaces && order.mayHang ? '1' : undefined,

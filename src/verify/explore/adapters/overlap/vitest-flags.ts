@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { CommandLine } from '../command-line.js';
+import type { CommandLine } from '../../../../base/text/command-line.js';
 import { overlapBundle } from './project-source.js';
 import type { OwnConfig } from './vitest-config.js';
 

@@ -1,10 +1,11 @@
 /**
- * Turns off the caches of task runners and build tools, with or without adapters. Such a tool would answer from its cache instead of
- * running the tests, and would store a partial run as a pass of the whole task.
+ * Turns off the caches of task runners and build tools for a command that runs under faults. Such a tool would answer from its cache
+ * instead of running the tests, and would store a partial run of `explore` as a pass of the whole task.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt } from '../../../base/errors/user-error.js';
+import { builtFile } from '../../../base/system/built-file.js';
 
 /** Go ignores the flags that `go env -w` has stored once the variable is set. `go help environment` describes their file. */
 function storedGoFlags({ GOENV, HOME = '/', XDG_CONFIG_HOME }: NodeJS.ProcessEnv): string {
@@ -18,15 +19,28 @@ function storedGoFlags({ GOENV, HOME = '/', XDG_CONFIG_HOME }: NodeJS.ProcessEnv
   return /^GOFLAGS=(.*)/m.exec(settings)?.[1] ?? '';
 }
 
+/** Any count keeps Go from using its cache, so the user's own stays. */
+function goFlags(environment: NodeJS.ProcessEnv): string {
+  const flags = environment.GOFLAGS || storedGoFlags(environment);
+  return /(^|\s)--?count=/.test(flags) ? flags : `${flags} -count=1`.trim();
+}
+
+/** The option with which Node.js loads a file of `dist` before every program. */
+export function preloadOption(...place: readonly string[]): string {
+  return `--require "${builtFile(...place).replace(/["\\]/g, '\\$&')}"`;
+}
+
+/** Adds what calls `adaptTaskRunner`. The adapters of `explore` call it themselves. Returns the whole environment. */
+export function withTaskRunnerPreload(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  const option = preloadOption('task-runners', 'preload.cjs');
+  return { ...environment, NODE_OPTIONS: `${environment.NODE_OPTIONS ?? ''} ${option}`.trim() };
+}
+
 /** Returns the whole environment. */
 export function withoutTaskCaches(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return {
-    // Requests cannot be told apart by package, and a task that fails would end the others in the middle of a test.
-    NX_PARALLEL: '1',
-    TURBO_CONCURRENCY: '1',
-    WIREIT_PARALLEL: '1',
     ...environment,
-    GOFLAGS: `${environment.GOFLAGS || storedGoFlags(environment)} -count=1`.trim(),
+    GOFLAGS: goFlags(environment),
     NX_SKIP_NX_CACHE: 'true',
     // Nx still records each task's output and exit code, and would call the task flaky later. The paths start at its workspace.
     NX_CACHE_DIRECTORY: 'node_modules/.cache/conclave/nx-cache',

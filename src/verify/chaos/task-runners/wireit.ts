@@ -1,6 +1,6 @@
 /**
  * Wireit skips a script whose fingerprint is the one that it has stored, and no setting turns that off. So the stored fingerprints are
- * deleted before it starts, and again after the run, which may have been partial. Its cache stays.
+ * deleted before it starts, and again after a run of `explore`, which may have been partial. Its cache stays.
  */
 import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -11,11 +11,11 @@ interface Script {
 
 const listIn = (runFolder: string): string => join(runFolder, 'wireit');
 
-/** Call this when Wireit starts in a package. `runFolder` is that of the explorer's socket. */
-export function prepareWireit(packageFolder: string, runFolder: string): void {
+/** Call this when Wireit starts in a package. `runFolder` gets a list for `cleanUpWireit`, and is null if the run is whole. */
+export function prepareWireit(packageFolder: string, runFolder: string | null): void {
   const packages = new Set([packageFolder]);
   for (const folder of packages) {
-    appendFileSync(listIn(runFolder), `${folder}\0`);
+    if (runFolder !== null) appendFileSync(listIn(runFolder), `${folder}\0`);
     deleteFingerprints(folder);
     for (const other of dependenciesOf(folder)) packages.add(other);
   }
