@@ -199,6 +199,8 @@ export interface Evidence extends Subject, Pick<Attempt, 'fault' | 'message' | '
 
 export interface ClientFinding extends Pick<Evidence, 'remedy' | 'repeat'> {
   readonly behaviour: Behaviour;
+  /** The client libraries that did this, as far as their names are known. */
+  readonly libraries: readonly string[];
   readonly writes: readonly {
     readonly request: string;
     readonly harm: HarmKind;

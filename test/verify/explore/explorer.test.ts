@@ -1,7 +1,9 @@
 /** Planning, judging and ranking, on suites that are simulated in this process. */
+
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { formatExploration } from '../../../src/ui/cli/explore/exploration-text.js';
 import { defaultEffects } from '../../../src/ui/cli/explore/explore-flags.js';
+import { findingLines, titleOf } from '../../../src/ui/cli/explore/finding-text.js';
 import { REMEDIES } from '../../../src/verify/explore/judge/harm.js';
 import type { RunOrder, TestRun } from '../../../src/verify/explore/suite/suite-run.js';
 import { LOSE_REQUEST, placed, testRun } from './recorded.js';
@@ -215,6 +217,22 @@ test.each(['failed', 'hung'] as const)(
     expect(found).toMatchObject({ findings: [{ request: 'SET a' }], undecided: [] });
   },
 );
+
+test('the entry of the client names each library that has no timeout', async () => {
+  const using =
+    (client: string): Body =>
+    (fault) => {
+      const run = testRun('SET a', fault.includes('silence') ? HUNG : {});
+      const requests = run.recording.requests.map((request) => ({ ...request, client }));
+      return { ...run, recording: { ...run.recording, requests } };
+    };
+  const suite = { one: using('node-redis(shop_v1)'), two: using('ioredis') };
+  const { findings } = await exploreSuite([suite], { effects: defaultEffects() });
+  expect(findings.map(titleOf)).toEqual(['the client (ioredis, node-redis) has no timeout']);
+  expect(findingLines(findings[0]!).join('\n')).toMatch(
+    /Library: ioredis and node-redis\n.*socket\.socketTimeout/s,
+  );
+});
 
 test('once it is accepted that the client has no timeout, only --exhaustive waits for that again', async () => {
   const saves: Body = (fault) => testRun('SET a', fault.includes('silence') ? HUNG : {});

@@ -29,9 +29,14 @@ const BEHAVIOURS: Readonly<Record<Behaviour, string>> = {
 
 export type Lines = readonly string[];
 
-export function titleOf({ client, harm, library, request }: Finding): string {
+export function titleOf({ client, harm, request }: Finding): string {
   if (client.length === 0) return `${harm}: ${request}`;
-  return `the client${library === null ? '' : ` (${oneLine(library)})`} ${listed(client.map(({ behaviour }) => behaviour))}`;
+  const libraries = librariesIn(client).join(', ');
+  return `the client${libraries && ` (${oneLine(libraries)})`} ${listed(client.map(({ behaviour }) => behaviour))}`;
+}
+
+function librariesIn(client: readonly ClientFinding[]): readonly string[] {
+  return [...new Set(client.flatMap(({ libraries }) => libraries))].sort();
 }
 
 export function halfDoneText({ left, place }: HalfDone): string {
@@ -59,7 +64,7 @@ export function findingLines(finding: Finding, listedMax = Number.POSITIVE_INFIN
   const others = otherTests.length === 0 ? '' : ` (and ${otherTests.length} more)`;
   const harms = finding.harms.slice(1).filter((one) => !finding.also.some((flaw) => flaw.harm === one));
   return [
-    ...client.flatMap((one) => clientLines(one, Math.max(listedMax, WRITES_MIN))),
+    ...clientLines(client, Math.max(listedMax, WRITES_MIN)),
     ...fieldLines({
       Example: client.length === 0 ? [] : [cut(`${harm}: ${request}`, FIELD_COLUMNS)],
       Line: stackLines(finding.place),
@@ -98,7 +103,7 @@ function alsoText({ effect, exemption, harm, request }: Finding['also'][number])
 
 export function briefLines({ also, client, place, repeat }: Finding): Lines {
   return [
-    ...client.flatMap((one) => clientLines(one, WRITES_MIN)),
+    ...clientLines(client, WRITES_MIN),
     ...fieldLines({
       Line: client.length === 0 ? stackLines(place.slice(0, 2)) : [],
       Repeat: [visible(repeat)],
@@ -111,7 +116,17 @@ export function placeText({ file, line }: Frame): string {
   return `${oneLine(file)}:${line}`;
 }
 
-function clientLines({ behaviour, remedy, writes }: ClientFinding, writesMax: number): Lines {
+/** If an entry is about several libraries, each behaviour says which of them have it. */
+function clientLines(client: readonly ClientFinding[], writesMax: number): Lines {
+  const namesLibraries = librariesIn(client).length > 1;
+  return client.flatMap((one) => behaviourLines(one, writesMax, namesLibraries));
+}
+
+function behaviourLines(
+  { behaviour, libraries, remedy, writes }: ClientFinding,
+  writesMax: number,
+  namesLibraries: boolean,
+): Lines {
   const rows = writes
     .slice(0, writesMax)
     .map(
@@ -121,6 +136,7 @@ function clientLines({ behaviour, remedy, writes }: ClientFinding, writesMax: nu
   if (writes.length > writesMax) rows.push(`  and ${writes.length - writesMax} more in report.txt`);
   return fieldLines({
     Client: [...prose(BEHAVIOURS[behaviour]), ...(behaviour === 'resends' ? rows : [])],
+    Library: namesLibraries && libraries.length > 0 ? prose(oneLine(listed(libraries))) : [],
     Remedy: prose(remedy),
   });
 }

@@ -74,13 +74,13 @@ export const REMEDIES = {
     'Fix the line that crashes. It must expect any error of the client, and a call that has failed without a result. Or catch only the errors that it can handle.',
   wake: 'If the error ends a thread or a loop, catch it there. Then reconnect and continue, or pass it on to whoever waits.',
   reconnect:
-    'After READONLY, close the connection, and send the refused write on a new one. ioredis has reconnectOnError for that.',
+    'After READONLY, close the connection, and send the refused write on a new one. ioredis has reconnectOnError for that. In node-redis, call destroy() and then connect().',
   reopen:
     'After a connection has closed, open a new one. In ioredis and node-redis, retryStrategy and reconnectStrategy must return a delay.',
   script:
     'A server forgets its scripts in a restart or a failover. After NOSCRIPT, send the text of the script with EVAL.',
   timeout:
-    'Give the client a timeout for replies that closes the connection: socketTimeout in ioredis, socket_timeout in redis-py.',
+    'Give the client a timeout for replies that closes the connection: socketTimeout in ioredis, socket_timeout in redis-py, read_timeout in Ruby. In node-redis, set socket.socketTimeout, a shorter pingInterval to keep idle connections open, and a socket.reconnectStrategy that returns a delay.',
   resend:
     'Make these writes safe to repeat, or get an error instead: with maxRetriesPerRequest: 0 in ioredis, retry=Retry(NoBackoff(), 0) in redis-py, or reconnect_attempts: 0 in Ruby.',
 } as const;

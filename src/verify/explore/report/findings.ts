@@ -309,11 +309,21 @@ function clientFindingOf(behaviour: Behaviour, all: readonly Harmful[]): ClientF
   return [
     {
       behaviour,
+      libraries: librariesOf(all),
       writes,
       remedy: REMEDIES[behaviour === 'resends' ? 'resend' : shown.harm.remedy],
       repeat: shown.repeat,
     },
   ];
+}
+
+/** Only a test that ran alone has places. For the others, the name that their connection gave itself stands in, without its details. */
+function librariesOf(all: readonly Harmful[]): readonly string[] {
+  const names = [...groupBy(all, ({ harm }) => harm.write.client)].flatMap(([announced, harms]) => {
+    const placed = harms.flatMap(({ harm, run }) => run.places?.calls.get(harm.write)?.client ?? []);
+    return placed.length > 0 ? placed : announced.replace(/\(.*/s, '') || [];
+  });
+  return [...new Set(names)].sort();
 }
 
 function worstConfirmed(all: readonly Harmful[]): Harmful | undefined {
