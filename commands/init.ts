@@ -54,7 +54,7 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
     const { surveyProject } = await import('../src/cluster/discovery/survey.js');
     const { formatNextStep } = await import('../src/ui/cli/init/next-step.js');
     const { additionsOf } = await import('../src/cluster/discovery/additions.js');
-    const { describeFinding, formatNeededTrust, formatSurvey } = await import(
+    const { describeFinding, formatNeededTrust, formatSurvey, suggestsPort } = await import(
       '../src/ui/cli/init/survey-text.js'
     );
     const survey = surveyProject(folder);
@@ -63,7 +63,12 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
     if (survey.obstacles.length > 0 && readSwitch(this.clusters.settings, 'dev-notes') === 'on')
       this.remark(formatObstacles(survey.obstacles));
     const additions = additionsOf(survey);
-    const nextStep = formatNextStep(folder, Object.keys(additions.env ?? {}), this.paint);
+    const nextStep = formatNextStep(
+      folder,
+      Object.keys(additions.env ?? {}),
+      this.paint,
+      suggestsPort(survey),
+    );
     const content = {
       ...(existsSync(SCHEMA) && { $schema: SCHEMA }),
       nodes: 3,
@@ -79,6 +84,7 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
     } catch (error) {
       if (systemErrorCode(error) === 'EEXIST') {
         this.print(`${nextStep}\n`);
+        this.warnOfOverride(folder);
         const advice = await adviceOnExisting(survey, { file, folder });
         throw new UserError('FILE_EXISTS', `${file} already exists. Nothing was done.`, advice);
       }
@@ -90,7 +96,19 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
     this.print(
       `Wrote ${PROJECT_FILE}. Commit it, and each checkout gets a cluster of its own.\n${formatNeededTrust(folder, additions)}\n${nextStep}`,
     );
+    this.warnOfOverride(folder);
     return { file, variables: survey.findings.map(describeFinding), obstacles: survey.obstacles };
+  }
+
+  /** `eval "$(conclave env)"` leaves the variable in a shell, even after its cluster is deleted. */
+  private warnOfOverride(folder: string): void {
+    const named = process.env.CONCLAVE_CLUSTER;
+    const { project, unusableProject } = this.clusters.settings;
+    const known = project ?? unusableProject;
+    if (!named || (known?.folder === folder && known.cluster === named)) return;
+    this.warning(
+      `CONCLAVE_CLUSTER overrides the project, so commands in this shell use\nthe cluster "${visible(named)}". To use that of the project: unset CONCLAVE_CLUSTER`,
+    );
   }
 }
 

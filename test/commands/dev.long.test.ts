@@ -2,7 +2,7 @@
 
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse as parseWithComments } from 'jsonc-parser';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
@@ -14,6 +14,7 @@ import { ownIdentity } from '../../src/cluster/local/real-machine/processes.js';
 import { readableRecords, readClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { takeFreeLock } from '../../src/cluster/local/registry/operation-lock.js';
 import { saveClusterRecord } from '../../src/cluster/local/registry/registry.js';
+import { clusterNameOf } from '../../src/cluster/local/settings/find-project.js';
 import { folderWith } from '../cluster/discovery/folder-with.js';
 import { eventually } from '../eventually.js';
 import { ROOT } from '../examples/pages.js';
@@ -323,6 +324,30 @@ test('init writes a valid file, and overwrites nothing', async () => {
   rmSync(checkout.file);
   await conclave.run(['init'], { cwd: checkout.folder });
   expect((await checkout.run('config get', 'standalone')).stdout).toBe('true\n');
+});
+
+test('init warns if CONCLAVE_CLUSTER names another cluster than that of the project, also if the file exists', async () => {
+  const cwd = folderWith({});
+  const warns = async (CONCLAVE_CLUSTER: string) =>
+    (await conclave.run(['init'], { cwd, env: { CONCLAVE_CLUSTER } })).stderr.includes(
+      'unset CONCLAVE_CLUSTER',
+    );
+  const own = clusterNameOf(realpathSync(cwd));
+  expect([await warns('default'), await warns('default'), await warns(own), await warns('')]).toEqual([
+    true,
+    true,
+    false,
+    false,
+  ]);
+});
+
+test('where init suggests port 6379, it shows the test command with that port', async () => {
+  const cwd = folderWith({ 'package.json': '{ "scripts": { "test": "vitest" } }' });
+  expect((await conclave.run(['init'], { cwd })).stdout).toContain(
+    'conclave run --project --port 6379 -- npm test',
+  );
+  writeFileSync(join(cwd, '.env'), 'REDIS_URL=redis://localhost');
+  expect((await conclave.run(['init'], { cwd })).stdout).not.toContain('--port');
 });
 
 test('the file of init turns on background syncs, leases and the adaptive heartbeat, until a flag turns them off', async () => {

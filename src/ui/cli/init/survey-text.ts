@@ -14,6 +14,7 @@ const ALWAYS_SET = 'set by "conclave dev" without an entry';
 const NOTHING_FOUND = `No variable in a .env or Compose file leads to a local Redis. "conclave dev" sets ${listed(PLACEHOLDERS)}.
 If your application reads other variables, add them to the file, as in: "env": { "redis__port": "\${REDIS_PORT}" }
 If the address is in its code, such as localhost:${REDIS_PORT}, stop the Redis on that port, and add: "port": ${REDIS_PORT}
+Tests do not take the port from the file, so they then need --port, as shown below.
 `;
 const ONLY_HTTP = `No variable in a .env or Compose file leads to a local Redis.
 package.json has only clients for Upstash, which cannot use the cluster.
@@ -44,7 +45,17 @@ export function describeFinding({ remarks, ...finding }: Finding): DescribedFind
   return { ...finding, ...(remarks.length > 0 && { remark: remarks.map(describeRemark).join('; ') }) };
 }
 
-export function formatSurvey({ findings, keyspaceEvents, speaksOnlyHttp, suggestions }: Survey): string {
+function hasLead({ findings, suggestions }: Survey): boolean {
+  return findings.some(({ template }) => template !== null) || Object.keys(suggestions).length > 0;
+}
+
+/** Whether `formatSurvey` suggests the usual port of Redis for the file. */
+export function suggestsPort(survey: Survey): boolean {
+  return !hasLead(survey) && !survey.speaksOnlyHttp;
+}
+
+export function formatSurvey(survey: Survey): string {
+  const { findings, keyspaceEvents, suggestions } = survey;
   const rows = findings.map((finding) => [
     finding.name,
     toPrintableText(`${finding.file}:${finding.line}`),
@@ -54,9 +65,8 @@ export function formatSurvey({ findings, keyspaceEvents, speaksOnlyHttp, suggest
     rows.length === 0
       ? ''
       : formatTable([{ title: 'VARIABLE' }, { title: 'FOUND IN' }, { title: 'BECOMES' }], rows);
-  const hasLead = findings.some(({ template }) => template !== null) || Object.keys(suggestions).length > 0;
-  const withoutLead = speaksOnlyHttp ? ONLY_HTTP : NOTHING_FOUND;
-  const variables = table + (hasLead ? formatSuggestions(suggestions) : withoutLead);
+  const withoutLead = suggestsPort(survey) ? NOTHING_FOUND : ONLY_HTTP;
+  const variables = table + (hasLead(survey) ? formatSuggestions(suggestions) : withoutLead);
   const events =
     keyspaceEvents &&
     `The Redis in ${toPrintableText(keyspaceEvents.file)} has notify-keyspace-events ${keyspaceEvents.value}.\n`;

@@ -6,8 +6,8 @@ import type { LauncherProblem } from '../../../cluster/discovery/launchers.js';
 import type { Use } from '../../../cluster/discovery/settings-files.js';
 
 const CONCLAVE_FOR: Readonly<Record<Use, string>> = {
-  dev: 'conclave dev --',
-  tests: 'conclave run --project --',
+  dev: 'conclave dev',
+  tests: 'conclave run --project',
 };
 
 export function describeLauncher({ cause }: LauncherProblem): string {
@@ -21,7 +21,13 @@ export function describeLauncher({ cause }: LauncherProblem): string {
   }
 }
 
-/** A whole line for the shell. */
-export function launchLine({ inner, outer }: Omit<LauncherProblem, 'cause'>, use: Use): string {
-  return visible([...outer.map(shellWord), CONCLAVE_FOR[use], ...inner.map(shellWord)].join(' '));
+/** A whole line for the shell. `flags` are for conclave. */
+export function launchLine(
+  { inner, outer }: Omit<LauncherProblem, 'cause'>,
+  use: Use,
+  ...flags: readonly string[]
+): string {
+  return visible(
+    [...outer.map(shellWord), CONCLAVE_FOR[use], ...flags, '--', ...inner.map(shellWord)].join(' '),
+  );
 }
