@@ -8,6 +8,7 @@ import { Random } from '../../src/base/random/random.js';
 import { describedCommand } from '../../src/base/resp/catalog/catalog.js';
 import { keysOf } from '../../src/base/resp/catalog/command-keys.js';
 import { MISSING_COMMANDS } from '../../src/base/resp/catalog/missing-commands.js';
+import { MISSING_OPTIONS } from '../../src/base/resp/catalog/missing-options.js';
 import { commandCatalog } from '../../src/server/redis/catalog/command-catalog.js';
 import { TEST_SEED } from '../seed.js';
 import { startHost, TestClient } from '../server/redis/harness.js';
@@ -22,6 +23,13 @@ const MISSING_LIST = /(?<=^#+ Commands that conclave lacks\n[^#]*```text\n)[^`]*
 const WORDS = ['a', 'b', '0', '1', '2', '3', '-1', 'get', 'SET', 'OVERFLOW', 'STORE', 'BY', 'LIMIT'];
 /** Redis mistakes such a destination for an option, and then names a key that the command does not write. */
 const MISREAD_SORT = /^sort .+ STORE (get|STORE|BY|LIMIT) /;
+/** Options that a command's syntax does not spell out. SHUTDOWN is refused as a whole. */
+const BEYOND_SYNTAX: Readonly<Record<string, readonly string[]>> = {
+  BITFIELD: ['WRAP', 'SAT', 'FAIL'],
+  FLUSHALL: ['ASYNC', 'SYNC'],
+  FLUSHDB: ['ASYNC', 'SYNC'],
+  SHUTDOWN: ['NOW', 'FORCE'],
+};
 const STREAM_READS = [
   'XREAD STREAMS a 0',
   'XREAD COUNT 1 BLOCK 5 streams a b 0 0',
@@ -131,7 +139,34 @@ describe.skipIf(!hasRivals)(`COMMAND answers like Redis and Valkey (${NEEDS_RIVA
       .map((name) => name.toUpperCase());
     expect(MISSING_COMMANDS.toSorted()).toEqual(missing.sort());
   });
+
+  it('conclave has or knows that it lacks each option of Redis 8.8', async () => {
+    const documented = fieldsOf(await (await connect(2)).all[1]!.call('COMMAND DOCS'));
+    const missing = Object.entries(documented).flatMap(([name, description]) => {
+      const known = describedCommand(name);
+      if (known === undefined) return [];
+      const words = [...known.syntax.split(/\W+/), ...(BEYOND_SYNTAX[known.name] ?? [])];
+      return optionsOf(description)
+        .filter((option) => /^\w+$/.test(option) && !words.includes(option))
+        .map((option) => `${known.name} ${option}`);
+    });
+    const listed = [...MISSING_OPTIONS]
+      .filter(([name]) => name !== 'HSETEX')
+      .flatMap(([name, options]) => options.missing.map((option) => `${name} ${option.split(' ').at(-1)}`));
+    expect(listed.sort()).toEqual(missing.sort());
+  });
 });
+
+function fieldsOf(reply: unknown): Record<string, unknown> {
+  const list = reply as unknown[];
+  return Object.fromEntries(list.flatMap((name, at) => (at % 2 === 0 ? [[name, list[at + 1]]] : [])));
+}
+
+/** The literal words of a command or an argument in COMMAND DOCS. */
+function optionsOf(description: unknown): string[] {
+  const { arguments: parts = [], token = [] } = fieldsOf(description);
+  return [token as string, (parts as unknown[]).flatMap(optionsOf)].flat();
+}
 
 /** Whole commands first, then a line for each command that lacks only some subcommands. */
 function missingList(names: readonly string[]): string {

@@ -13,7 +13,10 @@ const KINDS = ['missing', 'refused', 'slots', 'ignored', 'differs'] as const;
 
 export interface Unsupported {
   readonly kind: (typeof KINDS)[number];
-  /** In upper case, with its subcommand and without arguments, as in `FUNCTION LOAD`. `CONFIG SET` has the name of its setting. */
+  /**
+   * In upper case, with its subcommand and without arguments, as in `FUNCTION LOAD`. `CONFIG SET` has the name of its setting,
+   * and a missing option follows its command.
+   */
   readonly command: string;
   /** Why it was refused, or what conclave does instead. It is empty for `missing` and `slots`. */
   readonly reason: string;

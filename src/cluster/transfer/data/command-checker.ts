@@ -8,6 +8,7 @@ import { COMMAND_NAMES, describedCommand, redisSyntax } from '../../../base/resp
 import { keysOf } from '../../../base/resp/catalog/command-keys.js';
 import type { CommandDescription } from '../../../base/resp/catalog/description.js';
 import { closestCommand, missingCommand, notSupported } from '../../../base/resp/catalog/missing-commands.js';
+import { missingOptions } from '../../../base/resp/catalog/missing-options.js';
 import {
   DATABASE_COUNT,
   KEY_BYTES_MAX,
@@ -200,7 +201,7 @@ export class CommandChecker {
   }
 
   private flawOf(words: Words): Flaw | null {
-    const missing = missingCommand(words);
+    const missing = missingCommand(words) ?? missingOptions(words)[0] ?? null;
     if (missing !== null) return new Flaw(notSupported(missing), 'Remove it, or load this file into Redis.');
     const known = describedCommand(words[0] ?? '');
     // The search for a similar name takes long, and no one would see its result.

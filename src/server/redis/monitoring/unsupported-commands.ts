@@ -1,7 +1,7 @@
 /**
  * Picks out the errors that a single Redis would not have given, and reports their commands in `UNSUPPORTED_FILE`.
  *
- * That covers the missing commands of Redis and of common modules, what this cluster answers with NOTSUPPORTED, the calls that only Redis allows
+ * That covers the missing commands and options of Redis, the commands of common modules, what this cluster answers with NOTSUPPORTED, the calls that only Redis allows
  * in a script, limits that Redis lacks, settings without an effect, and keys without a common hash tag. A mistyped name or an option that Redis
  * lacks too gets no report, since the application would fail on Redis as well.
  */
@@ -9,6 +9,7 @@
 import type { Scheduler } from '../../../base/host/scheduler.js';
 import { describedCommand } from '../../../base/resp/catalog/catalog.js';
 import { listedMissingCommand } from '../../../base/resp/catalog/missing-commands.js';
+import { missingOptions } from '../../../base/resp/catalog/missing-options.js';
 import { isScriptCommand } from '../../../base/resp/catalog/scripts.js';
 import { calledIn } from '../../../base/resp/catalog/specification.js';
 import { STRING_TOO_LONG, VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
@@ -89,6 +90,7 @@ export class UnsupportedCommands {
   private reportIfMissing(words: readonly BinaryString[]): void {
     const command = listedMissingCommand(words);
     if (command !== null && command !== PROBE) this.report({ kind: 'missing', command, reason: '' });
+    for (const option of missingOptions(words)) this.report({ kind: 'missing', command: option, reason: '' });
   }
 
   /** It writes before the reply leaves, because the application may end as soon as it has that. */

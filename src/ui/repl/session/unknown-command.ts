@@ -4,6 +4,7 @@ import { closest } from '../../../base/errors/did-you-mean.js';
 import { UserError } from '../../../base/errors/user-error.js';
 import { describedCommand } from '../../../base/resp/catalog/catalog.js';
 import { closestCommand, missingCommand, notSupported } from '../../../base/resp/catalog/missing-commands.js';
+import { missingOptions } from '../../../base/resp/catalog/missing-options.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toReadable } from '../../../base/text/printable.js';
 import { clusterSettingHint } from '../../cli/flags/setting-hint.js';
@@ -21,8 +22,14 @@ export function explainOtherCommand(error: unknown, words: readonly BinaryString
     const hint = 'List the supported commands with: conclave exec -- COMMAND LIST';
     return new UserError(isKnown ? error.code : 'UNKNOWN_COMMAND', `${notSupported(missing)}.`, hint);
   }
-  const meant = isKnown ? null : closestCommand(name);
+  if (isKnown) return explainOption(error, words);
+  const meant = closestCommand(name);
   return meant === null ? error : new UserError(error.code, error.message, `Did you mean "${meant}"?`);
+}
+
+function explainOption(error: UserError, words: readonly BinaryString[]): UserError {
+  const [option] = missingOptions(words);
+  return option === undefined ? error : new UserError(error.code, error.message, `${notSupported(option)}.`);
 }
 
 /** Replaces the error of a node that does not know the command `words`. Returns other errors unchanged. */
@@ -35,7 +42,9 @@ export function explainUnknownCommand(error: unknown, words: readonly BinaryStri
   if (settingHint !== null) return new UserError(error.code, error.message, settingHint);
   if (describedCommand(name) !== undefined) {
     const hint = 'List the supported commands with: COMMAND LIST';
-    return missing === null ? error : new UserError(error.code, `${notSupported(missing)}.`, hint);
+    return missing === null
+      ? explainOption(error, words)
+      : new UserError(error.code, `${notSupported(missing)}.`, hint);
   }
   if (missing !== null)
     return new UserError('UNKNOWN_COMMAND', `${notSupported(missing)}.`, LIST_ALL, 'usage');

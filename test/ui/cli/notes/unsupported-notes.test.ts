@@ -129,3 +129,22 @@ test('a string gets a note only if Redis would allow its length', async () => {
     expect(end()).toEqual(noted);
   }
 });
+
+test.each([
+  ['bitop andor d a b', ['BITOP ANDOR']],
+  ['XTRIM s MAXLEN ~ 0 LIMIT 5 acked', ['XTRIM ACKED']],
+  ['XADD s NOMKSTREAM DELREF IDMP producer ACKED MINID 0 * a b', ['XADD DELREF', 'XADD IDMP']],
+  ['XREADGROUP GROUP g c COUNT 1 CLAIM 10 STREAMS s >', ['XREADGROUP CLAIM']],
+  ['ZUNION 2 a b WEIGHTS 1 2 AGGREGATE count', ['ZUNION AGGREGATE COUNT']],
+  ['ZINTERSTORE d 1 a AGGREGATE COUNT', ['ZINTERSTORE AGGREGATE COUNT']],
+  ['HSETEX h EX 5 NX FIELDS 1 a b', ['HSETEX NX']],
+  ['MULTI; XTRIM s MAXLEN 0 KEEPREF; EXEC', ['XTRIM KEEPREF']],
+  ['BITOP DIF d a b; XTRIM s MAXLEN 0 KEEPREFS; ZUNION 1 a AGGREGATE CUONT', []],
+  ['BITOP NOT DIFF ONE ANDOR; XTRIM KEEPREF MAXLEN ACKED; XADD IDMP 0-0 ACKED DELREF', []],
+  ['XREADGROUP GROUP CLAIM CLAIM COUNT x STREAMS CLAIM >; ZUNION 2 AGGREGATE COUNT TYPO', []],
+])('%s gets notes on the options %j', async (lines, noted) => {
+  const { file, send } = await startNode();
+  const { end } = follow(file);
+  await send(...lines.split('; '));
+  expect(end()).toEqual(noted);
+});
