@@ -24,7 +24,8 @@ Prints the last log entry in each snapshot, and the size of the log before and a
     selector: string({
       default: 'all',
       ignoreStdin: true,
-      description: 'Nodes such as n1 or n1,n3, or one of leader, followers, random, minority, majority, all.',
+      description:
+        'Nodes such as n1, n1,n3 or proxy, or one of leader, followers, random, minority, majority, all.',
     }),
   };
 

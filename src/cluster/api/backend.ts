@@ -1,6 +1,7 @@
 /** One cluster, as commands, the REPL and the dashboard use it. */
 
 import { UserError, usageError } from '../../base/errors/user-error.js';
+import { PROXY_WORD } from '../../contracts/faults/proxy-faults.js';
 import type { EngineName, EngineTraits } from '../../contracts/report/engines.js';
 import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
 import type { Condition } from './condition.js';
@@ -118,6 +119,12 @@ export function controlOf({ control, name }: Backend): Control {
     `conclave did not start the nodes of "${name}", so it cannot control them.`,
     'Control them with the tools of the machines they run on.',
   );
+}
+
+/** The words that always mean one and the same node. */
+export function nodeNamesOf(backend: Backend | null): readonly string[] {
+  const ids = backend?.nodes.map(({ id }) => id) ?? [];
+  return backend?.proxy === undefined || ids.includes(PROXY_WORD) ? ids : [...ids, PROXY_WORD];
 }
 
 /** Throws a `UserError` unless the selector matches exactly one node. */

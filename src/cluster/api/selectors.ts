@@ -1,11 +1,12 @@
 /**
- * Node selectors: `n1`, `n1,n3`, `leader`, `followers`, `random`, `minority`, `majority`, `all`, and for one shard `leader:3`,
+ * Node selectors: `n1`, `n1,n3`, `proxy`, `leader`, `followers`, `random`, `minority`, `majority`, `all`, and for one shard `leader:3`,
  * `followers:3` and `replicas:key=user:1001`.
  */
 
 import { closest, findChoice } from '../../base/errors/did-you-mean.js';
 import { UserError, usageError } from '../../base/errors/user-error.js';
 import { splitList } from '../../base/text/list.js';
+import { PROXY_WORD } from '../../contracts/faults/proxy-faults.js';
 import { ENGINES, type EngineName } from '../../contracts/report/engines.js';
 import {
   isSelectorWord,
@@ -50,13 +51,32 @@ export function leaderlessError(
   return usageError('NO_LEADER', message, hint);
 }
 
-/** The form that the other functions expect: `N1, n2` becomes `n1,n2`, and `Leader` becomes `leader`. */
-export function normalSelector(typed: string, members: readonly string[]): string {
+/** The name of the proxy if `name` stands for it, and otherwise `name`. */
+export function actualName(name: string, members: readonly string[], proxy: string | undefined): string {
+  return proxy !== undefined && meansProxy(name, members) ? proxy : name;
+}
+
+function meansProxy(name: string, members: readonly string[]): boolean {
+  return name.toLowerCase() === PROXY_WORD && findChoice(name, members) === undefined;
+}
+
+/** Throws if `name` is still the word for the proxy after `actualName`, because the cluster has none. */
+export function refuseMissingProxy(name: string, members: readonly string[]): void {
+  if (!meansProxy(name, members)) return;
+  throw usageError(
+    'UNKNOWN_NODE',
+    `This cluster has no proxy. Its nodes are ${members.join(', ')}.`,
+    'A cluster gets one if you give "up", "run" or "dev" --keep-connections.',
+  );
+}
+
+/** The form that the other functions expect: `N1, n2` becomes `n1,n2`, `Leader` becomes `leader`, and `proxy` becomes its name. */
+export function normalSelector(typed: string, members: readonly string[], proxy?: string): string {
   const ofShard = shardSelectorOf(typed);
   if (ofShard !== null) return `${ofShard.word}:${ofShard.shard}`;
   const known = [...members, ...SELECTOR_WORDS];
   return splitList(typed)
-    .map((name) => findChoice(name, known) ?? name)
+    .map((name) => findChoice(name, known) ?? actualName(name, members, proxy))
     .join();
 }
 
@@ -65,6 +85,7 @@ export function checkSelector(selector: string, members: readonly string[]): voi
   if (isSelectorWord(selector) || shardSelectorOf(selector) !== null) return;
   for (const name of selector.split(',')) {
     if (members.includes(name)) continue;
+    refuseMissingProxy(name, members);
     if (isSelectorWord(name) || shardSelectorOf(name) !== null) {
       const message = `"${name}" cannot be combined with other nodes.`;
       throw usageError('BAD_SELECTOR', message, `Name the nodes, or use ${name} alone.`);
@@ -76,7 +97,10 @@ export function checkSelector(selector: string, members: readonly string[]): voi
         'There is no node "follower".',
         `Name one follower: the nodes are ${members.join(', ')}. "followers" means all of them.`,
       );
-    const meant = closest(name, [...members, ...SELECTOR_WORDS]);
+    // Whoever names a former proxy must not be sent to a voter.
+    const meant = /^p\d+$/i.test(name)
+      ? PROXY_WORD
+      : closest(name, [...members, ...SELECTOR_WORDS, PROXY_WORD]);
     throw usageError(
       'UNKNOWN_NODE',
       `There is no node "${name}".`,

@@ -55,6 +55,7 @@ export interface ClusterOptions {
 /**
  * Names nodes: `n1`, `n1,n3` or `['n1', 'n3']`, `leader`, `followers`, `random`, `minority`, `majority` or `all`. A random choice
  * is made among the nodes on which the action has an effect. For one shard: `leader:3`, `followers:3`, `replicas:key=user:1001`.
+ * With `keepConnections`, `proxy` can stand wherever a name can.
  */
 export type Selector = string | readonly string[];
 

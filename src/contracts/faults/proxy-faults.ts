@@ -7,6 +7,9 @@ import { splitList } from '../../base/text/list.js';
 import type { Action, FaultCluster, FaultKind, FaultWords, Rules } from './fault-kind.js';
 import { isForEveryNode, type NodeFault } from './node-fault.js';
 
+/** It stands for the name of the proxy, which changes when the proxy is replaced. If a node has this name, it means that node. */
+export const PROXY_WORD = 'proxy';
+
 export async function planBesideProxy<Effect extends Rules | Action>(
   kind: FaultKind<Effect>,
   words: FaultWords,
@@ -16,7 +19,9 @@ export async function planBesideProxy<Effect extends Rules | Action>(
   const names = [...words.arguments, ...words.options.values()].flatMap((word) =>
     splitList(word.toLowerCase()),
   );
-  if (proxy === undefined || names.includes(proxy)) return kind.plan(words, cluster);
+  const isWordFree = !cluster.members.some((id) => id.toLowerCase() === PROXY_WORD);
+  const isNamed = names.some((name) => name === proxy || (name === PROXY_WORD && isWordFree));
+  if (proxy === undefined || isNamed) return kind.plan(words, cluster);
   const others = (nodes: readonly string[]): readonly string[] => nodes.filter((node) => node !== proxy);
   const effect = await kind.plan(words, {
     ...cluster,

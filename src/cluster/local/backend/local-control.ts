@@ -24,7 +24,7 @@ import type {
 import type { FaultControl } from '../../api/faults/fault-control.js';
 import type { KeysOptions } from '../../api/keys.js';
 import type { Recorder } from '../../api/recorder.js';
-import { normalSelector } from '../../api/selectors.js';
+import { actualName, normalSelector } from '../../api/selectors.js';
 import type { ClusterStatus, Leadership } from '../../api/status.js';
 import type { OnUpgradeStep, UpgradeOptions, UpgradeResult } from '../../api/upgrade.js';
 import { dependsOnUsers, requireClusterRecord } from '../registry/cluster-record.js';
@@ -111,7 +111,7 @@ export class LocalControl implements Control {
     this.requireOwnMembers();
     await this.refuseFirstRelease();
     const { replaceNode } = await import('../members/replace-node.js');
-    return replaceNode(this.home, this.backend.name, node, name, { ...patience, onProgress });
+    return replaceNode(this.home, this.backend.name, this.actual(node), name, { ...patience, onProgress });
   }
 
   async examineSurvivor(node: string | null, patience: Patience): Promise<Survivor> {
@@ -157,17 +157,20 @@ export class LocalControl implements Control {
   async checkRebuild(node: string): Promise<void> {
     await this.refuseFirstRelease();
     const { checkRebuild } = await import('../members/rebuild-node.js');
-    await checkRebuild(this.home, this.backend.name, node);
+    await checkRebuild(this.home, this.backend.name, this.actual(node));
   }
 
   async rebuild(node: string, patience: Patience, onProgress: OnRebuilding): Promise<NodeActionResult> {
     const { rebuildNode } = await import('../members/rebuild-node.js');
-    return rebuildNode(this.home, this.backend.name, node, { ...this.confirmed(patience), onProgress });
+    return rebuildNode(this.home, this.backend.name, this.actual(node), {
+      ...this.confirmed(patience),
+      onProgress,
+    });
   }
 
   async damageTail(node: string, patience: Patience): Promise<void> {
     const { damageTail } = await import('../members/rebuild-node.js');
-    await damageTail(this.home, this.backend.name, node, this.confirmed(patience));
+    await damageTail(this.home, this.backend.name, this.actual(node), this.confirmed(patience));
   }
 
   async losses(selector: string): Promise<readonly NodeLoss[]> {
@@ -236,6 +239,15 @@ export class LocalControl implements Control {
     return normalSelector(
       selector,
       this.backend.nodes.map(({ id }) => id),
+      this.backend.proxy,
+    );
+  }
+
+  private actual(node: string): string {
+    return actualName(
+      node,
+      this.backend.nodes.map(({ id }) => id),
+      this.backend.proxy,
     );
   }
 

@@ -12,6 +12,7 @@ import { NEW_REPLICA } from '../../../server/wal/shared/group-folders.js';
 import { wipeLastBatch } from '../../../server/wal/wipe-last-batch.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { NodeActionResult, OnRebuilding } from '../../api/control.js';
+import { refuseMissingProxy } from '../../api/selectors.js';
 import { answerTimeoutMs, electionMsMax } from '../../api/timeouts.js';
 import { start } from '../nodes/start-actions.js';
 import { awaitWholeShards } from '../nodes/whole-shards.js';
@@ -107,6 +108,7 @@ export function folderAside(dataFolder: string): string {
 
 function checkRequest(record: ClusterRecord, members: readonly string[], id: string): void {
   if (!members.includes(id)) {
+    refuseMissingProxy(id, members);
     throw usageError('UNKNOWN_NODE', `There is no node "${id}". Nodes: ${members.join(', ')}.`);
   }
   if (kindOf(record).hasSharedLog) return;

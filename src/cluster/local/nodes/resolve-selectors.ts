@@ -26,7 +26,7 @@ export async function resolveSelectors(
   atOnce = false,
 ): Promise<readonly string[]> {
   const members = idsOf(record);
-  const selectors = typed.map((selector) => normalSelector(selector, members));
+  const selectors = typed.map((selector) => normalSelector(selector, members, record.proxy));
   const settled = settledMembersOf(record).map(({ id }) => id);
   for (const selector of selectors) checkSelector(selector, members);
   const cluster = { cluster: record.name, members, voters: votingMembersOf(record), engine: record.engine };
@@ -72,8 +72,9 @@ export function resolveAmong(status: ClusterStatus, selectors: readonly string[]
   const voters = status.nodes.filter(({ role }) => role !== 'learner').map(({ id }) => id);
   const { cluster, engine, leader } = status;
   const context = { cluster, members, voters, eligible: members, leader, engine, random: Math.random };
+  const proxy = status.nodes.find((node) => node.proxy)?.id;
   const chosen = new Set(
-    selectors.flatMap((selector) => resolveSelector(normalSelector(selector, members), context)),
+    selectors.flatMap((selector) => resolveSelector(normalSelector(selector, members, proxy), context)),
   );
   return members.filter((member) => chosen.has(member));
 }

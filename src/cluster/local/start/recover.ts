@@ -12,6 +12,7 @@ import { unanswered } from '../../api/client-error.js';
 import { clusterChanged, clusterOption } from '../../api/clusters.js';
 import type { Patience, Survivor } from '../../api/control.js';
 import { operationOf } from '../../api/operation.js';
+import { actualName, refuseMissingProxy } from '../../api/selectors.js';
 import type { ClusterStatus } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import { findLostShards } from '../members/lost-shards.js';
@@ -103,9 +104,11 @@ async function beginningAfterRecovery(
   return copy?.last ? { revision: copy.last.index + 1, after: 'recover' } : undefined;
 }
 
-async function chooseSurvivor(home: Home, record: ClusterRecord, wanted: string | null): Promise<Survivor> {
+async function chooseSurvivor(home: Home, record: ClusterRecord, typed: string | null): Promise<Survivor> {
   const ids = neededMembersOf(record);
+  const wanted = typed === null ? null : actualName(typed, ids, record.proxy);
   if (wanted !== null && !ids.includes(wanted)) {
+    refuseMissingProxy(wanted, ids);
     throw usageError(
       'UNKNOWN_NODE',
       `There is no node "${wanted}" to continue with.`,

@@ -1,7 +1,10 @@
 /** Shows or changes a setting of the session, such as `.mode` and `.at`. */
+
 import { suggest } from '../../../base/errors/did-you-mean.js';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { readFrom } from '../../../base/errors/wrong-value.js';
+import { nodeNamesOf } from '../../../cluster/api/backend.js';
+import { refuseMissingProxy } from '../../../cluster/api/selectors.js';
 import type { OutputFile } from '../../cli/output-file.js';
 import { beginAnswerFile } from './answer-file.js';
 import type { RedisLine } from './redis-line.js';
@@ -61,8 +64,9 @@ function connectionBoundError(name: string): UserError {
 function checkNode({ clusters, settings }: SessionOptions, value: string): void {
   const backend = clusters.find(settings.cluster);
   if (backend === null || ANY_NODE.includes(value)) return;
-  const names = backend.nodes.map(({ id }) => id);
+  const names = nodeNamesOf(backend);
   if (names.includes(value)) return;
+  if (backend.proxy === undefined) refuseMissingProxy(value, names);
   throw usageError(
     'UNKNOWN_NODE',
     `.at: There is no node "${value}".`,

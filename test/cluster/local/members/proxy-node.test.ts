@@ -1,6 +1,9 @@
 /** The node that keeps the connections of the endpoint comes and goes with its setting, and only its name strikes it. */
 
 import { expect, test } from 'vitest';
+import { faultCluster } from '../../../../src/cluster/api/faults/begin-fault.js';
+import { planFault } from '../../../../src/contracts/faults/plan-fault.js';
+import { knownNames } from '../../../../src/ui/cli/completion/known-names.js';
 import { scheduleOf } from '../../../../src/ui/cli/torture/run-torture.js';
 import { dies } from '../memory/behaviours.js';
 import { deskAfter } from '../memory/desk.js';
@@ -103,4 +106,41 @@ test('torture draws no fault for the proxy of an existing cluster', async () => 
   const plan = { durationMs: 600_000, faults: ['kill'], schedule: null, seed: 1 };
   const steps = await scheduleOf(plan, desk.clusters.open('default'));
   expect(new Set(steps.map(({ words }) => words[1]))).toEqual(new Set(['leader', 'n1']));
+});
+
+test('"proxy" names the proxy, whatever it is called by now', async () => {
+  const desk = await deskAfter(`${KEEPING} --nodes 2`, 'up --no-keep-connections', KEEPING);
+  expect((await desk.fails('node kill p1', 'UNKNOWN_NODE', 2)).hint).toContain('Did you mean proxy?');
+  expect(await desk.outcomes('node pause Proxy')).toBe('p2 paused');
+  expect(await desk.outcomes('node resume proxy')).toBe('p2 resumed');
+  for (const action of ['promote', 'remove', 'replace'])
+    expect((await desk.fails(`node ${action} proxy`, 'CHANGE_REFUSED')).message).toContain('p2');
+  expect(await desk.outcomes('node kill proxy,n1')).toBe('n1 killed, p2 killed');
+  expect(
+    knownNames(
+      () => desk.clusters,
+      () => 'default',
+    ).nodes(null),
+  ).toEqual(['n1', 'n2', 'p2', 'proxy']);
+});
+
+test('"proxy" in a cluster without one says how to get one', async () => {
+  const desk = await deskAfter('up');
+  for (const command of ['kill', 'remove', 'replace', 'rebuild --yes'])
+    expect((await desk.fails(`node ${command} proxy`, 'UNKNOWN_NODE', 2)).hint).toContain(
+      '--keep-connections',
+    );
+});
+
+test('a node that is called "proxy" keeps that name', async () => {
+  const desk = await deskAfter(KEEPING, 'node add --name proxy');
+  expect(await desk.outcomes('node kill proxy')).toBe('proxy killed');
+});
+
+test('a fault strikes the proxy if a selector is "proxy"', async () => {
+  const desk = await deskAfter(KEEPING);
+  const cluster = faultCluster(desk.clusters.open('default'), 1000);
+  const partsOf = async (line: string) => (await planFault(line.split(' '), cluster)).parts;
+  expect(await partsOf('isolate proxy')).toEqual(await partsOf('isolate p1'));
+  expect(await partsOf('partition n1,proxy')).toEqual(await partsOf('partition n1,p1'));
 });
