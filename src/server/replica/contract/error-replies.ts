@@ -23,7 +23,7 @@ export function inShard(
 ): ErrorReply {
   const { code, detail } = error;
   if (code === 'MISCONF' && detail.endsWith(STEP_DOWN))
-    return new ErrorReply(`${error.message} --shard ${shard.id}`);
+    return new ErrorReply(`${code} ${detail} --shard ${shard.id}`);
   if (code !== 'CLUSTERDOWN' && code !== 'UNKNOWNOUTCOME') return error;
   return new ErrorReply(`${code} shard ${shard.id} (${[...shard.replicas].sort().join(', ')}): ${detail}`);
 }
@@ -90,7 +90,9 @@ export function diskIsFull(node: NodeId): ErrorReply {
 
 /** A leader does not hand over by itself, so it refuses the writes of all nodes, even if the others have room. */
 export function leadersDiskIsFull(leader: NodeId): ErrorReply {
-  return new ErrorReply(`${diskIsFull(leader).message}. If the other nodes have space, run: ${STEP_DOWN}`);
+  return new ErrorReply(
+    `MISCONF ${diskIsFull(leader).detail}. If the other nodes have space, run: ${STEP_DOWN}`,
+  );
 }
 
 export function stopping(): ErrorReply {
