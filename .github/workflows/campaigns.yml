@@ -17,3 +17,7 @@ jobs:
     with:
       script: .ci/campaigns
       seed: ${{ inputs.seed || '' }}
+  releases:
+    uses: ./.github/workflows/debian.yml
+    with:
+      script: .ci/releases

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 
-const PROJECT = fileURLToPath(new URL('../..', import.meta.url));
+export const PROJECT = fileURLToPath(new URL('../..', import.meta.url));
 /** A release borrows the packages of the project or of one of these releases if it can, because installing takes longer than building. */
 const LENDING_RELEASES = ['7c832f9b', '925ddaf8'];
 /**
@@ -30,10 +30,7 @@ export async function buildRelease(commit: string): Promise<string> {
   const draft = `${folder}.${process.pid}`;
   mkdirSync(draft, { recursive: true });
   try {
-    await execa('git', ['archive', commit], { cwd: PROJECT, buffer: { stdout: false } }).pipe('tar', [
-      '-xC',
-      draft,
-    ]);
+    await extractRelease(commit, draft);
     const lender = await lenderOf(commit, draft);
     if (lender !== null) symlinkSync(resolve(lender, 'node_modules'), join(draft, 'node_modules'));
     else
@@ -49,6 +46,14 @@ export async function buildRelease(commit: string): Promise<string> {
   } finally {
     rmSync(draft, { recursive: true, force: true });
   }
+}
+
+/** Writes the files of a commit into an existing folder. */
+export async function extractRelease(commit: string, folder: string): Promise<void> {
+  await execa('git', ['archive', commit], { cwd: PROJECT, buffer: { stdout: false } }).pipe('tar', [
+    '-xC',
+    folder,
+  ]);
 }
 
 async function lenderOf(commit: string, release: string): Promise<string | null> {
