@@ -77,7 +77,7 @@ Exits with code 1 if the run violates an invariant.`;
 
   private async openDashboard(view: ReplayView, isPlayedAtOnce: boolean): Promise<void> {
     const [{ openReplay }, { formatOutcome }] = await Promise.all([
-      import('../../src/ui/dashboard/replay/open-replay.js'),
+      import('../../src/ui/dashboard/open-replay.js'),
       import('../../src/ui/cli/sim/replay-text.js'),
     ]);
     const endedBy = await this.context.interruptible((signal) =>

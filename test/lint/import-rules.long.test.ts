@@ -218,6 +218,7 @@ test.each([
   // The order within `scenario` and the one around it both hold.
   ['verify/sim', ['world', 'scenario/language', 'scenario/cluster']],
   ['server/redis', ['replies', 'context', 'node-commands', 'requests', 'connections']],
+  ['ui/dashboard', ['model', 'live', 'replay', 'plain', 'control', 'terminal', 'view']],
 ])('in %s, the folders %j import only downward', (parent, folders) => {
   const importable = (from: string): string[] =>
     folders.filter(

@@ -2,11 +2,11 @@
 
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { pastedBy } from '../../terminal/key-input.js';
-import { VIEW_NAMES, VIEWS, type ViewPlace, viewsOf, viewTitles } from '../view/view-table.js';
 import { ACTING_BINDINGS } from './acting-bindings.js';
 import type { Binding, ViewBinding } from './binding.js';
 import type { Abilities, Controller } from './controller.js';
 import { PAGE, PROMPT_KEYS } from './key-names.js';
+import { VIEW_NAMES, VIEWS, type ViewPlace, viewsOf, viewTitles } from './views.js';
 
 /** The help of a key while the grid is the first view. */
 function inGrid(help: string): NonNullable<Binding['withShards']> {

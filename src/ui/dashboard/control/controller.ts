@@ -10,7 +10,6 @@ import type { DashboardActions } from '../actions.js';
 import type { AnsweredLine, CommandLine } from '../command-line.js';
 import { type ClusterState, focusOf, raftReport, ringMembersOf } from '../model/cluster-state.js';
 import { Observable } from '../observable.js';
-import { Player } from '../replay/player.js';
 import type { Replay } from '../replay/replay.js';
 import type { DashboardStore } from '../store.js';
 import { Acting } from './acting.js';
@@ -26,6 +25,7 @@ import type { KeyTerminal } from './keys/key-actions.js';
 import { KeyBrowser } from './keys/key-browser.js';
 import { OwnWrite } from './own-write.js';
 import { Partitioning } from './partitioning.js';
+import { Player } from './player.js';
 import { Quitting } from './quitting.js';
 import { ShardChoice, type ShardPlace } from './shard-choice.js';
 import {

@@ -9,7 +9,7 @@ import type { OwnEntry } from '../model/log-lanes.js';
 import type { PendingKeys } from './first-letters.js';
 import type { EditedLine } from './line-editor.js';
 
-/** `view/view-table.tsx` says what each of them is. */
+/** `views.ts` says what each of them is. */
 export type View =
   'overview' | 'log' | 'links' | 'timeline' | 'ring' | 'messages' | 'locks' | 'keys' | 'application';
 

@@ -4,8 +4,8 @@
  */
 import { visibleWidth } from '../../../base/text/paint.js';
 import { fitted, type Line, paintLine } from '../../../base/text/span.js';
+import type { Glyphs } from '../../terminal/glyphs.js';
 import { renewRawMode, Suspension } from '../../terminal/suspension.js';
-import type { Theme } from '../view/theme.js';
 import { setRawMode, writeNow } from './alternate-screen.js';
 import { synchronized } from './screen.js';
 import { sizeOf, type TerminalSize } from './terminal-size.js';
@@ -27,7 +27,7 @@ export class InlineScreen {
 
   /** `frame` must leave one row of the terminal for the cursor. */
   constructor(
-    private readonly theme: Theme,
+    private readonly theme: { readonly glyphs: Glyphs; readonly hasColours: boolean },
     private readonly frame: (size: TerminalSize) => readonly Line[],
   ) {
     process.on('exit', this.restore);

@@ -7,6 +7,7 @@ import { activeBindings, isReadOnly } from '../control/bindings.js';
 import type { Controller } from '../control/controller.js';
 import { pressAll } from '../control/press.js';
 import { takesSuggestions, type ViewState } from '../control/view-state.js';
+import { VIEW_NAMES, viewTitles } from '../control/views.js';
 import { type ClusterState, focusOf } from '../model/cluster-state.js';
 import type { Caption } from '../source.js';
 import type { DashboardStore } from '../store.js';
@@ -27,7 +28,7 @@ import { useTheme } from './theme.js';
 import { useKeys } from './use-keys.js';
 import { usePromptLines } from './use-prompt-lines.js';
 import { useTerminalSize } from './use-terminal-size.js';
-import { type Drawing, VIEW_NAMES, VIEWS, viewTitles } from './view-table.js';
+import { DRAWINGS, type Drawing } from './view-table.js';
 import { Details } from './views.js';
 
 interface DashboardProps {
@@ -78,7 +79,7 @@ function ClusterScreen({ store, controller, caption }: DashboardProps): ReactEle
     scrubber: [scrubberLine(ui, theme, columns)].filter((line) => line !== null),
     explanation: [...explanationOf(state, ui, columns), ...partitionLines(cluster, ui)],
   });
-  const viewRows = VIEWS[ui.view].rowsNeeded?.(state) ?? 0;
+  const viewRows = DRAWINGS[ui.view].rowsNeeded?.(state) ?? 0;
   const prompt = usePromptLines(controller.commands, caption, ui, { width: columns, room: body, viewRows });
   const view = { state, ui, source: store.focusedSource, width: columns, height: body - prompt.length };
   const isTyping = controller.commands?.current().isOpen === true;
@@ -129,12 +130,12 @@ function shareRows(rows: number, wanted: Surroundings): Surroundings & { readonl
 }
 
 function isAlwaysMoving({ explainsRule, overlay, view }: ViewState): boolean {
-  return explainsRule || overlay === 'details' || VIEWS[view].isAlwaysMoving === true;
+  return explainsRule || overlay === 'details' || DRAWINGS[view].isAlwaysMoving === true;
 }
 
 function showsGroupOfAllNodes({ opened, shards }: ClusterState, { overlay, view }: ViewState): boolean {
   if (shards === null || opened !== null) return false;
-  return overlay === 'details' || (overlay === null && VIEWS[view].showsGroup === true);
+  return overlay === 'details' || (overlay === null && DRAWINGS[view].showsGroup === true);
 }
 
 /** Says what the views are about, where a cluster with shards leaves room for doubt. */
@@ -162,5 +163,5 @@ function Content(drawing: Drawing): ReactElement {
   }
   if (ui.overlay === 'help')
     return <Help can={drawing.controller.can} view={ui.view} width={width} height={height} />;
-  return ui.overlay === 'details' ? <Details {...drawing.view} /> : VIEWS[ui.view].draw(drawing);
+  return ui.overlay === 'details' ? <Details {...drawing.view} /> : DRAWINGS[ui.view].draw(drawing);
 }

@@ -1,7 +1,7 @@
 /** The name of every command is typed in every view, without the colon. */
 import { afterEach, expect, it, vi } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
-import { VIEW_NAMES } from '../../../../src/ui/dashboard/view/view-table.js';
+import { VIEW_NAMES } from '../../../../src/ui/dashboard/control/views.js';
 import { TEST_SEED } from '../../../seed.js';
 import { open } from './typing-desk.js';
 

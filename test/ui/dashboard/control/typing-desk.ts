@@ -2,8 +2,8 @@
 import { expect, onTestFinished, vi } from 'vitest';
 import { SECOND_LETTER_MS } from '../../../../src/ui/dashboard/control/first-letters.js';
 import { pressAll } from '../../../../src/ui/dashboard/control/press.js';
+import { VIEW_NAMES } from '../../../../src/ui/dashboard/control/views.js';
 import { NO_CAPTION } from '../../../../src/ui/dashboard/source.js';
-import { VIEW_NAMES } from '../../../../src/ui/dashboard/view/view-table.js';
 import { firstWordsOf } from '../../../../src/ui/repl/panel-session.js';
 import { commandsInProcess } from '../../cli/commands-in-process.js';
 import { busyDesk } from '../busy-desk.js';

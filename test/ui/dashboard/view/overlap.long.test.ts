@@ -2,7 +2,7 @@
 import type { DOMElement } from 'ink';
 import { expect, it } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
-import { VIEW_NAMES } from '../../../../src/ui/dashboard/view/view-table.js';
+import { VIEW_NAMES } from '../../../../src/ui/dashboard/control/views.js';
 import { TEST_SEED } from '../../../seed.js';
 import { busyDesk } from '../busy-desk.js';
 import { HEALTHY, LEADERLESS } from '../cluster.js';

@@ -1,7 +1,7 @@
 /** Random pastes in every view of the dashboard. */
 import { expect, it } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
-import { VIEW_NAMES } from '../../../../src/ui/dashboard/view/view-table.js';
+import { VIEW_NAMES } from '../../../../src/ui/dashboard/control/views.js';
 import { TEST_SEED } from '../../../seed.js';
 import { open, pasted, piecesOf } from './pastes.js';
 

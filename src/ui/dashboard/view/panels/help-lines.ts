@@ -5,9 +5,9 @@ import { ENGINES } from '../../../../contracts/report/engines.js';
 import type { Binding, ViewBinding } from '../../control/binding.js';
 import type { Abilities } from '../../control/controller.js';
 import type { View } from '../../control/view-state.js';
+import { VIEW_NAMES, VIEWS, viewsOf } from '../../control/views.js';
 import { signsText } from '../shards/replica-signs.js';
 import type { Theme } from '../theme.js';
-import { VIEW_NAMES, VIEWS, viewsOf } from '../view-table.js';
 
 const GROUPS = [
   ['look', 'VIEW'],

@@ -1,7 +1,8 @@
 /** Plays a recorded run in slow motion, and jumps to any point of it. */
-import type { ViewState } from '../control/view-state.js';
+
 import type { ClusterState } from '../model/cluster-state.js';
-import type { Replay } from './replay.js';
+import type { Replay } from '../replay/replay.js';
+import type { ViewState } from './view-state.js';
 
 const TICK_MS = 66;
 /** Skips ahead so that the next change is never further away than this. */

@@ -1,8 +1,8 @@
 /** Simulates a run and replays it in the dashboard. */
 
-import { Observable } from '../observable.js';
-import type { Caption, DashboardSource } from '../source.js';
-import type { Replay, RunEnd } from './replay.js';
+import { Observable } from './observable.js';
+import type { Replay, RunEnd } from './replay/replay.js';
+import type { Caption, DashboardSource } from './source.js';
 
 interface RunSource extends DashboardSource {
   /** Identifies the run. */
@@ -22,7 +22,7 @@ export async function openReplay({
   ...options
 }: ReplayOptions): Promise<NodeJS.Signals | null> {
   const { title, complete } = source;
-  const { openDashboard } = await import('../open-dashboard.js');
+  const { openDashboard } = await import('./open-dashboard.js');
   return openDashboard({
     source,
     actions: null,
