@@ -34,6 +34,8 @@ import { watchChanges } from './watch/watch-changes.js';
 
 /** How long a node may take to answer a read before another node is tried. */
 const READ_HEDGE_MS = 1000;
+/** The messages that a read may need one after the other: under Paxos, a refused prepare, another one and an accept, each with its answer. */
+const READ_MESSAGES_MAX = 6;
 const OTHER_NODE_MS_MAX = 1000;
 
 /** The endpoint and the nodes may each take this share of a command's time to say where the application is. */
@@ -177,7 +179,8 @@ export class ClusterClient {
     if (this.order.mustRepeat(call)) return undefined;
     if (call.kind !== 'read') return sent;
     // Once the client has moved on, the reads behind the first need not wait as long again.
-    const hedgeMs = this.connections.current === connection ? READ_HEDGE_MS : 0;
+    const slowMs = READ_HEDGE_MS + READ_MESSAGES_MAX * (this.options.messageDelayMs ?? 0);
+    const hedgeMs = this.connections.current === connection ? slowMs : 0;
     if (await settlesWithin(this.host, sent, hedgeMs)) return sent;
     return firstAnswer(sent, this.askOther(connection, command, attempt));
   }

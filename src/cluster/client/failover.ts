@@ -44,6 +44,8 @@ export interface ClusterClientOptions
   readonly timeoutMs: number;
   /** How long a node may take to report a missing quorum; 0 by default. */
   readonly patienceMs?: number;
+  /** By how much the cluster's tempo delays each message between nodes; 0 by default. */
+  readonly messageDelayMs?: number | undefined;
 }
 
 /** What every new connection of a client sends first. */

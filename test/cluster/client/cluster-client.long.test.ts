@@ -106,6 +106,14 @@ describe('choosing a node', () => {
     expect(client.connectedTo?.id).toBe('n2');
   });
 
+  it('asks no second node for a read that only takes as long as the tempo demands', async () => {
+    const slow = greeting(() => eventuallyOk(1300));
+    const options = { messageDelayMs: 10_000, timeoutMs: 600_000 };
+    const client = open([await listen('n1', slow), await listen('n2', well)], options);
+    await expect(client.call(['GET', 'a'])).resolves.toBe(OK);
+    expect(client.connectedTo?.id).toBe('n1');
+  });
+
   it('still accepts the answer of the first node if no other answers', async () => {
     const slow = greeting(() => eventuallyOk(1500));
     const client = open([await listen('n1', slow), await deadAddress('n2')], { timeoutMs: 600_000 });

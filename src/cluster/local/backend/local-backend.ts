@@ -154,7 +154,7 @@ export class LocalBackend implements Backend {
       nodes === null ? this.nodes : this.record.members.filter(({ id }) => nodes.includes(id));
     const cluster = (): ClusterRecord => this.record;
     const { password, patienceMs } = this;
-    const { sharding } = this.record;
+    const { messageDelayMs, sharding } = this.record;
     const entrances = async (timeoutMs: number): Promise<Entrances> =>
       (await import('../state/entrances.js')).entrancesOf(this.home, this.record, timeoutMs);
     const options = {
@@ -167,6 +167,7 @@ export class LocalBackend implements Backend {
       cluster,
       sharding,
       patienceMs,
+      messageDelayMs,
     };
     return new ClusterKeys(options, this.traits);
   }
