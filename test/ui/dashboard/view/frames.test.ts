@@ -24,7 +24,7 @@ describe('the overview', () => {
         /^default raft {3}★ n1 leads {3}term 3 {3}quorum 3\/3 {3}commit 17 +0 commits\/s$/,
       ),
       '[1 overview]  2 log  3 links  4 timeline  5 ring  6 messages  7 changes  8 keys  9 app',
-      '  NODE   PROCESS       ROLE           TERM      COMMIT     APPLIED   BEHIND  ELECTION TIMER    PORT',
+      '  NODE   PROCESS       ROLE           TERM      COMMIT     APPLIED      LAG  ELECTION TIMER    PORT',
       '▸ n1     ● running     ★ leader          3          17          17        0  heartbeat 50ms    7401',
       '  n2     ● running       follower        3          17          17        0  ▰▰▰▰▰▰▰▰          7402',
       '  n3     ● running       follower        3          17          17        0  ▰▰▰▰▰▰▰▰          7403',

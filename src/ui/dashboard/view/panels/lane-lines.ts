@@ -88,7 +88,7 @@ function laneLine(
 function noteOf({ report, missing, isPast, cells }: Lane, own: OwnEntry | null): Span {
   if (report === null) return { text: 'no report yet', dim: true };
   if (report.unknown?.includes('lastLogIndex')) return { text: 'unknown', dim: true };
-  if (missing > cells.length) return { text: `${formatNumber(missing)} behind`, colour: 'yellow' };
+  if (missing > cells.length) return { text: `lag ${formatNumber(missing)}`, colour: 'yellow' };
   if (own !== null && lacksEntry(report, own))
     return { text: 'lacks your write', colour: 'yellow', bold: true };
   const uncommitted = report.lastLogIndex - report.commitIndex;

@@ -58,7 +58,7 @@ const LED_COLUMNS: readonly RankedColumn[] = [
   ledNumber(1, 'TERM', 5, 'term'),
   ledNumber(2, 'COMMIT', 10, 'commitIndex'),
   ledNumber(5, 'APPLIED', 10, 'lastApplied'),
-  { rank: 3, title: 'BEHIND', width: 7, alignRight: true, cell: lagCell },
+  { rank: 3, title: 'LAG', width: 7, alignRight: true, cell: lagCell },
 ];
 
 const TIMER_COLUMN: RankedColumn = {
