@@ -16,16 +16,15 @@ import {
   withAny,
 } from '../src/ui/cli/flags/ignored-flags.js';
 import type { CommandLine } from '../src/ui/dashboard/command-line.js';
+import type { TourName, TourPlan } from '../src/ui/learn/demo/after-tour.js';
 import type { Stage } from '../src/ui/learn/demo/stage.js';
 import type { DemoPlan } from '../src/ui/learn/demo/stories/story-of.js';
 import { glyphsFor } from '../src/ui/terminal/glyphs.js';
 
-const AFTER_RING = 'Your turn: conclave ring show --nodes 5 --virtual-nodes 2\n';
-
 export default class Demo extends BaseCommand {
   static override summary = 'Watch a cluster survive the loss of a node.';
   static override description =
-    `On a terminal, opens the dashboard on a temporary three-node cluster, with a guided tour: put a key, kill the leader, get the key and look it up on the ring. Enter runs each suggested line, or you type your own. Type quit to leave.
+    `On a terminal, opens the dashboard on a temporary three-node cluster, with a guided tour: put a key, kill the leader, get the key and look it up on the ring. Enter runs each suggested line, or you type your own. Type quit to leave; it then lists the other tours.
 
 With --engine paxos, two proposers then compete for one key: a lower ballot is refused, and a value is adopted. With --shards, the tour has five nodes: it kills the leader of the key's shard while other shards serve, and then adds a node.
 
@@ -77,29 +76,45 @@ In a pipe or with --text, prints the same story with real events and measured ti
     const { flags } = await this.parse(Demo);
     const { isTerminal } = await import('../src/ui/dashboard/plain/print-dashboard.js');
     const isGuided = !this.jsonEnabled() && !flags.text && isTerminal(process);
-    if (flags.ring) return isGuided ? this.guideRing() : this.printRingStory();
-    const engine = flags.engine ?? this.clusters.settings.value('engine');
-    const { shards, tempo } = flags;
-    const sharding = shardingOf({ shards }, { engine });
-    if (isGuided) {
-      await this.context.interruptible((signal) =>
-        this.guide({ engine, sharding, tempo: tempo ?? 'slow' }, flags.readonly, signal),
-      );
-      return undefined;
-    }
-    return this.printStory({ engine, sharding, tempo: tempo ?? 'normal' });
+    const engine = flags.ring ? 'raft' : (flags.engine ?? this.clusters.settings.value('engine'));
+    const { shards, tempo = isGuided ? 'slow' : 'normal' } = flags;
+    const plan = flags.ring ? null : { engine, sharding: shardingOf({ shards }, { engine }), tempo };
+    if (isGuided) return this.guide(plan, tempo, flags.readonly);
+    const { tellRingStory } = await import('../src/ui/learn/demo/stories/ring.js');
+    const { runDemo } = await import('../src/ui/learn/demo/run-demo.js');
+    return this.onStage(plan, (stage, signal) =>
+      plan === null
+        ? tellRingStory(stage, glyphsFor(process.env), this.paint)
+        : runDemo(this.clusters, plan, stage, signal),
+    );
   }
 
-  private async guide(plan: DemoPlan, isReadonly: boolean, signal: AbortSignal): Promise<void> {
+  /** Only `npm start` asks for another tour, because a script may run `demo` on a terminal. */
+  private async guide(first: TourPlan, tempo: DemoPlan['tempo'], isReadonly: boolean): Promise<undefined> {
+    const after = await import('../src/ui/learn/demo/after-tour.js');
+    const seen: TourName[] = [];
+    for (let plan = first; ; ) {
+      const endedBy = await this.context.interruptible((signal) => this.openTour(plan, isReadonly, signal));
+      if (endedBy !== null) return void this.context.setExitCode(128 + constants.signals[endedBy]);
+      if (plan !== null) this.print('The demo cluster was deleted.\n');
+      seen.push(after.nameOfTour(plan));
+      const next =
+        process.env.npm_lifecycle_event === 'start'
+          ? await this.context.interruptible((signal) => after.offerTour(seen, process, signal))
+          : null;
+      if (next === null) return void this.print(after.closingText(seen, after.commandName(process.env)));
+      plan = after.planOfTour(next, tempo);
+    }
+  }
+
+  private async openTour(
+    plan: TourPlan,
+    isReadonly: boolean,
+    signal: AbortSignal,
+  ): Promise<NodeJS.Signals | null> {
+    if (plan === null) return (await import('../src/ui/learn/demo/ring-tour.js')).openRingTour(signal);
     const { runTour } = await import('../src/ui/learn/demo/run-tour.js');
-    const endedBy = await runTour(
-      this.clusters,
-      plan,
-      isReadonly ? null : this.openSession.bind(this),
-      signal,
-    );
-    if (endedBy === null) this.print('The demo cluster was deleted. Your turn: conclave up\n');
-    else this.context.setExitCode(128 + constants.signals[endedBy]);
+    return runTour(this.clusters, plan, isReadonly ? null : this.openSession.bind(this), signal);
   }
 
   private async openSession(cluster: string, timeoutMs: number): Promise<CommandLine> {
@@ -109,30 +124,10 @@ In a pipe or with --text, prints the same story with real events and measured ti
     return openPanelSession({ table, clusters, timeoutMs, cluster, timeout: timeoutMs, isTemporary: true });
   }
 
-  private async guideRing(): Promise<void> {
-    const { openRingTour } = await import('../src/ui/learn/demo/ring-tour.js');
-    const endedBy = await this.context.interruptible(openRingTour);
-    if (endedBy === null) this.print(AFTER_RING);
-    else this.context.setExitCode(128 + constants.signals[endedBy]);
-  }
-
-  private async printRingStory(): Promise<unknown> {
-    const { tellRingStory } = await import('../src/ui/learn/demo/stories/ring.js');
-    return this.onStage((stage) => tellRingStory(stage, glyphsFor(process.env), this.paint), AFTER_RING);
-  }
-
-  private async printStory(plan: DemoPlan): Promise<unknown> {
-    const { runDemo } = await import('../src/ui/learn/demo/run-demo.js');
-    return this.onStage(
-      (stage, signal) => runDemo(this.clusters, plan, stage, signal),
-      'Your turn: conclave up\n',
-    );
-  }
-
   /** `tell` resolves with null if the user left before the end. */
   private async onStage(
+    plan: TourPlan,
     tell: (stage: Stage, signal: AbortSignal) => Promise<unknown>,
-    closing: string,
   ): Promise<unknown> {
     const { PlainStage, TerminalStage } = await import('../src/ui/learn/demo/stage.js');
     const isLive = process.stdin.isTTY && process.stdout.isTTY && !this.jsonEnabled();
@@ -143,7 +138,8 @@ In a pipe or with --text, prints the same story with real events and measured ti
         : new PlainStage(write, this.paint, signal);
       return tell(stage, signal);
     });
-    if (result !== null) this.print(`\n${closing}`);
+    const { closingText, commandName, nameOfTour } = await import('../src/ui/learn/demo/after-tour.js');
+    if (result !== null) this.print(`\n${closingText([nameOfTour(plan)], commandName(process.env))}`);
     return result ?? { left: true };
   }
 }

@@ -67,6 +67,26 @@ describe('demo', () => {
     }),
   );
 
+  terminalTest('offers the other tours under npm start, and runs the chosen one', () =>
+    withDemo(
+      async (terminal) => {
+        await terminal.waitFor(/put user:1001 kim/);
+        terminal.send(':quit\r');
+        await terminal.waitFor(/3 {2}The hash ring.*Enter to leave/s);
+        terminal.send('3\r');
+        await terminal.waitFor(/RING 1/);
+        terminal.send('\r');
+        await terminal.waitFor(/RING 2/);
+        terminal.send('q');
+        await terminal.waitFor(/Paxos[^\n]*\n {2}4 {2}Shards.*Enter to leave/s);
+        terminal.send('\r');
+        expect(await terminal.exited).toBe(0);
+        expectNothingLeft(terminal);
+      },
+      { env: { npm_lifecycle_event: 'start' } },
+    ),
+  );
+
   terminalTest('stops its nodes if it is interrupted while they start', () =>
     withDemo(async (terminal) => {
       await eventually(() => expect(findNodeProcesses(home)).toHaveLength(3));
