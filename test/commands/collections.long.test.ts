@@ -2,11 +2,12 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { COMMAND_GROUPS } from '../../src/base/resp/catalog/catalog.js';
+import { shortestCall } from '../../src/base/resp/catalog/command-scope.js';
 import { PAXOS_COLLECTION_BYTES_MAX } from '../../src/base/resp/limits.js';
 import { isError, type Reply } from '../../src/base/resp/reply.js';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
-import { columnOf, shortestCall } from '../base/resp/engine-table.js';
+import { columnOf } from '../base/resp/engine-table.js';
 import { connectToNode } from '../connect-to-node.js';
 import { Conclave } from './conclave.js';
 

@@ -81,7 +81,8 @@ export function normalSelector(typed: string, members: readonly string[], proxy?
 }
 
 /** Checks names without querying the cluster, so that typos are reported at once. */
-export function checkSelector(selector: string, members: readonly string[]): void {
+export function checkSelector(selector: string, members: readonly string[], hasLeader = true): void {
+  const words = SELECTOR_WORDS.filter((word) => hasLeader || !needsLeader(word));
   if (isSelectorWord(selector) || shardSelectorOf(selector) !== null) return;
   for (const name of selector.split(',')) {
     if (members.includes(name)) continue;
@@ -98,13 +99,11 @@ export function checkSelector(selector: string, members: readonly string[]): voi
         `Name one follower: the nodes are ${members.join(', ')}. "followers" means all of them.`,
       );
     // Whoever names a former proxy must not be sent to a voter.
-    const meant = /^p\d+$/i.test(name)
-      ? PROXY_WORD
-      : closest(name, [...members, ...SELECTOR_WORDS, PROXY_WORD]);
+    const meant = /^p\d+$/i.test(name) ? PROXY_WORD : closest(name, [...members, ...words, PROXY_WORD]);
     throw usageError(
       'UNKNOWN_NODE',
       `There is no node "${name}".`,
-      `${meant === null ? '' : `Did you mean ${meant}? `}Known nodes: ${members.join(', ')}. Or: ${SELECTOR_WORDS.join(', ')}.`,
+      `${meant === null ? '' : `Did you mean ${meant}? `}Known nodes: ${members.join(', ')}. Or: ${words.join(', ')}.`,
     );
   }
 }

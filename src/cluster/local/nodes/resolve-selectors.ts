@@ -3,6 +3,7 @@
  * them.
  */
 
+import { ENGINES } from '../../../contracts/report/engines.js';
 import { needsLeader, shardSelectorOf } from '../../../contracts/report/node-names.js';
 import { checkSelector, normalSelector, resolveSelector } from '../../api/selectors.js';
 import type { ClusterStatus } from '../../api/status.js';
@@ -28,7 +29,7 @@ export async function resolveSelectors(
   const members = idsOf(record);
   const selectors = typed.map((selector) => normalSelector(selector, members, record.proxy));
   const settled = settledMembersOf(record).map(({ id }) => id);
-  for (const selector of selectors) checkSelector(selector, members);
+  for (const selector of selectors) checkSelector(selector, members, ENGINES[record.engine].hasLeader);
   const cluster = { cluster: record.name, members, voters: votingMembersOf(record), engine: record.engine };
   const chosen = new Set<string>();
   for (const selector of selectors) {

@@ -8,6 +8,7 @@ import type { KnownNames } from './next-word.js';
 export function knownNames(clusters: () => Clusters, usual: () => string): KnownNames {
   return {
     nodes: (named) => attempt(() => nodeNamesOf(clusters().find(named ?? usual()))) ?? [],
+    kind: (named) => attempt(() => clusters().find(named ?? usual())) ?? null,
     clusters: () => attempt(() => clusters().names()) ?? [],
   };
 }

@@ -17,7 +17,11 @@ const noNames = (): readonly string[] => {
   needsNames = true;
   return [];
 };
-let answer = shellAnswer(question, commands, { nodes: noNames, clusters: noNames });
+const noKind = (): null => {
+  needsNames = true;
+  return null;
+};
+let answer = shellAnswer(question, commands, { nodes: noNames, clusters: noNames, kind: noKind });
 if (needsNames) {
   const { LocalClusters } = await import('../../../cluster/local/local-clusters.js');
   const clusters = () => LocalClusters.of(process.env);

@@ -4,6 +4,7 @@
  */
 import { SETTING_NAMES } from '../../../cluster/api/settings.js';
 import { SELECTOR_WORDS, SHARD_WORDS } from '../../../contracts/report/node-names.js';
+import { type ClusterKind, fits, hasNeeds } from '../cluster-fit.js';
 import type { CommandArgument, CommandEntry, CommandFlag } from '../command-entry.js';
 import { nextArgument, type TypedVerb, typedVerb } from './typed-verb.js';
 
@@ -12,6 +13,8 @@ export interface KnownNames {
   /** `cluster` is null unless the line names one. */
   readonly nodes: (cluster: string | null) => readonly string[];
   readonly clusters: () => readonly string[];
+  /** Left out if nothing is known of clusters. */
+  readonly kind?: (cluster: string | null) => ClusterKind;
 }
 
 /** Whole words, which need not fit what is typed, or a kind of name that the caller must look up. */
@@ -21,6 +24,8 @@ interface Place {
   /** The part of the value that is typed. */
   readonly prefix: string;
   readonly nodes: () => readonly string[];
+  /** Leaves out those of conclave's own words that the cluster cannot do. */
+  readonly fitting: (words: readonly string[]) => readonly string[];
   readonly clusters: () => readonly string[];
 }
 
@@ -35,11 +40,18 @@ export function nextWord(
   names: KnownNames,
 ): NextWord {
   const typed = typedVerb(entry, words);
-  const place = { ...names, prefix, nodes: () => names.nodes(typed.usedFlags.get('cluster') ?? null) };
+  const named = typed.usedFlags.get('cluster') ?? null;
+  // Such a command starts a cluster of its own.
+  const kind = (): ClusterKind => (choosesEngine(entry) ? null : (names.kind?.(named) ?? null));
+  const fitting: Place['fitting'] = (offered) => {
+    const cluster = offered.some(hasNeeds) ? kind() : null;
+    return offered.filter((word) => fits(word, cluster));
+  };
+  const place = { ...names, prefix, fitting, nodes: () => names.nodes(named) };
   if (typed.openFlag !== null) return flagValues(typed.openFlag, place);
   if (prefix.startsWith('-') && !typed.flagsEnded) {
     const [, flag, value = ''] = /^(--[^=]+)=(.*)$/s.exec(prefix) ?? [];
-    if (flag === undefined) return remainingFlags(typed);
+    if (flag === undefined) return fitting(remainingFlags(typed));
     const { openFlag } = typedVerb(entry, [flag]);
     const values = openFlag === null ? [] : flagValues(openFlag, { ...place, prefix: value });
     return typeof values === 'string' ? values : values.map((one) => `${flag}=${one}`);
@@ -51,6 +63,10 @@ export function nextWord(
   return setsCluster ? names.clusters() : argumentValues(argument, place);
 }
 
+function choosesEngine({ flags }: CommandEntry): boolean {
+  return flags.some(({ name }) => name === 'engine');
+}
+
 function remainingFlags({ entry, usedFlags }: TypedVerb): readonly string[] {
   return entry.flags
     .filter(({ isHidden, isMultiple, name }) => !isHidden && (isMultiple || !usedFlags.has(name)))
@@ -59,7 +75,7 @@ function remainingFlags({ entry, usedFlags }: TypedVerb): readonly string[] {
 
 function flagValues({ choices, description, name, valueName }: CommandFlag, place: Place): NextWord {
   if (choices.length > 0) return choices;
-  if (name === 'at') return [...place.nodes(), ...ONE_NODE];
+  if (name === 'at') return [...place.nodes(), ...place.fitting(ONE_NODE)];
   switch (name === 'cluster' ? 'CLUSTER' : valueName) {
     case 'CLUSTER':
       return place.clusters();
@@ -68,7 +84,7 @@ function flagValues({ choices, description, name, valueName }: CommandFlag, plac
     case 'NODES':
       return selectors(place);
     case 'CONDITION':
-      return CONDITIONS;
+      return place.fitting(CONDITIONS);
     case 'FILE':
     case 'FILE::NAME':
       return 'file';
@@ -95,7 +111,7 @@ function argumentValues({ choices, description, name }: CommandArgument, place: 
     case 'faults':
       return selectors(place);
     case 'node':
-      return [...place.nodes(), ...ONE_NODE];
+      return [...place.nodes(), ...place.fitting(ONE_NODE)];
     case 'setting':
       return SETTING_NAMES;
     case 'file':
@@ -105,14 +121,14 @@ function argumentValues({ choices, description, name }: CommandArgument, place: 
     case 'run':
       return 'folder';
     default:
-      return choices ?? listedIn(description);
+      return place.fitting(choices ?? listedIn(description));
   }
 }
 
-function selectors({ nodes, prefix }: Place): readonly string[] {
+function selectors({ fitting, nodes, prefix }: Place): readonly string[] {
   // These come only once the word and its colon are typed, since most clusters have no shards.
   const ofShards = prefix.includes(':') ? SHARD_WORDS.map((word) => `${word}:key=`) : [];
-  return continuedList(prefix, [...nodes(), ...SELECTOR_WORDS, ...ofShards]);
+  return continuedList(prefix, [...nodes(), ...fitting([...SELECTOR_WORDS, ...ofShards])]);
 }
 
 /** Keeps what is typed up to the last comma, and adds each item that is not in the list yet. */

@@ -1,4 +1,5 @@
 /** What Tab offers in a shell. */
+import { fits, hasNeeds } from '../cluster-fit.js';
 import { type KnownNames, nextWord } from './next-word.js';
 import type { ShellCommand, ShellCommands } from './shell-commands.js';
 import type { ShellWords } from './shell-words.js';
@@ -44,7 +45,12 @@ function offerAfter(
   if (command.runsProgram && argument?.name === 'command')
     return typed.argumentCount < command.arguments.length ? 'program' : 'file';
   const below = subcommands(command, rest, commands);
-  if (below.length > 0) return below;
+  // The first word stays, because the flag that names another cluster usually comes later.
+  const isFitting = ({ word }: Candidate): boolean => {
+    const name = `${command.name} ${word}`;
+    return !hasNeeds(name) || fits(name, names.kind?.(typed.usedFlags.get('cluster') ?? null) ?? null);
+  };
+  if (below.length > 0) return command.name === '' ? below : below.filter(isFitting);
   // Once all arguments are there, flags are offered before their dash is typed.
   const isComplete = argument === undefined && typed.argumentCount === command.arguments.length;
   return ownWords(command, rest, isComplete ? '-' : prefix, names);

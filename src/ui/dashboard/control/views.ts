@@ -50,7 +50,11 @@ export const VIEWS: Readonly<Record<View, ViewEntry>> = {
   },
   keys: {
     asksNodes: true,
-    keys: { heading: 'IN THE KEYS', all: ({ act }) => keysHelp(act), active: keyBindings },
+    keys: {
+      heading: 'IN THE KEYS',
+      all: ({ act, engine, shards }) => keysHelp(act, ENGINES[engine].canReplay && shards === undefined),
+      active: keyBindings,
+    },
   },
   application: {
     title: () => 'app',

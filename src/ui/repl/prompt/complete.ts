@@ -1,18 +1,14 @@
 /** What Tab offers: commands and their flags, nodes, clusters, settings, keys, and the fields of hashes. */
 
-import {
-  COMMAND_GROUPS,
-  COMMAND_NAMES,
-  describedCommand,
-  redisSyntax,
-} from '../../../base/resp/catalog/catalog.js';
+import { describedCommand, redisSyntax } from '../../../base/resp/catalog/catalog.js';
 import { fixedRange } from '../../../base/resp/catalog/key-specification.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { splitArguments } from '../../../base/resp/split-arguments.js';
 import { toBinary, toText } from '../../../base/text/binary-text.js';
 import { quote, quoteBytes } from '../../../base/text/printable.js';
+import { fits } from '../../cli/cluster-fit.js';
 import { type KnownNames, nextWord } from '../../cli/completion/next-word.js';
-import { HELP_TOPICS } from '../session/help.js';
+import { HELP_TOPICS, suggestedGroups } from '../session/help.js';
 import { DEFINITIONS } from '../session/settings.js';
 import type { Verbs } from '../session/verbs.js';
 import type { Completion } from './candidates.js';
@@ -77,7 +73,7 @@ async function completeName(
 function offer(before: readonly string[], prefix: string, verbs: Verbs, lookups: Lookups): Offer {
   const [first] = verbs.inLowerCase(before);
   if (first === undefined) return firstWords(prefix, verbs);
-  if (first.startsWith('.')) return before.length === 1 ? settingValues(first.slice(1), lookups) : [];
+  if (first.startsWith('.')) return before.length === 1 ? settingValues(first.slice(1), verbs, lookups) : [];
   if (first === 'help' || first === '?') return helpWords(before.slice(1), verbs);
   const [selector] = SHARD_SELECTOR.exec(prefix) ?? [];
   if (selector !== undefined) return { ...KEY, lead: selector };
@@ -104,11 +100,15 @@ function isInCapitals(word: string): boolean {
 function firstWords(prefix: string, verbs: Verbs): readonly string[] {
   if (isInCapitals(prefix)) {
     const own = verbs.firstWords.filter((word) => verbs.inLowerCase([word.toUpperCase()])[0] === word);
-    return [...COMMAND_NAMES, ...own.map((word) => word.toUpperCase())];
+    return [...redisNames(verbs), ...own.map((word) => word.toUpperCase())];
   }
   if (prefix.startsWith('.')) return Object.keys(DEFINITIONS).map((name) => `.${name}`);
-  const redis = prefix === '' ? [] : COMMAND_NAMES.map((name) => name.toLowerCase());
+  const redis = prefix === '' ? [] : redisNames(verbs).map((name) => name.toLowerCase());
   return [...verbs.firstWords, 'help', 'quit', ...redis];
+}
+
+function redisNames(verbs: Verbs): readonly string[] {
+  return [...suggestedGroups(verbs).values()].flat().map(({ name }) => name);
 }
 
 function helpWords(typed: readonly string[], verbs: Verbs): readonly string[] {
@@ -117,16 +117,16 @@ function helpWords(typed: readonly string[], verbs: Verbs): readonly string[] {
     return [
       ...verbs.firstWords,
       ...HELP_TOPICS.keys(),
-      ...COMMAND_NAMES,
-      ...[...COMMAND_GROUPS.keys()].map((group) => `@${group}`),
+      ...redisNames(verbs),
+      ...[...suggestedGroups(verbs).keys()].map((group) => `@${group}`),
     ];
   return verbs.commandsOf(typed[0] ?? '').map((entry) => entry.name.split(' ')[1] ?? '');
 }
 
-function settingValues(name: string, lookups: Lookups): readonly string[] {
+function settingValues(name: string, { cluster }: Verbs, lookups: Lookups): readonly string[] {
   if (name === 'cluster') return lookups.clusters();
   const choices = Object.hasOwn(DEFINITIONS, name) ? (DEFINITIONS[name]?.choices ?? []) : [];
-  return name === 'at' ? [...choices, ...lookups.nodes(null)] : choices;
+  return name === 'at' ? [...choices.filter((word) => fits(word, cluster)), ...lookups.nodes(null)] : choices;
 }
 
 /** Whether a Redis command takes a key at `position`; the first argument has position 1. */

@@ -3,9 +3,11 @@
 import { closest } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
 import { COMMAND_GROUPS, describedCommand } from '../../../base/resp/catalog/catalog.js';
+import type { CommandDescription } from '../../../base/resp/catalog/description.js';
 import { missingCommand, notSupported } from '../../../base/resp/catalog/missing-commands.js';
 import { type DescribedRow, formatDescribedRows } from '../../../base/text/described-rows.js';
 import { SWITCHES } from '../../../cluster/api/settings.js';
+import { fits, fitsRedisCommand } from '../../cli/cluster-fit.js';
 import { COMMAND_GROUPS as TASKS } from '../../cli/command-groups.js';
 import type { CommandTable } from '../../cli/command-table.js';
 import { familiarCommands, runHint } from '../../cli/familiar-command.js';
@@ -13,40 +15,54 @@ import type { Run } from './run.js';
 import { DEFINITIONS, definitionOf } from './settings.js';
 import type { Verbs } from './verbs.js';
 
-/** Throws a usage error for an unknown command or setting. */
+/** Lists only what is `suggested`, but explains any command that the user names. Throws a usage error for an unknown command or setting. */
 export async function describeHelp(
   run: Run,
   about: readonly string[],
   verbs: Verbs,
+  suggested: Verbs,
   table: CommandTable,
 ): Promise<void> {
-  const text = await textFor(about, verbs, table);
+  const text = await textFor(about, verbs, suggested, table);
   run.writeText(text, { help: text });
 }
 
-async function textFor(about: readonly string[], verbs: Verbs, table: CommandTable): Promise<string> {
+async function textFor(
+  about: readonly string[],
+  verbs: Verbs,
+  suggested: Verbs,
+  table: CommandTable,
+): Promise<string> {
   const [first] = about;
-  if (first === undefined) return OVERVIEW;
+  if (first === undefined) return overview(suggested);
   if (first.startsWith('.')) return settingHelp(first.slice(1));
-  if (first.startsWith('@')) return groupHelp(first.slice(1).toLowerCase());
+  if (first.startsWith('@')) return groupHelp(first.slice(1).toLowerCase(), suggested);
   const page = HELP_TOPICS.get(first.toLowerCase());
-  if (page !== undefined) return page(verbs);
+  if (page !== undefined) return page(suggested);
+  const { cluster } = suggested;
   const found = verbs.find(about);
   const isTopic = about.length === 1 && verbs.topics.includes(first) && found?.entry.name !== first;
-  if (isTopic) return section(`Commands of ${first}`, verbs.commandsOf(first).map(verbRow));
-  if (found !== null) return table.help(found.entry.name);
+  if (isTopic) {
+    const listed = suggested.topics.includes(first) ? suggested : verbs;
+    return (
+      unfitRemark(fits(first, cluster)) +
+      section(`Commands of ${first}`, listed.commandsOf(first).map(verbRow))
+    );
+  }
+  if (found !== null)
+    return unfitRemark(fits(found.entry.name, cluster)) + (await table.help(found.entry.name));
   const command = describedCommand(first);
   const missing = missingCommand(about);
   if (command !== undefined && missing === null) {
     const { group, name, summary, syntax } = command;
-    return `${`${name} ${syntax}`.trimEnd()}\n${REDIS_REMARK}${summary}. More of its kind: help @${group}\n`;
+    return `${unfitRemark(fitsRedisCommand(name, cluster))}${`${name} ${syntax}`.trimEnd()}\n${REDIS_REMARK}${summary}. More of its kind: help @${group}\n`;
   }
   const familiar = familiarCommands(about);
   if (familiar.length > 0)
     throw usageError('UNKNOWN_COMMAND', `There is no command "${about.join(' ')}".`, runHint(familiar));
   if (missing !== null)
     throw usageError('UNKNOWN_COMMAND', `${notSupported(missing)}.`, 'List all commands with: help');
-  const meant = closest(first, [...verbs.firstWords, ...HELP_TOPICS.keys()]);
+  const meant = closest(first, [...suggested.firstWords, ...HELP_TOPICS.keys()]);
   throw usageError(
     'UNKNOWN_COMMAND',
     `There is no command "${about.join(' ')}".`,
@@ -56,10 +72,26 @@ async function textFor(about: readonly string[], verbs: Verbs, table: CommandTab
 
 const REDIS_REMARK = '\nA Redis command. It is sent to a node unchanged.\n';
 
-function groupHelp(name: string): string {
-  const commands = COMMAND_GROUPS.get(name);
-  if (commands !== undefined) return section(`Redis commands of the group ${name}`, commands.map(verbRow));
-  const groups = [...COMMAND_GROUPS.keys()].map((group) => `@${group}`).join(', ');
+function unfitRemark(isFitting: boolean): string {
+  return isFitting ? '' : 'This does not work on the kind of cluster that you are using.\n\n';
+}
+
+/** The groups of Redis commands, with only those that the cluster can run. */
+export function suggestedGroups({ cluster }: Verbs): ReadonlyMap<string, readonly CommandDescription[]> {
+  const groups = [...COMMAND_GROUPS].map(
+    ([group, commands]) => [group, commands.filter(({ name }) => fitsRedisCommand(name, cluster))] as const,
+  );
+  return new Map(groups.filter(([, commands]) => commands.length > 0));
+}
+
+function groupHelp(name: string, verbs: Verbs): string {
+  const fitting = suggestedGroups(verbs);
+  const commands = fitting.get(name) ?? COMMAND_GROUPS.get(name);
+  if (commands !== undefined)
+    return (
+      unfitRemark(fitting.has(name)) + section(`Redis commands of the group ${name}`, commands.map(verbRow))
+    );
+  const groups = [...fitting.keys()].map((group) => `@${group}`).join(', ');
   throw usageError('UNKNOWN_COMMAND', `There is no group "@${name}".`, `The groups are ${groups}.`);
 }
 
@@ -68,31 +100,47 @@ function settingHelp(name: string): string {
   return `.${name} ${usage}\n\nSets ${description}. Without a value, shows the current one.\n`;
 }
 
-const OVERVIEW = [
-  section('Start with', [
-    ['put KEY VALUE', 'Set the value of a key.'],
-    ['get KEY', 'Print the value of a key.'],
-    ['ring lookup KEY', 'Show which nodes a key belongs to.'],
-    ['scan [PREFIX]', 'List keys.'],
-    ['edit KEY', 'Change a string in your editor.'],
-    ['del KEY', "Delete a key, or many: del --match 'cache:*'"],
-    ['revisions [KEY]', 'List changes; diff compares, and rewind undoes them.'],
-    ['status', 'Show the nodes and the leader.'],
-    ['kill leader', 'Kill a node; "start all" brings it back.'],
-    ['HSET user:1 name Ada', 'Send any Redis command.'],
-    ['quit', 'Leave; the cluster keeps running, except in the tour.'],
-  ]),
-  section('More help', [
-    ['help COMMAND', 'The arguments and flags of a command, such as put.'],
-    ['help data', 'Keys, locks and backups.'],
-    ['help clusters', 'Clusters, nodes and leaders.'],
-    ['help faults', 'Partitions, delays and failing disks.'],
-    ['help redis', 'Redis commands.'],
-    ['help settings', 'Settings of this session, such as .mode json.'],
-    ['help editing', 'Completion, history and repeating a command.'],
-    ['help all', 'Everything, also ring and sim.'],
-  ]),
-].join('\n');
+function overview({ cluster }: Verbs): string {
+  const hasLeader = fits('leader', cluster);
+  const ifSo = (condition: boolean, ...rows: DescribedRow[]): DescribedRow[] => (condition ? rows : []);
+  return [
+    section('Start with', [
+      ['put KEY VALUE', 'Set the value of a key.'],
+      ['get KEY', 'Print the value of a key.'],
+      ['ring lookup KEY', 'Show which nodes a key belongs to.'],
+      ['scan [PREFIX]', 'List keys.'],
+      // The rows on Paxos below need its room, since the overview must fit a small screen.
+      ...ifSo(hasLeader, ['edit KEY', 'Change a string in your editor.']),
+      ['del KEY', "Delete a key, or many: del --match 'cache:*'"],
+      ...ifSo(fits('revisions', cluster), [
+        'revisions [KEY]',
+        'List changes; diff compares, and rewind undoes them.',
+      ]),
+      ...ifSo(
+        !hasLeader,
+        ['trace put KEY VALUE', 'Follow one write through prepare and accept.'],
+        ['PAXOS REGISTER KEY', 'Show what each acceptor has promised and accepted.'],
+      ),
+      ['status', hasLeader ? 'Show the nodes and the leader.' : 'Show the nodes and their ballots.'],
+      [hasLeader ? 'kill leader' : 'kill random', 'Kill a node; "start all" brings it back.'],
+      ['HSET user:1 name Ada', 'Send any Redis command.'],
+      ['quit', 'Leave; the cluster keeps running, except in the tour.'],
+    ]),
+    section('More help', [
+      ['help COMMAND', 'The arguments and flags of a command, such as put.'],
+      ['help data', 'Keys, locks and backups.'],
+      ['help clusters', hasLeader ? 'Clusters, nodes and leaders.' : 'Clusters and nodes.'],
+      [
+        'help faults',
+        fits('fault partition', cluster) ? 'Partitions, delays and failing disks.' : 'Faults for clients.',
+      ],
+      ['help redis', 'Redis commands.'],
+      ['help settings', 'Settings of this session, such as .mode json.'],
+      ['help editing', 'Completion, history and repeating a command.'],
+      ['help all', 'Everything, also ring and sim.'],
+    ]),
+  ].join('\n');
+}
 
 /** No command has one of these names. */
 export const HELP_TOPICS: ReadonlyMap<string, (verbs: Verbs) => string> = new Map([
@@ -118,8 +166,8 @@ function commandsPage(title: string, verbs: Verbs, names: readonly string[]): st
   return section(title, entries.map(verbRow));
 }
 
-function redisPage(): string {
-  const groups = [...COMMAND_GROUPS].map(
+function redisPage(verbs: Verbs): string {
+  const groups = [...suggestedGroups(verbs)].map(
     ([name, commands]): DescribedRow => [
       `help @${name}`,
       commands
@@ -143,7 +191,7 @@ function everything(verbs: Verbs): string {
   return [
     section('Commands, with the same names and flags as on the command line', verbs.entries.map(verbRow)),
     section('Short names', short),
-    redisPage(),
+    redisPage(verbs),
     settingsPage(),
     section('Editing', EDITING),
   ].join('\n');

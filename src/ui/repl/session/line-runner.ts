@@ -1,5 +1,6 @@
 /** Runs the lines of a session. */
 
+import { attempt } from '../../../base/errors/user-error.js';
 import { blockingMsOf } from '../../../base/resp/blocking-time.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { InterruptedError } from '../../../base/system/interruption.js';
@@ -163,6 +164,12 @@ export class LineRunner {
     if (text !== null) run.remark(text);
   }
 
+  /** Those that fit the cluster of the session as it is now. */
+  suggestedVerbs(): Verbs {
+    const { clusters, settings } = this.options;
+    return this.verbs.fitting(attempt(() => clusters.find(settings.cluster)) ?? null);
+  }
+
   private async carryOut(run: Run, request: Request): Promise<void> {
     const { settings, table, wake } = this.options;
     if (request.kind === 'redis' || (request.kind === 'verb' && worksOnKeys(request.entry)))
@@ -173,7 +180,7 @@ export class LineRunner {
       case 'clear':
         return;
       case 'help':
-        return describeHelp(run, request.about, this.verbs, table);
+        return describeHelp(run, request.about, this.verbs, this.suggestedVerbs(), table);
       case 'setting':
         return changeSetting(run, request, this.options, this.redis);
       case 'verb': {

@@ -127,14 +127,14 @@ class Session implements ReplSession {
 
   complete(line: string, cursor: number): Promise<Completion> {
     const { clusters } = this.options;
-    return completeLine(line.slice(0, cursor), this.verbs, {
+    return completeLine(line.slice(0, cursor), this.runner.suggestedVerbs(), {
       ...lookUpNames(clusters, this.settings),
       names: (query) => this.search.find(query),
     });
   }
 
   hint(line: string, cursor: number): string | null {
-    return cursor === line.length ? hintFor(line, this.verbs) : null;
+    return cursor === line.length ? hintFor(line, this.runner.suggestedVerbs()) : null;
   }
 
   quoting(line: string): Quoting {

@@ -1,6 +1,7 @@
 /** Finds the conclave command that a line starts with. */
 import { describedCommand } from '../../../base/resp/catalog/catalog.js';
 import { missingCommand } from '../../../base/resp/catalog/missing-commands.js';
+import { type ClusterKind, fits, withFittingFlags } from '../../cli/cluster-fit.js';
 import type { CommandEntry } from '../../cli/command-entry.js';
 import type { CommandTable } from '../../cli/command-table.js';
 
@@ -21,7 +22,10 @@ export class Verbs {
   private readonly byName: ReadonlyMap<string, CommandEntry>;
   private readonly short = new Map<string, CommandEntry>();
 
-  constructor(private readonly table: Pick<CommandTable, 'entries' | 'standalone'>) {
+  constructor(
+    private readonly table: Pick<CommandTable, 'entries' | 'standalone'>,
+    readonly cluster: ClusterKind = null,
+  ) {
     this.byName = new Map(table.entries.map((entry) => [entry.name, entry]));
     for (const entry of table.entries) {
       const [topic = '', command] = entry.name.split(' ');
@@ -29,6 +33,14 @@ export class Verbs {
       if (command === undefined || command === DEFAULT_COMMAND || !isShort) continue;
       if (!this.byName.has(command) && !this.topics.includes(command)) this.short.set(command, entry);
     }
+  }
+
+  /** The commands and flags to suggest for a cluster. A line is still interpreted with all of them. */
+  fitting(cluster: ClusterKind): Verbs {
+    const entries = this.table.entries
+      .filter(({ name }) => fits(name, cluster))
+      .map((entry) => withFittingFlags(entry, cluster));
+    return new Verbs({ entries, standalone: this.table.standalone }, cluster);
   }
 
   /** Puts the name of a conclave command in lower case, unless Redis has its first word too: then capitals mean Redis. */

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { Command } from '@oclif/core/command';
 import { expect, test } from 'vitest';
 import packageJson from '../../../../package.json' with { type: 'json' };
+import { ENGINES } from '../../../../src/contracts/report/engines.js';
 import { knownNames } from '../../../../src/ui/cli/completion/known-names.js';
 import type { KnownNames } from '../../../../src/ui/cli/completion/next-word.js';
 import { shellAnswer } from '../../../../src/ui/cli/completion/shell-answer.js';
@@ -125,4 +126,15 @@ test('selectors are offered even if the home folder cannot be read', () => {
   };
   expect(answer('node kill le', 'le', 'bash', knownNames(fail, fail))).toBe('words leader');
   expect(answer('status -c ', '', 'bash', knownNames(fail, fail))).toBe('words');
+});
+
+test('on a Paxos cluster, it offers no leader and no command that needs a log', () => {
+  const kind = (cluster: string | null) =>
+    cluster === 'shop' ? null : ({ engine: 'paxos', traits: ENGINES.paxos, sharding: null } as const);
+  const offered = (line: string) => answer(line, undefined, 'bash', { ...NAMES, kind });
+  expect(['node kill le', 'node reb', 'node kill -c shop le'].map(offered)).toEqual([
+    'words',
+    'words',
+    'words leader',
+  ]);
 });

@@ -152,8 +152,9 @@ const BROWSING: readonly ViewBinding[] = [
   },
 ];
 
-export function keysHelp(canAct: boolean): readonly ViewBinding[] {
-  return [OPEN, BACK, REVISIONS, ...(canAct ? [REWIND] : []), ...BROWSING, ...(canAct ? CHANGING : [])];
+export function keysHelp(canAct: boolean, hasPast = true): readonly ViewBinding[] {
+  const ofPast = hasPast ? [REVISIONS, ...(canAct ? [REWIND] : [])] : [];
+  return [OPEN, BACK, ...ofPast, ...BROWSING, ...(canAct ? CHANGING : [])];
 }
 
 /** Those that have something to do at the moment. */
