@@ -13,7 +13,7 @@ export default class Play extends BaseCommand {
   static override description =
     `A scenario drives conclave's real replicas without chance: it says which node times out and which message arrives. It needs no cluster. Without a name, lists the scenarios that come with conclave.
 
-On a terminal, Enter steps forward and Left steps back. At any step you can deliver, drop or duplicate a message, time out or kill a node, and continue from there; ? lists all keys, and w saves your steps as a scenario. In a pipe, or with --text or --json, prints a transcript that is the same every time.
+On a terminal, Enter steps forward and Left steps back. Each lesson asks you to predict one step. At any step you can deliver, drop or duplicate a message, time out or kill a node, and continue from there; ? lists all keys, and w saves your steps as a scenario. In a pipe, or with --text or --json, prints a transcript that is the same every time.
 
 Exits with code 1 if an invariant or an expectation is broken. The manual describes how to write a scenario.`;
   static override examples = [

@@ -7,10 +7,12 @@ import type { PromptState } from '../../repl/prompt/panel-editor.js';
 import { pastedBy } from '../../terminal/key-input.js';
 import { PlayPrompt } from './play-prompt.js';
 import type { Playing, PlaySession } from './play-session.js';
+import { ANSWER_KEYS } from './question-lines.js';
 
 export const KEY_HELP: readonly (readonly [keys: string, effect: string])[] = [
   ['Enter, Right', 'step forward; End goes to the last step'],
   ['Left', 'step back; Home goes to the start'],
+  [ANSWER_KEYS.join('  '), 'answer a question, and take the step that it asks about'],
   ['Up, Down', 'select a message in flight'],
   ['d  x  u', 'deliver, drop or duplicate that message'],
   ['s', 'settle: deliver messages until nothing changes any more'],
@@ -71,7 +73,7 @@ export class PlayKeys {
       else if (this.prompt !== null) await this.input.press(key);
       else if (this.view === 'help') this.view = 'picture';
       else if (['q', 'l', 'r'].includes(key)) this.leave(key, playing.isSaved || isConfirmed);
-      else if (key === '!') await this.session.switchBug();
+      else if (key === '!') await this.switchBug(playing);
       else await this.inScenario(key, playing);
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
@@ -109,11 +111,19 @@ export class PlayKeys {
     else if (!this.session.returnToScript()) this.say('You have not left the script.');
   }
 
+  private async switchBug({ frames, position }: Playing): Promise<void> {
+    await this.session.switchBug();
+    if (frames[position]?.question && !this.session.playing?.frames[position]?.question)
+      this.say('The question is about the correct code. Press ! again to return to it.');
+  }
+
   private async inScenario(key: string, { frames, position }: Playing): Promise<void> {
     const frame = frames[position] as Frame;
     const steps = MOVES[key];
     const line = this.lineOf(key, frame);
+    const choice = ANSWER_KEYS.indexOf(key);
     if (line !== null) await this.session.add(line);
+    else if (frame.question?.choices[choice] !== undefined) this.session.answer(choice);
     else if (steps !== undefined) {
       if (!this.session.move(steps))
         this.say(

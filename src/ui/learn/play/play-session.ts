@@ -32,6 +32,8 @@ export interface Playing extends Timeline {
   /** The last frame that is still that of the script; null if the viewer has added nothing. */
   readonly leftAt: number | null;
   readonly isSaved: boolean;
+  /** The viewer's choice for each question, by the position at which it is asked. Only the script has questions. */
+  readonly guesses: ReadonlyMap<number, number>;
 }
 
 export class PlaySession {
@@ -71,6 +73,7 @@ export class PlaySession {
       script: { scenario, frames },
       leftAt: null,
       isSaved: true,
+      guesses: new Map(),
     };
   }
 
@@ -99,6 +102,14 @@ export class PlaySession {
     const position = Math.max(0, Math.min(playing.frames.length - 1, playing.position + steps));
     this.playing = { ...playing, position };
     return position !== playing.position;
+  }
+
+  /** Keeps the viewer's choice for the question that is shown, and takes the step that answers it. */
+  answer(choice: number): void {
+    const { playing } = this;
+    if (playing === null) return;
+    this.playing = { ...playing, guesses: new Map(playing.guesses).set(playing.position, choice) };
+    this.move(1);
   }
 
   /** Throws a usage error and changes nothing if the line is wrong, or impossible at this step. */

@@ -214,13 +214,20 @@ function stepsToJson(frames: readonly Frame[]): readonly unknown[] {
   });
 }
 
-function frameToJson({ explanation, line, messages, nodes, notes, requests, step }: Frame): unknown {
+function frameToJson(frame: Frame): unknown {
+  const { answered, explanation, line, messages, nodes, notes, question, requests, step } = frame;
   const text = (bytes: string): string => toText(bytes) ?? toPrintable(bytes);
   return {
     line,
     step,
     notes,
     explanation,
+    question: question && { text: question.prompt, choices: question.choices },
+    answer: answered && {
+      index: answered.answer,
+      text: answered.choices[answered.answer],
+      explanation: answered.reason,
+    },
     nodes: nodes.map(({ id, isUp, joint, membership, raft, registers, voters }) => ({
       id,
       running: isUp,
@@ -229,9 +236,10 @@ function frameToJson({ explanation, line, messages, nodes, notes, requests, step
       membership,
       ...(raft === null
         ? {
-            registers: registers.map(({ accepted, key, promised, value }) => ({
+            registers: registers.map(({ accepted, key, promised, promisedForKey, value }) => ({
               key: text(key),
-              promised,
+              promised: promisedForKey,
+              refusesBelow: promised,
               accepted,
               value: value && text(value),
             })),

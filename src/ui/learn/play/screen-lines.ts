@@ -11,6 +11,7 @@ import { STILL_MOMENT, stateOf } from './frame-state.js';
 import { nodeTable, type Size, tableLayout } from './node-table.js';
 import { KEY_HELP, type PlayKeys } from './play-keys.js';
 import type { Playing } from './play-session.js';
+import { ANSWER_KEYS, answerLines, questionLines } from './question-lines.js';
 import { LEGENDS, stepLines, transcriptLines, wrapped } from './transcript.js';
 
 const TEXT_COLUMNS_MAX = 120;
@@ -28,12 +29,15 @@ const TABLE_COLUMNS_MAX = 120;
 const PICTURE_COLUMNS_MIN = 51;
 const FLIGHT_ROWS_MIN = 4;
 const NAME_COLUMNS = 17;
+/** The heading and the details of the list of scenarios, and a row above and below it. */
+const LIST_OTHER_ROWS = 5;
 
 export function screenLines(keys: PlayKeys, theme: Theme, { height, width }: Size): readonly Line[] {
   const { playing } = keys.session;
   const footer = footerLines(keys, width);
   const size = { width, height: Math.max(0, height - 1) };
-  const body = playing === null ? listLines(keys, theme) : playingLines(keys, playing, theme, size);
+  const body =
+    playing === null ? listLines(keys, theme, size.height) : playingLines(keys, playing, theme, size);
   // A long remark covers the bottom of the screen, so that the rest stays in place.
   return [...exactly(body, height - footer.length), ...footer];
 }
@@ -64,6 +68,17 @@ function footerLines({ prompt, remark, session }: PlayKeys, width: number): read
         ['q', 'quit'],
       ]),
     ];
+  const question = playing.frames[playing.position]?.question;
+  if (question)
+    return [
+      hintsOf([
+        [ANSWER_KEYS.slice(0, question.choices.length).join(' '), 'answer'],
+        ['Enter', 'next'],
+        ['Left', 'back'],
+        ['Tab', 'steps so far'],
+        ['?', 'keys, quit'],
+      ]),
+    ];
   const onward =
     playing.position < playing.frames.length - 1 ? (['Enter', 'next'] as const) : (['w', 'save'] as const);
   const acting = [
@@ -76,7 +91,7 @@ function footerLines({ prompt, remark, session }: PlayKeys, width: number): read
   return [hintsOf([onward, ['Left', 'back'], ...hints, ['?', 'keys, quit']])];
 }
 
-function listLines({ choice, session }: PlayKeys, { glyphs }: Theme): readonly Line[] {
+function listLines({ choice, session }: PlayKeys, { glyphs }: Theme, height: number): readonly Line[] {
   const rows = session.choices.map(
     ({ name, scenario }, at): Line => [
       { text: `${at === choice ? glyphs.selected : ' '} ${name.padEnd(NAME_COLUMNS)}`, bold: at === choice },
@@ -93,7 +108,19 @@ function listLines({ choice, session }: PlayKeys, { glyphs }: Theme): readonly L
     { text: ' PLAY ', inverse: true, bold: true },
     { text: ' Consensus by hand', bold: true },
   ];
-  return [heading, BLANK, ...rows, BLANK, ...details.map((text): Line => [{ text, dim: true }])];
+  const room = Math.max(1, height - LIST_OTHER_ROWS);
+  const first = Math.max(0, choice - room + 1);
+  const below = Math.max(0, rows.length - first - room);
+  const more = (count: number, place: string): Line => [
+    { text: count > 0 ? `  ${count} more ${place}` : '', dim: true },
+  ];
+  return [
+    heading,
+    more(first, 'above'),
+    ...rows.slice(first, first + room),
+    more(below, 'below'),
+    ...details.map((text): Line => [{ text, dim: true }]),
+  ];
 }
 
 function playingLines(
@@ -119,11 +146,30 @@ function playingLines(
   const free = height - 1 - text.length;
   const wanted = frame.nodes.length > 3 ? PICTURE_ROWS.many : PICTURE_ROWS.few;
   const noteRows = Math.max(NOTE_ROWS_MIN, Math.min(NOTE_ROWS_MAX, free - wanted));
+  const bottom = bottomLines(playing, textWidth, noteRows);
   const body = bodyLines(keys, frame, stateOf(frame, scenario.engine, keys.message), theme, {
     width,
-    height: free - noteRows,
+    height: Math.max(0, free - Math.max(noteRows, bottom.length)),
   });
-  return [heading, ...text, ...body, ...noteLines(frame, textWidth, noteRows)];
+  return [heading, ...text, ...body, ...bottom];
+}
+
+/** A question or an answer takes rows from the notes, so that the picture stays in place. Only a long one takes more than `rows`. */
+function bottomLines({ frames, guesses, position }: Playing, width: number, rows: number): readonly Line[] {
+  const frame = frames[position] as Frame;
+  const { answered, notes, question } = frame;
+  const answer = answered === null ? [] : answerLines(answered, guesses.get(position - 1), width);
+  const step = stepLines(frame, width);
+  const asked = question === null ? [] : questionLines(question, width, rows - answer.length - step.length);
+  const own = [...answer, ...asked];
+  const left = rows - own.length;
+  if (left >= NOTE_ROWS_MIN || notes.some(isProblem)) {
+    const noteRows = Math.max(NOTE_ROWS_MIN, left);
+    return [...noteLines(frame, width, noteRows).slice(0, noteRows), ...own];
+  }
+  // A note that is cut in the middle would mislead.
+  const brief = [notes, notes.slice(-1), []].map((some) => stepLines({ ...frame, notes: some }, width));
+  return [...(brief.find(({ length }) => length <= left) ?? []), ...own];
 }
 
 function headingLine({ session }: PlayKeys, playing: Playing, width: number): Line {

@@ -7,6 +7,7 @@ import type { OwnEngineName } from '../../../contracts/report/engines.js';
 import type { Frame, NodeView, Note } from '../../../verify/sim/scenario/frame.js';
 import { ROLE_LETTERS } from '../../../verify/sim/transcript/lanes.js';
 import { letterOf } from '../../dashboard/view/panels/lane-lines.js';
+import { answerText } from './question-lines.js';
 
 const STEP_COLUMNS = 22;
 
@@ -24,7 +25,7 @@ export function transcriptLines(frames: readonly Frame[], width: number): readon
       ? []
       : (now ?? []).filter((row, place) => row.data !== before?.[place]?.data);
     const rows = changed.flatMap(({ cells }) => packed(cells, width - STEP_COLUMNS));
-    return [...stepLines(frame, width, rows), ...explanationLines(frame.explanation, width)];
+    return [...stepLines(frame, width, rows), ...proseLines(frame, width)];
   });
 }
 
@@ -65,8 +66,19 @@ function lookOf({ kind }: Note): Omit<Span, 'text'> {
   return kind === 'reply' ? { colour: 'green' } : { colour: 'red', bold: true };
 }
 
-function explanationLines(explanation: string, width: number): readonly Line[] {
-  return wrapped(explanation, width - 2).map((text) => [{ text: `# ${text}`, colour: 'cyan' }]);
+function proseLines({ answered, explanation, question }: Frame, width: number): readonly Line[] {
+  const marked = (mark: string, prose: string, colour: Span['colour']): readonly Line[] =>
+    wrapped(prose, width - mark.length).map((text) => [{ text: `${mark}${text}`, colour }]);
+  return [
+    ...(answered === null ? [] : marked('# ', `Answer: ${answerText(answered)}`, 'yellow')),
+    ...marked('# ', explanation, 'cyan'),
+    ...(question === null ? [] : marked('# ', `Predict: ${question.prompt}`, 'yellow')),
+    ...(question?.choices ?? []).flatMap((choice) =>
+      wrapped(choice, width - 4).map(
+        (text, row): Line => [{ text: `# ${row === 0 ? '-' : ' '} ${text}`, colour: 'yellow' }],
+      ),
+    ),
+  ];
 }
 
 interface StateRow {

@@ -6,6 +6,7 @@ import type { Role } from '../../../protocols/consensus/events.js';
 import type { LogIndex, NodeId, Term } from '../../../protocols/consensus/types.js';
 import type { SimulatedReport } from '../transcript/node-report.js';
 import type { MessageKind } from './language/message-kinds.js';
+import type { Question } from './language/scenario.js';
 
 export interface RaftView {
   readonly role: Role | 'pre-candidate';
@@ -28,6 +29,13 @@ export interface RaftView {
   readonly values: readonly (readonly [key: BinaryString, value: BinaryString])[];
 }
 
+/** After a restart, `promised` is at least the ballot below which the acceptor refuses all keys (see `protocols/paxos/acceptor.ts`). */
+interface RegisterView extends HeldRegister {
+  readonly key: BinaryString;
+  /** The promise that the acceptor holds for this key alone. */
+  readonly promisedForKey: string | null;
+}
+
 /** A node that is down is shown as it was last. */
 export interface NodeView {
   readonly id: NodeId;
@@ -41,7 +49,7 @@ export interface NodeView {
   /** Null under Paxos. */
   readonly raft: RaftView | null;
   /** Empty under Raft. */
-  readonly registers: readonly (HeldRegister & { readonly key: BinaryString })[];
+  readonly registers: readonly RegisterView[];
   /** For the views of the dashboard. */
   readonly report: SimulatedReport | null;
 }
@@ -91,6 +99,9 @@ export interface Frame extends Snapshot {
   readonly notes: readonly Note[];
   /** Empty if there is none. */
   readonly explanation: string;
+  /** The question about the next step, and the one that this step has answered; null if there is none. */
+  readonly question: Question | null;
+  readonly answered: Question | null;
 }
 
 export function isProblem({ kind }: Note): boolean {

@@ -18,6 +18,7 @@ import {
   type Action,
   type Expectation,
   isAction,
+  type Question,
   type Scenario,
   type Statement,
 } from './language/scenario.js';
@@ -28,6 +29,9 @@ const FLIGHTS_MAX = 1000;
 /** Each plays the scenario again from its start. */
 const REWINDS_MAX = 10;
 const DIFFERS = 'From here on, this run differs from that of the correct code.';
+
+/** A step with the lines that follow it. The first has no step. */
+type Step = readonly [Statement | null, ...Statement[]];
 
 export interface Played {
   /** The start, and one for each step that was played. */
@@ -52,7 +56,8 @@ export async function playScenario(
   let cluster = await clusterAfter(actions, scenario, bug, pause);
   const frames: Frame[] = [];
   let differsFrom = Number.POSITIVE_INFINITY;
-  for (const [at, [first, ...others]] of stepsOf(scenario).entries()) {
+  const steps = stepsOf(scenario);
+  for (const [at, [first, ...others]] of steps.entries()) {
     let line = first?.line ?? 0;
     await pause();
     try {
@@ -76,6 +81,8 @@ export async function playScenario(
         line: first?.line ?? null,
         notes,
         explanation: '',
+        question: null,
+        answered: null,
       };
       if (correct !== null && !looksSame(frame, correct[at])) differsFrom = Math.min(differsFrom, at);
       frame.explanation = explanationIn(others, bug, at < differsFrom) || (at === differsFrom ? DIFFERS : '');
@@ -88,10 +95,27 @@ export async function playScenario(
       }
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
-      return { frames, stop: { line, error } };
+      return { frames: withQuestions(frames, steps, differsFrom), stop: { line, error } };
     }
   }
-  return { frames, stop: null };
+  return { frames: withQuestions(frames, steps, differsFrom), stop: null };
+}
+
+/** An answer is that of the correct code, so a question is left out if a bug has changed the run by the end of its step. */
+function withQuestions(
+  frames: readonly Frame[],
+  steps: readonly Step[],
+  differsFrom: number,
+): readonly Frame[] {
+  const questionAfter = (at: number): Question | null =>
+    at + 1 < differsFrom
+      ? (steps[at]?.find((statement) => statement?.type === 'ask')?.question ?? null)
+      : null;
+  return frames.map((frame, at) => ({
+    ...frame,
+    question: questionAfter(at),
+    answered: questionAfter(at - 1),
+  }));
 }
 
 /** The actions have been played before, so their notes are dropped, and one that is impossible was skipped then too. */
@@ -129,8 +153,7 @@ function checkRewind(count: number, played: number, rewinds: number): void {
     throw badLine(`A scenario may rewind at most ${REWINDS_MAX} times.`, 'Split it into several files.');
 }
 
-/** Each step with the lines that follow it. The first has no step. */
-function stepsOf({ statements }: Scenario): readonly (readonly [Statement | null, ...Statement[]])[] {
+function stepsOf({ statements }: Scenario): readonly Step[] {
   const steps: [Statement | null, ...Statement[]][] = [[null]];
   for (const statement of statements) {
     if (isAction(statement)) steps.push([statement]);
@@ -185,6 +208,8 @@ function observed({ key, node: id, subject }: Expectation, snapshot: Snapshot): 
       return node.isUp ? (raft?.role ?? null) : 'down';
     case 'term':
       return String(raft?.term);
+    case 'vote':
+      return raft?.votedFor ?? null;
     case 'commit':
       return String(raft?.commitIndex);
     case 'log':
@@ -196,7 +221,7 @@ function observed({ key, node: id, subject }: Expectation, snapshot: Snapshot): 
     case 'reply':
       return requests.at(-1)?.reply ?? 'no request';
     case 'promised':
-      return register?.promised ?? null;
+      return register?.promisedForKey ?? null;
     case 'accepted':
       return register?.value ?? null;
   }

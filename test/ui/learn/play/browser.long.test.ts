@@ -1,6 +1,7 @@
 /** The page of a scenario in a real browser. */
 import { describe, expect, it } from 'vitest';
 import { scenarioPage } from '../../../../src/ui/learn/play/page/scenario-page.js';
+import { findScenario } from '../../../../src/ui/learn/play/scenario-files.js';
 import { parseScenario } from '../../../../src/verify/sim/scenario/language/parse-scenario.js';
 import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
 import { hasBrowser, useBrowser } from '../../../browser.js';
@@ -40,5 +41,24 @@ describe.skipIf(!hasBrowser)('in chromium, the page of a scenario', () => {
     expect(await page.evaluate(BACKGROUND)).not.toBe(light);
     await page.click('#theme');
     expect(await page.evaluate(BACKGROUND)).toBe(light);
+  });
+
+  it('asks a question, and judges a click or a key after the step', async () => {
+    const lesson = findScenario('election');
+    const { frames } = await playScenario(lesson.scenario, null);
+    const page = await open(scenarioPage(lesson, null, frames), { viewport: { width: 1280, height: 720 } });
+    await page.goto(`${page.url().replace('#0', '')}#7`);
+    await page.getByText('What does n1 do about its client?').waitFor();
+    expect(await page.evaluate(FITS)).toBe(true);
+    await page.keyboard.press('ArrowRight');
+    expect(await page.textContent('#prediction')).toMatch(/^Answer: It answers OK at once. Every later/);
+    await page.keyboard.press('ArrowLeft');
+    await page.getByRole('button', { name: 'until n3 has the entry' }).click();
+    expect(await page.textContent('#prediction')).toMatch(/^Wrong. The answer is: It answers OK/);
+    expect(await page.evaluate(FITS)).toBe(true);
+    await page.keyboard.press('ArrowLeft');
+    await page.keyboard.press('c');
+    expect(await page.textContent('#prediction')).toMatch(/^Right: It answers OK/);
+    expect(await page.textContent('output')).toBe('Step 8 of 9');
   });
 });

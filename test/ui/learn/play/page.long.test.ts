@@ -46,13 +46,22 @@ describe('the page of a scenario', () => {
     expect(code).toBe(1);
   });
 
+  it('comes with JSON that has the question before its step, and the answer at it', async () => {
+    const file = scenarioFile('ask Who?\nwrong n2\nright n1\nbecause It is first.\ntimeout n1\n');
+    expect(JSON.parse(String((await play(file, `${file}.html`)).stdout)).steps).toMatchObject([
+      { question: { text: 'Who?', choices: ['n2', 'n1'] }, answer: null },
+      { question: null, answer: { index: 1, text: 'n1', explanation: 'It is first.' } },
+    ]);
+  });
+
   it.each(['engine raft\ntimeout n1\nsettle', 'engine paxos'])('keeps text as text: %j', async (start) => {
     const file = scenarioFile(
-      `title <u>title\nsource <u>source\n${start}\nput <u>k <u>v --at n1\nexplain <u>why\nsettle\n`,
+      `title <u>title\nsource <u>source\n${start}\nput <u>k <u>v --at n1\nexplain <u>why\nask <u>what\nright <u>this\nwrong <u>that\nbecause <u>so\nsettle\n`,
     );
     const { page } = await play(file, `${file}.html`);
     expect(page).not.toContain('<u>');
-    for (const text of ['title', 'source', 'k', 'v', 'why']) expect(page).toContain(`&lt;u&gt;${text}`);
+    for (const text of ['title', 'source', 'k', 'v', 'why', 'what', 'this', 'that', 'so'])
+      expect(page).toContain(`&lt;u&gt;${text}`);
   });
 
   it.each([

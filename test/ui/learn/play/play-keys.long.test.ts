@@ -211,6 +211,113 @@ describe('a viewer', () => {
   );
 });
 
+describe('a question', () => {
+  const ASKED = 'PREDICT  The ack of n2 reaches n1 next.';
+  async function atQuestion(name = 'election') {
+    const viewer = await open(findScenario(name));
+    viewer.session.move(viewer.playing().frames.findIndex(({ question }) => question !== null));
+    return viewer;
+  }
+
+  it.each([
+    ['c', 'RIGHT  It answers OK at once. Every later majority'],
+    ['a', 'WRONG  The answer is: It answers OK at once. Every later majority'],
+    ['return', 'ANSWER  It answers OK at once.'],
+    ['right', 'ANSWER  It answers OK at once.'],
+    [' ', 'ANSWER  It answers OK at once.'],
+  ])('is answered after the key %j', async (key, verdict) => {
+    const { playing, press, screen } = await atQuestion();
+    expect(screen()).toContain(ASKED);
+    expect(screen()).toContain('[c] It answers OK at once');
+    expect(screen()).not.toContain('Every later majority');
+    await press(key);
+    expect(playing()).toMatchObject({ position: 8, leftAt: null });
+    expect(screen()).toContain(verdict);
+  });
+
+  it('takes no key without a choice, keeps the guess when going back, and takes a new one', async () => {
+    const { playing, press, screen } = await atQuestion();
+    await press('f');
+    expect(playing().position).toBe(7);
+    await press('a', 'left');
+    expect(screen()).toContain(ASKED);
+    await press('return');
+    expect(screen()).toContain('WRONG');
+    await press('left', 'c');
+    expect(screen()).toContain('RIGHT');
+  });
+
+  it('is dropped with its step, returns with the script, and is saved if its step is', async () => {
+    const { press, screen, session } = await atQuestion();
+    const saved = async () => {
+      const file = join(temporaryFolder(), 'saved.txt');
+      await session.save(file);
+      const { frames } = await playScenario(findScenario(file).scenario, null);
+      return frames.flatMap(({ question }) => question ?? []);
+    };
+    const question = session.playing?.frames[7]?.question;
+    await press('x');
+    expect(screen()).not.toMatch(/ANSWER|PREDICT/);
+    expect(await saved()).toEqual([]);
+    await press('r');
+    expect(screen()).toContain(ASKED);
+    await press('c', 's', 'left');
+    expect(screen()).toContain('RIGHT');
+    expect(await saved()).toEqual([question]);
+  });
+
+  it('is not judged against a run that a bug has changed', async () => {
+    const { press, screen } = await atQuestion('figure-8');
+    await press('!');
+    expect(screen()).not.toContain('PREDICT');
+    expect(screen()).toContain('The question is about the correct code');
+    await press('!', 'a', '!');
+    expect(screen()).not.toMatch(/RIGHT|WRONG|ANSWER/);
+    await press('!');
+    expect(screen()).toContain('RIGHT  None.');
+  });
+
+  it.each(shippedScenarios())(
+    'of $name fits below the picture at 80x24, and so does its answer',
+    async ({ name }) => {
+      const { lines, playing, press, screen } = await atQuestion(name);
+      const {
+        answer = 0,
+        choices = [],
+        prompt = '',
+        reason = '',
+      } = playing().frames[playing().position]?.question ?? {};
+      const rowOf = (label: RegExp) =>
+        screen()
+          .split('\n')
+          .findIndex((row) => label.test(row));
+      const words = () => screen().replace(/\s+/g, ' ');
+      // The picture ends before this row.
+      const firstRow = (playing().frames[0]?.nodes.length ?? 0) > 3 ? 19 : 17;
+      for (const text of [prompt, ...choices]) expect(words()).toContain(text);
+      expect(rowOf(/^ PREDICT /)).toBeGreaterThanOrEqual(firstRow);
+      await press(answer === 0 ? 'c' : 'a');
+      expect(words()).toContain(reason);
+      expect(rowOf(/^ WRONG /)).toBeGreaterThanOrEqual(firstRow);
+      expect(Math.max(...lines().slice(firstRow).map(widthOf))).toBeLessThanOrEqual(80);
+    },
+  );
+});
+
+it('keeps the selected scenario and its source on the screen, in a list that is too long for it', async () => {
+  const lessons = shippedScenarios();
+  const keys = new PlayKeys(new PlaySession(lessons, null), () => {});
+  for (const { name, scenario } of lessons) {
+    const screen = textOf(
+      screenLines(keys, { hasColours: false, glyphs: UNICODE }, { width: 80, height: 12 }),
+    );
+    expect(screen).toContain(`${UNICODE.selected} ${name}`);
+    expect(screen).toContain(scenario.source);
+    expect(screen).toMatch(/\d+ more (above|below)/);
+    await keys.press('down');
+  }
+});
+
 const KEYS = [...'ddddddddxuttttsbkih12345', 'down', 'down', 'left'];
 const LINES = [
   'put k',

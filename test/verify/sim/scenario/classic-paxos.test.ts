@@ -74,6 +74,11 @@ describe('propose', () => {
     expect(texts).toContain('n1 had no running node left to ask');
   });
 
+  it('expects only the promise for the key itself after a restart', async () => {
+    const notes = await notesOf('propose k A --at n1; deliver n1 n2; restart n2; expect promised n2 k none');
+    expect(notes.filter(isProblem)).toEqual([]);
+  });
+
   it('is refused under Raft', () => {
     expect(() => parseScenario('propose k A', 'file')).toThrow('needs the engine paxos');
   });

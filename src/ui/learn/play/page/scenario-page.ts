@@ -7,6 +7,7 @@ import { htmlPage } from '../../../../base/system/html-page.js';
 import { type Html, html } from '../../../../base/text/html.js';
 import { toPrintable } from '../../../../base/text/printable.js';
 import { type Frame, isProblem } from '../../../../verify/sim/scenario/frame.js';
+import { ANSWER_KEYS, answerText } from '../question-lines.js';
 import { type NamedScenario, scenarioPath } from '../scenario-files.js';
 import { noteText } from '../transcript.js';
 import { clusterPicture } from './cluster-picture.js';
@@ -81,8 +82,23 @@ function slideOf(frame: Frame, state: Html): Html {
 <section>${list(html`<h3>In flight</h3>`, messages)}</section>
 <section><h2>${frame.step ?? 'Start'}</h2>${list('', events)}</section>
 <section>${list(html`<h3>Clients, newest first</h3>`, requests.reverse())}</section>
-<section id="explanation">${problems}<p>${frame.explanation}</p></section></template>
+<section id="explanation">${problems}<p>${frame.explanation}</p></section>${prediction(frame)}</template>
 `;
+}
+
+/** The browser replaces the word "Answer" once it knows what the viewer chose. */
+function prediction({ answered, question }: Frame): Html {
+  if (answered === null && question === null) return html``;
+  const answer =
+    answered === null
+      ? ''
+      : html`<p><b data-answer="${answered.answer}">Answer:</b> ${answerText(answered)}</p>`;
+  const choices = (question?.choices ?? []).map(
+    (choice, at) =>
+      html`<button data-choice="${at}" aria-keyshortcuts="${ANSWER_KEYS[at] ?? ''}"><kbd>${ANSWER_KEYS[at] ?? ''}</kbd> ${choice}</button>`,
+  );
+  const asked = question === null ? '' : html`<p><b>Predict:</b> ${question.prompt}</p><div>${choices}</div>`;
+  return html`<section id="prediction">${answer}${asked}</section>`;
 }
 
 function list(heading: Html | '', items: readonly Html[]): Html {

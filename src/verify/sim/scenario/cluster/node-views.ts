@@ -6,7 +6,7 @@ import { roleName } from '../../../../contracts/report/role-name.js';
 import { decodeConfiguration } from '../../../../protocols/consensus/configuration.js';
 import { isVoter, votersOf } from '../../../../protocols/consensus/quorum.js';
 import { EntryKind, type LogEntry, type NodeId } from '../../../../protocols/consensus/types.js';
-import { ballotText } from '../../../../protocols/paxos/ballot.js';
+import { ballotText, isBefore } from '../../../../protocols/paxos/ballot.js';
 import { PaxosReplica } from '../../../../server/replica/engines/paxos/paxos-replica.js';
 import { registerOf } from '../../../../server/replica/engines/paxos/register-table.js';
 import type { RaftReplica } from '../../../../server/replica/engines/raft/raft-replica.js';
@@ -110,15 +110,19 @@ export class NodeViews {
   }
 
   private registersOf({ core }: PaxosReplica): NodeView['registers'] {
+    // A change of the members raises the floor too, but to no ballot of a node.
+    const floor = core.floor?.nodeId === core.id ? core.floor : null;
     return [...this.cluster.clients.keys].map((key) => {
       const register = core.register(registerOf(0, key));
       const accepted = register?.accepted ?? null;
+      const promised = register === null || isBefore(register.promised, floor) ? floor : register.promised;
       const state = accepted?.value.state ?? null;
       return {
         key,
         node: core.id,
         hasAnswered: true,
-        promised: register && ballotText(register.promised),
+        promised: promised && ballotText(promised),
+        promisedForKey: register && ballotText(register.promised),
         accepted: accepted && ballotText(accepted.ballot),
         isChosen: register?.isChosen ?? false,
         isTombstone: accepted !== null && state === null,

@@ -6,7 +6,8 @@ import { toBinary, toText } from '../../../../base/text/binary-text.js';
 import type { OwnEngineName } from '../../../../contracts/report/engines.js';
 import { plantedBugs } from '../../bugs/bugs.js';
 import { checkElections, checkLog, LOG_USAGE, readLogs } from './initial-logs.js';
-import { emptyScenario, NODES_MAX, type Scenario, type Statement } from './scenario.js';
+import { type Draft, QUESTION_WORDS, readQuestionLine, unfinished } from './question.js';
+import { emptyScenario, isAction, NODES_MAX, type Scenario, type Statement } from './scenario.js';
 import { VERBS } from './verbs.js';
 import { badLine, choose, Words } from './words.js';
 
@@ -22,6 +23,7 @@ export function parseScenario(text: string, name: string): Scenario {
     throw badLine(`${name} is empty.`, 'Write one step on each line, such as: timeout n1');
   let scenario = emptyScenario('raft');
   const statements: Statement[] = [];
+  let draft: Draft | null = null;
   for (const [at, raw] of text.split(/\r\n|\r|\n/).entries()) {
     // Text that was copied from a page may have spaces that do not break.
     const line = raw.replaceAll('\u00a0', ' ').trim();
@@ -29,18 +31,36 @@ export function parseScenario(text: string, name: string): Scenario {
     try {
       const [verb, rest] = splitVerb(line);
       checkRoomAfter(statements);
-      if (!HEADINGS.includes(verb)) statements.push(parseStatement(line, at + 1, scenario.engine));
-      else if (statements.every(({ type }) => type === 'explain'))
+      if (QUESTION_WORDS.includes(verb)) {
+        const read = readQuestionLine(draft, verb, rest, at + 1);
+        draft = 'type' in read ? null : read;
+        if ('type' in read) statements.push(read);
+      } else if (draft !== null) throw unfinished(draft);
+      else if (!HEADINGS.includes(verb)) statements.push(parseStatement(line, at + 1, scenario.engine));
+      else if (statements.every(({ type }) => type === 'explain' || type === 'ask'))
         scenario = { ...scenario, ...parseHeading(verb, rest, at + 1, scenario) };
       else throw badLine(`"${verb}" comes after a step.`, 'Move it to the top of the file.');
     } catch (error) {
       throw withSource(`${name}, line ${at + 1}`, error);
     }
   }
+  if (draft !== null) throw withSource(`${name}, line ${draft.line}`, unfinished(draft));
+  checkQuestions(statements, name);
   checkLogs(scenario, name);
   if (scenario.hasLeases && scenario.engine !== 'raft')
     throw badLine(`${name} has "leases on", which needs the engine raft.`, 'Remove that line.');
   return { ...scenario, statements };
+}
+
+/** Each question needs a step of its own to ask about. */
+function checkQuestions(statements: readonly Statement[], name: string): void {
+  const order = statements.filter((statement) => statement.type === 'ask' || isAction(statement));
+  const lone = order.find(({ type }, at) => type === 'ask' && (order[at + 1]?.type ?? 'ask') === 'ask');
+  if (lone === undefined) return;
+  throw withSource(
+    `${name}, line ${lone.line}`,
+    badLine('This question has no step of its own.', 'Put each question before the step that it asks about.'),
+  );
 }
 
 /** Headings come in any order, so the logs can be judged only when all are read. */
@@ -62,12 +82,14 @@ export function checkRoomAfter(statements: readonly Statement[]): void {
     throw badLine(`A scenario may have at most ${STATEMENTS_MAX} lines.`, 'Split it into several files.');
 }
 
-/** One line that is no heading. Throws a usage error. */
+/** One line that is no heading, and no part of a question. Throws a usage error. */
 export function parseStatement(text: string, line: number, engine: OwnEngineName): Statement {
   // The REPL has these words before its commands for nodes and faults.
   const [word, rest] = splitVerb(text.replace(/^(node|fault)\s+/i, ''));
   if (HEADINGS.includes(word))
     throw badLine(`"${word}" is a heading, not a step.`, 'Write it at the top of a file.');
+  if (QUESTION_WORDS.includes(word))
+    throw badLine(`"${word}" is part of a question, not a step.`, 'Write questions in a file.');
   const verbs = Object.keys(VERBS).filter((name) => (VERBS[name]?.only ?? engine) === engine);
   if (Object.hasOwn(VERBS, word) && !verbs.includes(word))
     throw badLine(
@@ -75,7 +97,7 @@ export function parseStatement(text: string, line: number, engine: OwnEngineName
       `Choices under ${engine}: ${verbs.join(', ')}.`,
     );
   const name = Object.hasOwn(ALIASES, word) ? ALIASES[word] : word;
-  const verb = VERBS[choose(toBinary(name ?? word), 'a step', [...verbs, 'explain'])];
+  const verb = VERBS[choose(toBinary(name ?? word), 'a step', [...verbs, 'explain', ...QUESTION_WORDS])];
   if (verb === undefined) return { line, text, type: 'explain', ...parseExplanation(rest) };
   const { comment, words } = wordsOf(rest, verb.usage);
   const statement = verb.read(words, engine);

@@ -51,6 +51,7 @@ export interface Expectation {
     | 'leader'
     | 'role'
     | 'term'
+    | 'vote'
     | 'commit'
     | 'log'
     | 'voters'
@@ -77,10 +78,25 @@ interface Explanation {
   readonly bug: string | null;
 }
 
-export type Statement = (Action | Rewind | Expectation | Explanation) & {
+/** Asks the viewer to predict what the next step does with the correct code. */
+export interface Question {
+  readonly prompt: string;
+  readonly choices: readonly string[];
+  /** The index of the right choice. */
+  readonly answer: number;
+  /** Why that choice is right. */
+  readonly reason: string;
+}
+
+interface Asking {
+  readonly type: 'ask';
+  readonly question: Question;
+}
+
+export type Statement = (Action | Rewind | Expectation | Explanation | Asking) & {
   /** Counted from 1. */
   readonly line: number;
-  /** As it was written, without a comment. */
+  /** As it was written, without a comment. A question has several lines. */
   readonly text: string;
 };
 
@@ -121,17 +137,26 @@ export function emptyScenario(engine: OwnEngineName, nodeCount = 3): Scenario {
 }
 
 export function isAction(statement: Statement): statement is Statement & (Action | Rewind) {
-  return statement.type !== 'explain' && statement.type !== 'expect';
+  return statement.type !== 'explain' && statement.type !== 'expect' && statement.type !== 'ask';
 }
 
-/** The first `actions` steps, with what explains and checks them. The headings that describe the whole are dropped. */
+/**
+ * The first `actions` steps, with what explains and checks them. The headings that describe the whole are dropped, and so is a question
+ * about the step that came next.
+ */
 export function beginningOf(
   { engine, hasLeases, logs, nodeCount, statements }: Scenario,
   actions: number,
 ): Scenario {
   const next = statements.filter(isAction)[actions];
   const kept = next === undefined ? statements : statements.slice(0, statements.indexOf(next));
-  return { ...emptyScenario(engine, nodeCount), hasLeases, logs, statements: kept };
+  const lastStep = kept.findLastIndex(isAction);
+  return {
+    ...emptyScenario(engine, nodeCount),
+    hasLeases,
+    logs,
+    statements: kept.filter(({ type }, at) => type !== 'ask' || at < lastStep),
+  };
 }
 
 /** A file that `parseScenario` reads as the same scenario. */

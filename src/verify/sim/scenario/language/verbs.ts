@@ -148,6 +148,7 @@ const SUBJECTS: Readonly<Record<OwnEngineName, Partial<Record<Subject, string>>>
     leader: 'NODE|none',
     role: 'NODE ROLE',
     term: 'NODE TERM',
+    vote: 'NODE NODE|none',
     commit: 'NODE INDEX',
     log: 'NODE TERM...|none',
     voters: 'NODE NODES',
@@ -179,6 +180,7 @@ function readWanted(words: Words, subject: Subject): string {
   const number = (word: string): string => String(words.number(word, 0, NUMBER_MAX));
   switch (subject) {
     case 'leader':
+    case 'vote':
       return words.choice('a node', [...NODE_NAMES, 'none']);
     case 'role':
       return words.choice('a role', [...ROLES, 'pre-candidate', 'down']);

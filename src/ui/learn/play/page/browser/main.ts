@@ -5,6 +5,8 @@ const slides = document.querySelectorAll('template');
 const slider = element<HTMLInputElement>('input');
 const last = slides.length - 1;
 let current = 0;
+/** The viewer's choice for each question, by the step at which it is asked. */
+const guesses = new Map<number, string | undefined>();
 
 function element<Type extends HTMLElement>(selector: string): Type {
   const found = document.querySelector<Type>(selector);
@@ -17,8 +19,27 @@ function show(step: number): void {
   element('main').replaceChildren(slides.item(current).content.cloneNode(true));
   element('output').textContent = `Step ${current} of ${last}`;
   slider.valueAsNumber = current;
+  showVerdict();
   fitSections();
   history.replaceState(null, '', `#${current}`);
+}
+
+function showVerdict(): void {
+  const verdict = document.querySelector<HTMLElement>('[data-answer]');
+  if (verdict === null || !guesses.has(current - 1)) return;
+  const isRight = guesses.get(current - 1) === verdict.dataset.answer;
+  verdict.textContent = isRight ? 'Right:' : 'Wrong. The answer is:';
+  verdict.className = isRight ? 'reply' : 'problem';
+}
+
+function choices(): readonly HTMLElement[] {
+  return Array.from(document.querySelectorAll<HTMLElement>('[data-choice]'));
+}
+
+function answer(choice: HTMLElement | undefined): void {
+  if (choice === undefined) return;
+  guesses.set(current, choice.dataset.choice);
+  show(current + 1);
 }
 
 /** An audience cannot scroll, so a full section gets smaller type. */
@@ -48,14 +69,19 @@ const MOVES: Readonly<Record<string, number>> = {
 };
 
 addEventListener('keydown', (event) => {
+  if (event.altKey || event.ctrlKey || event.metaKey) return;
+  answer(choices().find((choice) => choice.getAttribute('aria-keyshortcuts') === event.key));
   const move = MOVES[event.key];
-  if (move === undefined || event.altKey || event.ctrlKey || event.metaKey) return;
+  if (move === undefined) return;
   event.preventDefault();
   show(current + move);
 });
 addEventListener('hashchange', showLinkedStep);
 addEventListener('resize', fitSections);
 slider.addEventListener('input', () => show(slider.valueAsNumber));
+element('main').addEventListener('click', (event) =>
+  answer(choices().find((choice) => event.composedPath().includes(choice))),
+);
 element('#back').addEventListener('click', () => show(current - 1));
 element('#forward').addEventListener('click', () => show(current + 1));
 element('#theme').addEventListener('click', () => document.documentElement.classList.toggle('inverted'));
