@@ -50,3 +50,8 @@ export const VIOLATIONS: Readonly<Record<string, readonly string[]>> = {
   'vote-not-persisted': ['one vote per term', 'election safety'],
   'vote-without-up-to-date-check': ['leader completeness', 'no internal errors'],
 };
+
+/** The lessons that go on until their bug has done more harm than in the table above. */
+export const FURTHER_VIOLATIONS: Readonly<Record<string, readonly string[]>> = {
+  'paxos-restart': ['chosen values stay chosen', 'only one value is chosen', 'linearizability'],
+};

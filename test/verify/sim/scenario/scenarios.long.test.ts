@@ -12,7 +12,7 @@ import {
 } from '../../../../src/verify/sim/scenario/language/parse-scenario.js';
 import type { Action } from '../../../../src/verify/sim/scenario/language/scenario.js';
 import { type Played, playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
-import { ALL_SCENARIOS, VIOLATIONS } from './scenario-files.js';
+import { ALL_SCENARIOS, FURTHER_VIOLATIONS, VIOLATIONS } from './scenario-files.js';
 
 async function play(text: string, bug: string | null = null) {
   const { frames, stop } = await playScenario(parseScenario(text.replaceAll('; ', '\n'), 'file'), bug);
@@ -45,7 +45,9 @@ describe.each(ALL_SCENARIOS)('$name', ({ name, scenario }) => {
     expect(stop).toBeNull();
     if (bug === null) expect(problems).toEqual([]);
     else expect(problems).not.toEqual([]);
-    expect(problems.flatMap(({ invariant }) => invariant ?? [])).toEqual(bug === null ? [] : VIOLATIONS[bug]);
+    expect(problems.flatMap(({ invariant }) => invariant ?? [])).toEqual(
+      bug === null ? [] : VIOLATIONS[bug]?.concat(FURTHER_VIOLATIONS[name] ?? []),
+    );
   });
 });
 
@@ -67,7 +69,33 @@ describe('the lessons', () => {
     },
   );
 
+  it.each(shippedScenarios())(
+    '$name asks one question, and checks the step that answers it',
+    async (lesson) => {
+      const { frames } = await playOnce(lesson, null);
+      const answering = frames.filter(({ answered }) => answered !== null);
+      expect(answering).toHaveLength(1);
+      const { statements } = lesson.scenario;
+      expect(statements[statements.findIndex(({ line }) => line === answering[0]?.line) + 1]?.type).toBe(
+        'expect',
+      );
+    },
+  );
+
+  it('have no place at which most of the right choices stand', () => {
+    const answers = shippedScenarios().flatMap(({ scenario }) =>
+      scenario.statements.flatMap((statement) => (statement.type === 'ask' ? statement.question.answer : [])),
+    );
+    const counts = answers.map((answer) => answers.filter((each) => each === answer).length);
+    expect(Math.max(...counts)).toBeLessThan(answers.length / 2);
+  });
+
   it.each([
+    ['paxos-minority', null, '2.n3: color = red is chosen\n'],
+    ['paxos-restart', null, '[n1 1.n1 1.n1=red][n2 12.n2][n3 1.n3 1.n3=blue]'],
+    ['paxos-restart', 'promise-not-persisted', '[n1 1.n1 1.n1=red][n2 -][n3 1.n3 1.n3=blue]'],
+    ['paxos-restart', 'promise-not-persisted', 'two values are chosen for color: red (ballot 1.n1) and blue'],
+    ['paxos-gap', null, 'propose slot2 B at n1: no-op was chosen instead'],
     ['snapshot', null, 'took a snapshot through entry 3\n'],
     ['snapshot', null, '[n1 L1 {AAA}a][n2 F1 AAA][n3 F1 {AAA}]'],
     ['paxos-adoption', null, '12.n3: color = blue is chosen again'],
