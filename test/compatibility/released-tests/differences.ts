@@ -3,6 +3,21 @@ import type { Difference } from './judge.js';
 
 const HISTORY_WORDS = 'A node now logs "deleted the key history" instead of "gave up the history".';
 
+const REMEDIES: readonly Difference[] = [
+  {
+    file: 'test/commands/explore.long.test.ts',
+    title: 'each bug gets one entry with its remedy, worst first',
+    failsWith: ['In node-redis, call destroy()'],
+    reason: 'The remedy, which is text for people, now also covers node-redis.',
+  },
+  {
+    file: 'test/commands/explore.long.test.ts',
+    title: 'silence finds a client without a timeout',
+    failsWith: ['In node-redis, set socket.socketTimeout'],
+    reason: 'The remedy, which is text for people, now also covers Ruby and node-redis.',
+  },
+];
+
 const OF_0_11_0: readonly Difference[] = [
   {
     file: 'test/commands/containers.long.test.ts',
@@ -47,6 +62,6 @@ const OF_0_11_0: readonly Difference[] = [
 ];
 
 export const DIFFERENCES: Readonly<Record<string, readonly Difference[]>> = {
-  f474347d: OF_0_11_0,
-  e3ad604fd: [],
+  f474347d: [...OF_0_11_0, ...REMEDIES],
+  e3ad604fd: REMEDIES,
 };
