@@ -74,7 +74,9 @@ const targetsOf = (entry: object | string): string[] =>
 const started = readdirSync(join(ROOT, 'src'), { recursive: true, encoding: 'utf8' })
   .filter((file) => file.endsWith('.ts'))
   .flatMap((file) => [
-    ...readFileSync(join(ROOT, 'src', file), 'utf8').matchAll(/builtFile\('(\w+)', '([\w-]+\.c?js)'\)/g),
+    ...readFileSync(join(ROOT, 'src', file), 'utf8').matchAll(
+      /(?:builtFile|preloadOption)\('([\w-]+)', '([\w-]+\.c?js)'\)/g,
+    ),
   ])
   .map(([, folder, name]) => `dist/${folder}/${name}`);
 const entries = [
