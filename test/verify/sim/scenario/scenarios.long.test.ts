@@ -95,7 +95,7 @@ describe('the lessons', () => {
     ['paxos-restart', null, '[n1 1.n1 1.n1=red][n2 12.n2][n3 1.n3 1.n3=blue]'],
     ['paxos-restart', 'promise-not-persisted', '[n1 1.n1 1.n1=red][n2 -][n3 1.n3 1.n3=blue]'],
     ['paxos-restart', 'promise-not-persisted', 'two values are chosen for color: red (ballot 1.n1) and blue'],
-    ['paxos-gap', null, 'propose slot2 B at n1: no-op was chosen instead'],
+    ['paxos-gap', null, 'propose slot2 Y at n1: no-op was chosen instead'],
     ['snapshot', null, 'took a snapshot through entry 3\n'],
     ['snapshot', null, '[n1 L1 {AAA}a][n2 F1 AAA][n3 F1 {AAA}]'],
     ['paxos-adoption', null, '12.n3: color = blue is chosen again'],
