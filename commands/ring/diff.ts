@@ -19,7 +19,7 @@ export default class RingDiff extends RingCommand {
   static override description =
     `Prints the exact fraction of keys that move between each pair of nodes, the smallest fraction that has to move, and the fraction that "hash mod N" would move, a rule without weights. Change the ring with --add and --remove, or compare it with another one with --to.
 
-On a cluster with shards, --add and --remove list the replicas that "node add" and "node remove" would move.`;
+On a cluster with shards, --add and --remove list the replicas that "node add" and "node remove" would move, with the same two comparisons.`;
   static override examples = [
     '<%= config.bin %> ring diff --add n4',
     '<%= config.bin %> ring diff --nodes a,b,c --remove b --add d:2',

@@ -17,7 +17,7 @@ import { glyphsFor } from '../../src/ui/terminal/glyphs.js';
 export default class RingShow extends RingCommand {
   static override summary = 'Draw the ring and the share of each node.';
   static override description =
-    'Draws the ring with the way of a key, clockwise to the next ring token. If there are too many ring tokens to name, a line below the circle magnifies the piece around the key. Then lists the exact share of each node, and how even the shares are; for a cluster with shards, the shards of each node and the slots of each shard instead. "conclave ring diff --to" reads what --json prints.';
+    'Draws the ring with the way of a key, clockwise to the next ring token. If there are too many ring tokens to name, a line below the circle magnifies the piece around the key. Then lists the exact share of each node, and how even the shares are; for a cluster with shards, it draws the way of the key\'s shard, and lists the shards of each node and the slots of each shard. "conclave ring diff --to" reads what --json prints.';
   static override examples = [
     '<%= config.bin %> ring show',
     '<%= config.bin %> ring show --nodes 3 --virtual-nodes 2 --key user:7',
@@ -44,7 +44,9 @@ export default class RingShow extends RingCommand {
     const shards = status?.shards;
     const columns = tableColumnsOf(this.context);
     const shown = showRing(ring);
-    this.print(formatRing(ring, shown, glyphsFor(process.env), this.paint, { key, shards, columns }));
+    this.print(
+      formatRing(ring, shown, glyphsFor(process.env), this.paint, { key, sharded: status, columns }),
+    );
     return {
       ...shown,
       ...(key === undefined ? {} : { marked: markKey(ring, key, shards) }),

@@ -86,6 +86,12 @@ test('moves what ring diff has shown, frees what it gave up, and replaces a dead
   const { moves } = await json(cluster, 'node', 'add', '--weight', '2');
   expect(moves).toEqual(predicted.moves);
   expect(moves.length).toBeGreaterThan(4);
+  // A node has at most one replica of each shard, so n4 gets 8.
+  expect(predicted).toMatchObject({
+    replicas: 24,
+    replicasMovedMin: 8,
+    replicasMovedByModulo: expect.any(Number),
+  });
   for (const {
     from: [former],
     shard,
@@ -97,7 +103,7 @@ test('moves what ring diff has shown, frees what it gave up, and replaces a dead
 
   await cluster.signal('n4', 'SIGKILL');
   expect(await cluster.command('node', 'replace', 'n4', ...PATIENCE)).toMatch(
-    /n4 removed\n\n\d+ replicas moved\n/,
+    /n4 removed\n\n\d+ replicas moved\n.*\n *\d+ of 24 replicas moved\n *\d+ is the fewest .*\n *\d+ would move with hash mod N\n/s,
   );
   expect((await json(cluster, 'status')).holders).toContainEqual({ name: 'n5', weight: 2 });
 

@@ -2,7 +2,7 @@
 
 import { UserError } from '../../base/errors/user-error.js';
 import type { RecordingChoice } from '../../contracts/recording/recording.js';
-import type { ShardMove } from '../../contracts/shards/moves.js';
+import type { Relocation, ShardMove } from '../../contracts/shards/moves.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { FaultControl } from './faults/fault-control.js';
 import type { Recorder } from './recorder.js';
@@ -32,6 +32,8 @@ export interface CatchingUp {
   readonly unit: 'bytes' | 'entries' | 'keys' | 'replicas';
   /** All that moves, if the unit is `replicas`. */
   readonly moves?: readonly ShardMove[];
+  /** The change that causes `moves`. */
+  readonly relocation?: Relocation;
 }
 
 export type OnCatchingUp = (progress: readonly CatchingUp[]) => void;

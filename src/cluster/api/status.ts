@@ -96,7 +96,7 @@ export type EndpointStatus = Pick<
   readonly otherVersion?: OtherVersion;
 };
 
-export type ShardStatus = Omit<ShardState, 'electorates' | 'reports'>;
+export type ShardStatus = Omit<ShardState, 'candidates' | 'electorates' | 'reports'>;
 
 /** The settings that change how a cluster answers. */
 export interface Mode {

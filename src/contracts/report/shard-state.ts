@@ -20,6 +20,8 @@ export interface ShardState {
   readonly learners: readonly string[];
   /** Where the ring places the shard. The first node should lead it. */
   readonly planned: readonly string[];
+  /** The nodes among which the ring has chosen. */
+  readonly candidates: readonly string[];
   /** The replicas again, as the groups that each need a majority. */
   readonly electorates: Electorates;
   /** A majority of the replicas can exchange messages and is not recovering. */
@@ -70,7 +72,7 @@ function stateOf(
   nodes: readonly SeenNode[],
   reports: ReadonlyMap<string, ReplicaReport>,
   planned: readonly string[],
-  { placementVersion, shards }: ShardingReport,
+  { holders, placementVersion, shards }: ShardingReport,
 ): ShardState {
   const all = [...reports.values()];
   const { leader, term } = leadershipOf(nodes, reports);
@@ -92,6 +94,7 @@ function stateOf(
     replicas,
     learners,
     planned,
+    candidates: holders.map(({ name }) => name),
     electorates,
     quorum: shortfallOf(votes) === 0,
     isSettled:

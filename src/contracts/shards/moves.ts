@@ -1,11 +1,10 @@
 /** What differs between two placements of shards, and why. */
 
-import { SLOT_COUNT } from '../../base/resp/key-slot.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { WeightedNode } from '../../protocols/ring/placement.js';
-import { fairBounds } from './even-holders.js';
+import { evenHolders, fairBounds } from './even-holders.js';
 import { distancesOf, type ShardPlacement } from './placement.js';
-import { type ShardId, slotsOf } from './slots.js';
+import type { ShardId } from './slots.js';
 
 /** What differs for one shard. */
 export interface ShardMove {
@@ -21,6 +20,14 @@ export interface HoldersChange {
   readonly holders: readonly WeightedNode[];
   /** The nodes that join or leave. */
   readonly changed: readonly NodeId[];
+}
+
+/** The placement and its nodes, before and after a change. */
+export interface Relocation {
+  readonly before: ShardPlacement;
+  readonly after: ShardPlacement;
+  readonly formerNodes: readonly NodeId[];
+  readonly holders: readonly WeightedNode[];
 }
 
 /** Only the shards whose nodes differ. */
@@ -67,8 +74,14 @@ export function replicasMoved(moves: readonly ShardMove[]): number {
   return moves.reduce((count, { from, to }) => count + Math.max(from.length, to.length), 0);
 }
 
-/** The fraction of all keys that get a replica on another node. */
-export function keysMoved(moves: readonly ShardMove[], shards: number): number {
-  const ranges = moves.filter(({ to }) => to.length > 0).map(({ shard }) => slotsOf(shard, shards));
-  return ranges.reduce((slots, [first, last]) => slots + last - first + 1, 0) / SLOT_COUNT;
+/** The fewest replicas that must move so that each node has its fair share: the even placement, if every replica were nearest to where it is. */
+export function fewestMoves({ after, before, holders }: Relocation): number {
+  const count = after[0]?.length ?? 0;
+  const distances = before.map((held) => {
+    const costs = holders.map(({ name }): [NodeId, number] => [name, held.includes(name) ? 0 : 1]);
+    return new Map(costs.sort(([, one], [, other]) => one - other));
+  });
+  return replicasMoved(
+    movesBetween(before, evenHolders(distances, count, fairBounds(holders, after.length, count))),
+  );
 }

@@ -9,7 +9,7 @@ import { BoundedLoads } from '../../protocols/ring/bounded-loads.js';
 import type { WeightedNode } from '../../protocols/ring/placement.js';
 import { RING_SIZE, Ring } from '../../protocols/ring/ring.js';
 import { FORMATS } from '../versions/formats.js';
-import { type Distances, evenHolders, fairBounds } from './even-holders.js';
+import { type Bounds, type Distances, evenHolders, fairBounds } from './even-holders.js';
 import { type ShardId, type Sharding, shardIds } from './slots.js';
 
 /** That of a new cluster. */
@@ -30,6 +30,11 @@ export type ShardPlacement = readonly (readonly NodeId[])[];
 /** The key whose place on the ring is that of the shard. */
 export function ringKeyOf(shard: ShardId): string {
   return `shard-${shard}`;
+}
+
+/** The hash of a shard, which does not depend on the nodes. */
+export function placeOnRing(shard: ShardId): number {
+  return Ring.of([]).hashOf(ringKeyOf(shard));
 }
 
 /** Completes an error message; null if a node may have this weight. */
@@ -77,20 +82,37 @@ export function placeShards(
   algorithm: number,
 ): ShardPlacement {
   const count = Math.min(replicas, nodes.length);
+  const bounds = boundsOf(nodes, { shards, replicas }, algorithm);
   const holders =
     algorithm === 1
-      ? cappedHolders(Ring.of(nodes), shards, count)
-      : evenHolders(distancesOf(nodes, shards), count, fairBounds(nodes, shards, count));
+      ? cappedHolders(Ring.of(nodes), shards, count, bounds)
+      : evenHolders(distancesOf(nodes, shards), count, bounds);
   const leaders = assign(holders, 1, () => 1);
   return holders.map((held, shard) => [...new Set([...(leaders[shard] ?? []), ...held])]);
 }
 
-function cappedHolders(ring: Ring, shards: number, count: number): ShardPlacement {
-  const loads = new BoundedLoads(ring, EXCESS);
+/** How many replicas the algorithm lets each node have. */
+export function boundsOf(
+  nodes: readonly WeightedNode[],
+  { shards, replicas }: Pick<Sharding, 'replicas' | 'shards'>,
+  algorithm: number,
+): ReadonlyMap<NodeId, Bounds> {
+  const count = Math.min(replicas, nodes.length);
+  if (algorithm !== 1) return fairBounds(nodes, shards, count);
+  const loads = new BoundedLoads(Ring.of(nodes), EXCESS);
+  return new Map(nodes.map(({ name }) => [name, { min: 0, max: loads.capacityOf(name, shards * count) }]));
+}
+
+function cappedHolders(
+  ring: Ring,
+  shards: number,
+  count: number,
+  bounds: ReadonlyMap<NodeId, Bounds>,
+): ShardPlacement {
   const preferences = shardIds(shards).map((shard) =>
     ring.preferenceList(ringKeyOf(shard), ring.nodes.length),
   );
-  return assign(preferences, count, (node) => loads.capacityOf(node, shards * count));
+  return assign(preferences, count, (node) => (bounds.get(node) as Bounds).max);
 }
 
 /** A node has the same tokens on a ring of its own, so its distance from a shard does not depend on the other nodes. A tie goes to the smaller name. */

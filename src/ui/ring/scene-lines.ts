@@ -3,12 +3,13 @@ import type { BinaryString } from '../../base/resp/reply.js';
 import { formatNumber } from '../../base/text/count.js';
 import { percent } from '../../base/text/figures.js';
 import { toPrintable, toPrintableText } from '../../base/text/printable.js';
-import { beside, cut, cutStart, type Line, padded, type Span } from '../../base/text/span.js';
+import { BLANK, beside, cut, cutStart, type Line, padded, type Span } from '../../base/text/span.js';
 import { balanceOf, movementBetween, type Ring } from '../../protocols/ring/index.js';
 import type { Glyphs } from '../terminal/glyphs.js';
+import { chanceLines } from './chance.js';
+import { type CircleSize, circleColumns, circleWithin, RADIUS_MIN } from './circle.js';
 import { moduloOwner, movedByModulo, numberingOf } from './modulo.js';
 import {
-  circleColumns,
   circleLines,
   colourOfNode,
   EXAMPLE_KEY,
@@ -32,11 +33,11 @@ export interface SceneView {
 
 const SAMPLES = 12;
 const MADE_UP_KEYS: readonly BinaryString[] = Array.from({ length: 500 }, (_, index) => `user:${index + 1}`);
-const [RADIUS_MIN, RADIUS_MAX] = [3, 10];
 const TEXT_COLUMNS_MIN = 42;
 const BAR_COLUMNS_MAX = 50;
 const [KEY_COLUMNS_MIN, MOVE_COLUMNS] = [12, 14];
-const MAGNIFIED_COLUMNS_MAX = 110;
+/** An empty line above the moves gives way to this many of their rows. */
+const MOVE_ROWS_MIN = 6;
 /** The magnified piece and the sentence about the key. */
 const WAY_ROWS = 4;
 
@@ -47,25 +48,24 @@ export function sceneLines(scene: RingScene, view: SceneView): readonly Line[] {
   const key = view.key === '' ? EXAMPLE_KEY : view.key;
   const mark = { label: cut(toPrintableText(key), 24, glyphs.ellipsis), hash: ring.hashOf(key) };
   const drawing: RingDrawing = { ring, before, names, mark, glyphs };
-  const radiusAbove = (rows: number): number => Math.floor((height - rows - 3) / 2);
-  const radius = Math.min(
-    RADIUS_MAX,
-    // The smallest circle matters more than the magnified piece.
-    Math.max(radiusAbove(WAY_ROWS), Math.min(RADIUS_MIN, radiusAbove(1))),
-    Math.floor((width - TEXT_COLUMNS_MIN - circleColumns(0) - 1) / 4),
-  );
-  const textAt = radius < RADIUS_MIN ? 0 : circleColumns(radius) + 1;
+  const magnified = isCrowded(ring) ? magnifiedLines(drawing, width) : [];
+  const way = [...magnified, waySentence(drawing, key, scene)];
+  const circleAbove = (rows: number): CircleSize | null =>
+    circleWithin(width - TEXT_COLUMNS_MIN - 1, height - rows, !isCrowded(ring));
+  // The smallest circle matters more than the magnified piece.
+  const size = circleAbove(way.length) ?? circleAbove(Math.max(1, height - 2 * RADIUS_MIN - 1));
+  const textAt = size === null ? 0 : circleColumns(size.radius) + 1;
   const shares = shareLines(scene, view, width - textAt);
   const moves = before === null ? keyLines(ring, mark) : moveLines(before, scene, view, width - textAt);
-  const magnified = isCrowded(ring) ? magnifiedLines(drawing, Math.min(width, MAGNIFIED_COLUMNS_MAX)) : [];
-  const way = [...magnified, waySentence(drawing, key, scene)];
   // The figures for all keys matter more than the magnified piece, and that more than the sample keys.
-  const circle = textAt === 0 ? [] : circleLines(drawing, radius);
+  const circle = size === null ? [] : circleLines(drawing, size);
   const room = height - Math.max(shares.length + 2, circle.length);
   // The magnified piece can do without its title, but its labels say nothing without its line.
   const below = way.slice(room < WAY_ROWS - 1 ? -1 : -room);
-  const text = [...shares, ...moves].slice(0, Math.max(1, height - below.length));
-  return [...(textAt === 0 ? text : beside(circle, text, textAt)), ...below];
+  const rows = Math.max(1, height - below.length);
+  const gap = rows >= shares.length + 1 + Math.min(moves.length, MOVE_ROWS_MIN) ? [BLANK] : [];
+  const text = [...shares, ...gap, ...moves].slice(0, rows);
+  return [...(size === null ? text : beside(circle, text, textAt)), ...below];
 }
 
 function waySentence(
@@ -102,7 +102,8 @@ function keyLines(ring: Ring, { hash, label }: RingDrawing['mark']): readonly Li
 /** A full bar is all keys, so that bars can be compared from one picture to the next. */
 function shareLines({ down, names, ring }: RingScene, view: SceneView, width: number): readonly Line[] {
   const { glyphs, selected } = view;
-  const shares = new Map(balanceOf(ring).nodes.map(({ name, share }) => [name, share]));
+  const { nodes } = balanceOf(ring);
+  const shares = new Map(nodes.map(({ name, share }) => [name, share]));
   const nameColumns = Math.min(10, Math.max(...names.map(({ length }) => length)));
   const barColumns = Math.max(1, Math.min(BAR_COLUMNS_MAX, width - nameColumns - 11));
   const rows = names.map((name): Line => {
@@ -131,18 +132,8 @@ function shareLines({ down, names, ring }: RingScene, view: SceneView, width: nu
       { text: `  spread ${percent(least, 0)} to ${percent(most, 0)}`, bold: true },
       { text: `; fair is ${percent(1 / shares.size, 0)}`, dim: true },
     ],
-    [{ text: `  by chance, expect ${expectedSpread(shares.size, ring.virtualNodes)}`, dim: true }],
+    ...chanceLines(nodes, width - 2).map((text): Line => [{ text: `  ${text}`, dim: true }]),
   ];
-}
-
-/**
- * One ring is only a sample, and may be less even than another with fewer tokens. With random tokens, a node's share has a beta
- * distribution, and lies within two standard deviations of the fair one about 95 times in 100.
- */
-function expectedSpread(nodes: number, virtualNodes: number): string {
-  const fair = 1 / nodes;
-  const margin = 2 * Math.sqrt((fair * (1 - fair)) / (nodes * virtualNodes + 1));
-  return `${percent(Math.max(0, fair - margin), 0)} to ${percent(Math.min(1, fair + margin), 0)}`;
 }
 
 function moveLines(

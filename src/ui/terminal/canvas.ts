@@ -63,6 +63,10 @@ export class Canvas {
     return cells.length === width && cells.every(({ isOutline, text }) => text === null && !isOutline);
   }
 
+  hasText(column: number, row: number): boolean {
+    return typeof this.cells[row]?.[column]?.text === 'string';
+  }
+
   /** What does not fit into the row is cut off. */
   write(column: number, row: number, { text, ...look }: Span): void {
     let at = column;

@@ -1,5 +1,10 @@
 import { expect, it } from 'vitest';
-import { explainedMoves, keysMoved } from '../../../src/contracts/shards/moves.js';
+import {
+  explainedMoves,
+  fewestMoves,
+  movesBetween,
+  replicasMoved,
+} from '../../../src/contracts/shards/moves.js';
 import { distancesOf, placeShards } from '../../../src/contracts/shards/placement.js';
 import { replicasMovedText } from '../../../src/ui/cli/clusters/moves-text.js';
 
@@ -46,10 +51,33 @@ it('every move between two old nodes has a reason that is true, and no other mov
   expect([...kinds].sort()).toEqual(['less', 'more', 'nearer']);
 });
 
-it('the keys of a shard count as moved if it gains a node, but not if it only loses one', () => {
-  expect(keysMoved(change('n1,n2,n3', 'n1,n2,n3,n4', 8, 1).moves.slice(0, 2), 8)).toBe(0.25);
-  expect(keysMoved(change('n1,n2', 'n1,n2,n3', 8, 3).moves, 8)).toBe(1);
-  expect(keysMoved(change('n1,n2,n3', 'n1,n2', 8, 3).moves, 8)).toBe(0);
+it('the fewest moves are those that a search through all even placements finds', () => {
+  const pairsOf = (names: readonly string[]) =>
+    names.flatMap((one, at) => names.slice(at + 1).map((other) => [one, other]));
+  const before = [
+    ['a', 'b'],
+    ['a', 'b'],
+    ['a', 'c'],
+    ['c', 'd'],
+  ];
+  const found = ['a,b,c,d,e', 'a,b,c', 'b,c,d', 'a,b,c,e', 'a,b,c,d'].map((names) => {
+    const holders = nodesOf(names);
+    const even = before
+      .reduce<string[][][]>(
+        (some) => some.flatMap((start) => pairsOf(names.split(',')).map((pair) => [...start, pair])),
+        [[]],
+      )
+      .filter((placement) =>
+        holders.every(
+          ({ name }) =>
+            Math.abs(placement.flat().filter((node) => node === name).length - 8 / holders.length) < 1,
+        ),
+      );
+    const fewest = Math.min(...even.map((after) => replicasMoved(movesBetween(before, after))));
+    expect(fewestMoves({ before, after: even[0] ?? [], formerNodes: [...'abcd'], holders })).toBe(fewest);
+    return fewest;
+  });
+  expect(found).toEqual([1, 1, 3, 2, 1]);
 });
 
 it('replicas are said to have moved only if one node has given them to another', () => {

@@ -10,8 +10,10 @@ export interface ShardedScene {
   readonly crashed?: readonly string[];
   /** Where the replicas are, if not yet where the ring of all nodes places them. */
   readonly actual?: ShardPlacement;
-  /** Changes the report of a replica. */
   readonly placementVersion?: number;
+  /** Of the placement; 1 if left out. */
+  readonly algorithm?: number;
+  /** Changes the report of a replica. */
   readonly change?: (shard: number, node: string) => Partial<ReplicaReport>;
 }
 
@@ -19,13 +21,20 @@ function holdersOf(nodes: number): readonly { readonly name: string; readonly we
   return membership(nodes).nodes.map(({ id }) => ({ name: id, weight: 1 }));
 }
 
-export function placed(nodes: number, shards: number): ShardPlacement {
-  return placeShards(holdersOf(nodes), { shards, replicas: 3 }, 1);
+export function placed(nodes: number, shards: number, algorithm = 1): ShardPlacement {
+  return placeShards(holdersOf(nodes), { shards, replicas: 3 }, algorithm);
 }
 
 /** The first replica of each shard leads it in term 2, with the commit index 10. The metadata group is in term 3. */
 export function shardedReports(scene: ShardedScene): readonly Observation[] {
-  const { change, crashed = [], nodes, shards, actual = placed(nodes, shards) } = scene;
+  const {
+    algorithm = 1,
+    change,
+    crashed = [],
+    nodes,
+    shards,
+    actual = placed(nodes, shards, algorithm),
+  } = scene;
   const holders = holdersOf(nodes);
   const voters = holders.map(({ name }) => name);
   return voters.map((id) => {
@@ -38,7 +47,7 @@ export function shardedReports(scene: ShardedScene): readonly Observation[] {
       replicas: 3,
       redirects: false,
       placementVersion: scene.placementVersion ?? 1,
-      placementAlgorithm: 1,
+      placementAlgorithm: algorithm,
       holders,
       held,
     };

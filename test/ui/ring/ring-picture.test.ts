@@ -1,12 +1,17 @@
 /** The picture of the ring, its what-if, and its tour. */
 
+import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { printedLines, widthOf } from '../../../src/base/text/span.js';
-import { Ring } from '../../../src/protocols/ring/index.js';
+import { placeShards } from '../../../src/contracts/shards/placement.js';
+import { balanceOf, Ring } from '../../../src/protocols/ring/index.js';
+import { formatRing, showRing } from '../../../src/ui/cli/ring/show-text.js';
 import { RingTour } from '../../../src/ui/learn/demo/ring-tour.js';
 import { LESSON, LESSON_MEMBERS } from '../../../src/ui/learn/demo/stories/ring.js';
+import { chanceLines, usualShares } from '../../../src/ui/ring/chance.js';
 import { moduloOwner, movedByModulo, numberingOf } from '../../../src/ui/ring/modulo.js';
-import { circleLines } from '../../../src/ui/ring/ring-drawing.js';
+import { moveFiguresOf } from '../../../src/ui/ring/move-figures.js';
+import { circleLines, colourOfNode } from '../../../src/ui/ring/ring-drawing.js';
 import { sceneLines } from '../../../src/ui/ring/scene-lines.js';
 import {
   type RingScene,
@@ -22,8 +27,8 @@ const NODES = ['n1', 'n2', 'n3'];
 const MEMBERS = { all: NODES, running: NODES };
 const VIEW = { key: '', selected: '', glyphs: UNICODE, width: 80, height: 17 };
 
-const textOf = (scene: RingScene): string =>
-  printedLines(sceneLines(scene, VIEW), (_, text) => text).join('\n');
+const textOf = (scene: RingScene, height = VIEW.height): string =>
+  printedLines(sceneLines(scene, { ...VIEW, height }), (_, text) => text).join('\n');
 const after = (keys: string): WhatIf =>
   [...keys].reduce((whatIf, key) => whatIfAfter(whatIf, key, MEMBERS, 'n2'), UNCHANGED);
 
@@ -42,6 +47,22 @@ test.each([
   );
   expect(numbering.after.toSorted()).toEqual([...second]);
   expect(movedByModulo(numbering)).toBeCloseTo(moved.length / hashes.length, 12);
+});
+
+test('hash mod N moves the shards whose remainder changes, and says nothing if the nodes stay the same', () => {
+  const holders = [...NODES, 'n4'].map((name) => ({ name, weight: 1 }));
+  const [before = [], after = []] = [holders.slice(0, 3), holders].map((nodes) =>
+    placeShards(nodes, { shards: 64, replicas: 1 }, 2),
+  );
+  const hashes = before.map((_, shard) => Ring.of(NODES).hashOf(`shard-${shard}`));
+  expect(moveFiguresOf({ before, after, formerNodes: NODES, holders })).toMatchObject({
+    replicas: 64,
+    replicasMovedMin: 16,
+    replicasMovedByModulo: hashes.filter((hash) => hash % 3 !== hash % 4).length,
+  });
+  expect(
+    moveFiguresOf({ before, after, formerNodes: [...NODES, 'n4'], holders }).replicasMovedByModulo,
+  ).toBeNull();
 });
 
 test('keys step through the virtual nodes, undo each other, and leave one node', () => {
@@ -64,15 +85,92 @@ test('arrows lead clockwise from a key at the top to the ring token on the right
   // The only ring token of n2 is at 29 % of the circle.
   const ring = Ring.of(NODES, { virtualNodes: 1 });
   const drawing = { ring, before: null, names: NODES, mark: { label: 'k', hash: 0 }, glyphs: UNICODE };
-  const rows = printedLines(circleLines(drawing, 5), (_, text) => text);
+  const rows = printedLines(circleLines(drawing, { radius: 5 }), (_, text) => text);
   expect(rows[1]).toMatch(/^[^→]+◆→+/);
   expect(rows[6]).toMatch(/↓$/);
   expect(rows[7]).toMatch(/● ?n2$/);
 });
 
+test('the key and every ring token have a character of their own, in their true order', () => {
+  const wrong: string[] = [];
+  for (const virtualNodes of [1, 2, 4, 6]) {
+    const ring = Ring.of(NODES, { virtualNodes });
+    for (const radius of [3, 5, 10]) {
+      for (const hash of [
+        0,
+        ring.hashOf('k'),
+        ...[...ring.arcs()].slice(0, 2).flatMap(({ token }) => [token, token + 1]),
+      ]) {
+        const lines = circleLines(
+          { ring, before: null, names: NODES, mark: { label: 'k', hash }, glyphs: UNICODE },
+          { radius },
+        );
+        const signs = lines
+          .flatMap((line, row) =>
+            line
+              .flatMap((span) => [...span.text].map((text) => ({ ...span, text })))
+              .map((cell, column) => ({ ...cell, x: (column - 2 * radius - 5) / 2, y: radius + 1 - row })),
+          )
+          // The legend is in the middle.
+          .filter(({ dim, text, x, y }) => '◆●'.includes(text) && !dim && Math.hypot(x, y) > radius - 0.6)
+          .sort((one, other) => Math.atan2(one.x, one.y) - Math.atan2(other.x, other.y));
+        const key = signs.findIndex(({ text }) => text === '◆');
+        const colours = [...signs.slice(key + 1), ...signs.slice(0, key)].map(({ colour }) => colour);
+        const { length, owners } = ring.table;
+        const expected = Array.from({ length }, (_, at) =>
+          colourOfNode(NODES, NODES[owners[(ring.table.positionOf(hash) + at) % length] ?? 0] ?? ''),
+        );
+        if (key === -1 || colours.join() !== expected.join()) wrong.push(`${virtualNodes} ${radius} ${hash}`);
+      }
+    }
+  }
+  expect(wrong).toEqual([]);
+});
+
+test.each([
+  [3, 1],
+  [3, 10],
+  [9, 1],
+  [5, 30],
+])(
+  'of %i nodes with %i ring tokens each, about 19 of 20 have a share in the usual range',
+  (count, virtualNodes) => {
+    const [least, most] = usualShares(count, virtualNodes);
+    const shares = Array.from({ length: 400 }, (_, ring) => {
+      const names = Array.from({ length: count }, (_, node) => `r${ring}n${node}`);
+      return balanceOf(Ring.of(names, { virtualNodes })).nodes.map(({ share }) => share);
+    }).flat();
+    const usual = shares.filter((share) => share >= least && share <= most).length / shares.length;
+    expect(Math.abs(usual - 0.95)).toBeLessThan(0.025);
+  },
+);
+
+test('a share outside of the usual range is called an exception, in the tour as in ring show', () => {
+  const scene = sceneOf(LESSON_MEMBERS, UNCHANGED);
+  const words = /By chance, a node gets 29 % to 38 %.*on 19 of 20 such rings\. kv2 is an.*exception\./s;
+  expect(textOf(scene)).toMatch(words);
+  expect(formatRing(scene.ring, showRing(scene.ring), UNICODE, (_, text) => text)).toMatch(words);
+  expect(textOf(sceneOf(MEMBERS, UNCHANGED))).not.toContain('exception');
+  expect(chanceLines(balanceOf(Ring.of(['a', { name: 'b', weight: 2 }])).nodes, 80)).toEqual([]);
+});
+
+test('the picture of the manual has a dot for each ring token, and the owner of the example beside it', () => {
+  const [svg = '', page = ''] = ['ring.svg', 'learning/consistent-hashing.md'].map((name) =>
+    readFileSync(new URL(`../../../docs/${name}`, import.meta.url), 'utf8'),
+  );
+  const [, key = '', flags = '', owner] =
+    /\$ conclave ring lookup (\S+) (.*)\nKEY.*\n\S+ +\d+ +\d+ +(n\d)/.exec(page) ?? [];
+  const ring = Ring.of(NODES, { virtualNodes: Number(/--virtual-nodes (\d+)/.exec(flags)?.[1]) });
+  expect(svg).toContain(`conclave ring show ${flags} --key ${key}<`);
+  expect(svg).toContain(`So ${key} belongs to ${owner}.`);
+  expect(ring.lookup(key)).toBe(owner);
+  // One more is in the legend.
+  expect(svg.match(/●/g)).toHaveLength(ring.table.length + 1);
+});
+
 test('the sample keys move as they do on the rings, about as often as all keys', () => {
   const [before, grown] = [Ring.of(NODES), Ring.of([...NODES, 'n4'])];
-  const rows = [...textOf(sceneOf(MEMBERS, after('+'))).matchAll(/(user:\d+) +(stays|n\d → n\d)/g)];
+  const rows = [...textOf(sceneOf(MEMBERS, after('+')), 18).matchAll(/(user:\d+) +(stays|n\d → n\d)/g)];
   for (const [, key = '', shown] of rows) {
     const [from, to] = [before.lookup(key), grown.lookup(key)];
     expect(shown).toBe(from === to ? 'stays' : `${from} → ${to}`);

@@ -81,7 +81,9 @@ export async function awaitMoves(
       const moves = explainedMoves(replicasOf(before), planned, { holders, changed: ids });
       const all = replicasMoved(moves);
       const done = Math.max(all - replicasMoved(movesBetween(replicasOf(shards), planned)), 0);
-      onProgress([{ id: ids.join(), done, all, unit: 'replicas', moves }]);
+      const formerNodes = before[0]?.candidates ?? [];
+      const relocation = { before: replicasOf(before), after: planned, formerNodes, holders };
+      onProgress([{ id: ids.join(), done, all, unit: 'replicas', moves, relocation }]);
       if (pending.length === 0) return true;
       deadline.advance('replicas', done + shards.length - pending.length);
       for (const shard of pending) noteProgress(deadline, shard, shard.learners);

@@ -29,7 +29,7 @@ export function describeShards(
   if (!canShard(record.engine)) return [];
   if (record.sharding !== undefined)
     return observeShards(record, nodes).map(
-      ({ electorates: _electorates, reports: _reports, ...shard }) => shard,
+      ({ candidates: _candidates, electorates: _electorates, reports: _reports, ...shard }) => shard,
     );
   const { commitIndex, leader, quorum, term } = group;
   const replicas = votingMembersOf(record);
@@ -54,6 +54,7 @@ function unseenShards(record: ClusterRecord, sharding: Sharding): readonly Shard
     replicas: planned,
     learners: [],
     planned,
+    candidates: holders.map(({ name }) => name),
     electorates: [planned],
     quorum: false,
     isSettled: false,

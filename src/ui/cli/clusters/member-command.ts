@@ -1,10 +1,11 @@
 /** The base of commands that change the members of a cluster, such as `node add`. */
 import { controlOf } from '../../../cluster/api/backend.js';
 import type { Control, NodeActionResult, OnCatchingUp, Patience } from '../../../cluster/api/control.js';
-import type { ShardMove } from '../../../contracts/shards/moves.js';
+import type { Relocation, ShardMove } from '../../../contracts/shards/moves.js';
+import { moveFiguresOf, moveFiguresText } from '../../ring/move-figures.js';
 import { BaseCommand, type GlobalFlags } from '../base-command.js';
 import { catchingUpText } from './catching-up-text.js';
-import { keysMovedText, movesTable, replicasMovedText } from './moves-text.js';
+import { movesTable, movesVerb, replicasMovedText } from './moves-text.js';
 import type { NodeActionOutput } from './node-action-command.js';
 
 export abstract class MemberCommand extends BaseCommand {
@@ -22,8 +23,10 @@ export abstract class MemberCommand extends BaseCommand {
     const timeoutMs = this.timeoutMs(flags);
     const progress = this.progress();
     let moves: readonly ShardMove[] = [];
+    let relocation: Relocation | undefined;
     const onProgress: OnCatchingUp = (nodes) => {
       moves = nodes[0]?.moves ?? moves;
+      relocation = nodes[0]?.relocation ?? relocation;
       if (nodes.length > 0) progress.update(catchingUpText(nodes));
     };
     try {
@@ -36,9 +39,9 @@ export abstract class MemberCommand extends BaseCommand {
         if (setAside !== undefined) this.remark(`Its data was moved to ${setAside}\n`);
       }
       if (backend.sharding === null) return { cluster: backend.name, nodes };
-      if (moves.length > 0) {
+      if (moves.length > 0 && relocation !== undefined) {
         this.print(`\n${replicasMovedText(moves)}\n${movesTable(moves)}`);
-        this.print(`\n${keysMovedText(moves, backend.sharding.shards)}\n`);
+        this.print(`\n${moveFiguresText(moveFiguresOf(relocation), movesVerb(moves)).join('\n')}\n`);
       }
       return { cluster: backend.name, nodes, moves };
     } finally {

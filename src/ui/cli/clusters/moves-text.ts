@@ -1,9 +1,8 @@
 /** Which replicas of shards move, as `ring diff` predicts it and changes of the members report it. */
 
 import { formatCount } from '../../../base/text/count.js';
-import { percent } from '../../../base/text/figures.js';
 import { formatTable } from '../../../base/text/table.js';
-import { keysMoved, replicasMoved, type ShardMove } from '../../../contracts/shards/moves.js';
+import { replicasMoved, type ShardMove } from '../../../contracts/shards/moves.js';
 
 /** Empty if nothing moves. */
 export function movesTable(moves: readonly ShardMove[]): string {
@@ -16,15 +15,14 @@ export function movesTable(moves: readonly ShardMove[]): string {
   return formatTable(columns, rows);
 }
 
-/** Such as `8 replicas moved`. With no more nodes than replicas, a change only adds or drops some. */
+/** Such as `8 replicas moved`. */
 export function replicasMovedText(moves: readonly ShardMove[]): string {
-  const lacks = (side: 'from' | 'to'): boolean =>
-    moves.length > 0 && moves.every((move) => move[side].length === 0);
-  const verb = lacks('from') ? 'added' : lacks('to') ? 'dropped' : 'moved';
-  return `${formatCount(replicasMoved(moves), 'replica')} ${verb}`;
+  return `${formatCount(replicasMoved(moves), 'replica')} ${movesVerb(moves)}`;
 }
 
-export function keysMovedText(moves: readonly ShardMove[], shards: number): string {
-  const share = keysMoved(moves, shards);
-  return share === 0 ? 'No key has a new replica.' : `${percent(share)} of the keys have a new replica.`;
+/** With no more nodes than replicas, a change only adds or drops some. */
+export function movesVerb(moves: readonly ShardMove[]): 'added' | 'dropped' | 'moved' {
+  const lacks = (side: 'from' | 'to'): boolean =>
+    moves.length > 0 && moves.every((move) => move[side].length === 0);
+  return lacks('from') ? 'added' : lacks('to') ? 'dropped' : 'moved';
 }

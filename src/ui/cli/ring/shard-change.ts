@@ -5,22 +5,20 @@ import { percent } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { clusterOption } from '../../../cluster/api/clusters.js';
 import type { ClusterStatus } from '../../../cluster/api/status.js';
-import { explainedMoves, replicasMoved, type ShardMove } from '../../../contracts/shards/moves.js';
+import { explainedMoves, type ShardMove } from '../../../contracts/shards/moves.js';
 import {
   algorithmForNewVoters,
   placeShards,
   reasonAgainstWeight,
 } from '../../../contracts/shards/placement.js';
 import { Ring } from '../../../protocols/ring/index.js';
+import { type MoveFigures, moveFiguresOf, moveFiguresText } from '../../ring/move-figures.js';
 import { movesTable } from '../clusters/moves-text.js';
 import type { NamedNode } from './node-names.js';
 import { changedRing } from './ring-change.js';
 
-export interface ShardChange {
-  /** Of all shards together, before or after the change, whichever is more. */
-  readonly replicas: number;
-  readonly replicasMoved: number;
-  /** The same as a fraction. */
+export interface ShardChange extends MoveFigures {
+  /** `replicasMoved` as a fraction. */
   readonly moved: number;
   readonly moves: readonly ShardMove[];
 }
@@ -62,12 +60,12 @@ export function shardChange(
     changed.length === 0 ? placementAlgorithm : algorithmForNewVoters(placementAlgorithm, clusterVersion);
   const after = placeShards(holders, sharding, algorithm);
   const moves = explainedMoves(before, after, { holders, changed });
-  const replicas = Math.max(before.flat().length, after.flat().length);
-  return { replicas, replicasMoved: replicasMoved(moves), moved: replicasMoved(moves) / replicas, moves };
+  const figures = moveFiguresOf({ before, after, formerNodes: present.map(({ name }) => name), holders });
+  return { ...figures, moved: figures.replicasMoved / figures.replicas, moves };
 }
 
 export function formatShardChange(change: ShardChange, paint: Paint): string {
-  const count = paint('bold', `${change.replicasMoved} of ${change.replicas}`);
+  const [first = '', ...others] = moveFiguresText(change, `move (${percent(change.moved, 1)})`);
   const table = change.moves.length === 0 ? '' : `\n${movesTable(change.moves)}`;
-  return `${count} replicas move (${percent(change.moved, 1)})\n${table}`;
+  return `${[paint('bold', first), ...others].join('\n')}\n${table}`;
 }

@@ -6,8 +6,9 @@ import type { Paint } from '../../../base/text/paint.js';
 import { formatJson, toPrintable } from '../../../base/text/printable.js';
 import { formatFittingTable } from '../../../base/text/table.js';
 import type { ClusterStatus, ShardStatus } from '../../../cluster/api/status.js';
-import { ringKeyOf } from '../../../contracts/shards/placement.js';
+import { PLACEMENT_ALGORITHM, ringKeyOf } from '../../../contracts/shards/placement.js';
 import { shardOfSlot } from '../../../contracts/shards/slots.js';
+import { type ShardWalk, walksOf } from '../../../contracts/shards/walks.js';
 import { type Location, Ring } from '../../../protocols/ring/index.js';
 import type { KeyFormatter, LineFormat } from './lookup-stream.js';
 
@@ -32,6 +33,15 @@ const COLUMNS = [
 /** The ring that places the shards. If no node answers, the weights are not known. */
 export function shardRing({ holders, shards }: ClusterStatus): Ring {
   return Ring.of(holders ?? [...new Set(shards.flatMap(({ planned }) => planned))]);
+}
+
+/** `ring`: the result of `shardRing`. */
+export function shardWalks(
+  ring: Ring,
+  { placementAlgorithm = PLACEMENT_ALGORITHM, shards }: Pick<ClusterStatus, 'placementAlgorithm' | 'shards'>,
+): readonly ShardWalk[] {
+  const sharding = { shards: shards.length, replicas: shards[0]?.planned.length ?? 0 };
+  return walksOf(ring.nodes, sharding, placementAlgorithm);
 }
 
 export class ShardLookup {

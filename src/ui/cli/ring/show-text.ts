@@ -7,12 +7,14 @@ import { toPrintableText } from '../../../base/text/printable.js';
 import { BLANK, beside, type Line, printedLines } from '../../../base/text/span.js';
 import { formatFittingTable, formatTable } from '../../../base/text/table.js';
 import { wrapWords } from '../../../base/text/text-width.js';
-import type { ShardStatus } from '../../../cluster/api/status.js';
+import type { ClusterStatus, ShardStatus } from '../../../cluster/api/status.js';
 import { ringKeyOf } from '../../../contracts/shards/placement.js';
 import { shardOfKey } from '../../../contracts/shards/slots.js';
+import type { ShardWalk } from '../../../contracts/shards/walks.js';
 import { type Balance, balanceOf, type Location, type Ring } from '../../../protocols/ring/index.js';
+import { chanceLines } from '../../ring/chance.js';
+import { type CircleSize, circleColumns } from '../../ring/circle.js';
 import {
-  circleColumns,
   circleLines,
   colourOfNode,
   EXAMPLE_KEY,
@@ -20,8 +22,16 @@ import {
   magnifiedLines,
   type RingDrawing,
 } from '../../ring/ring-drawing.js';
+import {
+  NO_NEWS,
+  type ShardDrawing,
+  shardCircleLines,
+  skipText,
+  walkLines,
+} from '../../ring/shard-drawing.js';
 import type { Glyphs } from '../../terminal/glyphs.js';
 import { withRingErrors } from './ring-errors.js';
+import { shardWalks } from './shard-lookup.js';
 
 export interface ShownRing {
   readonly hash: string;
@@ -56,7 +66,7 @@ const LISTED_MAX = 100;
 const BAR_COLUMNS_MAX = 30;
 
 const COLUMNS = 79;
-const RADIUS = 5;
+const SIZE: CircleSize = { radius: 5 };
 
 /** Where the way of a key starts and ends. With shards, it is the way of the key's shard, which is what the ring places. */
 export interface MarkedKey extends Omit<Location, 'owner'> {
@@ -72,7 +82,9 @@ export function markKey(ring: Ring, key: string, shards?: readonly ShardStatus[]
   return { key, hash, token, node: owner, ...(shard === undefined ? {} : { shard }) };
 }
 
-/** `shards`: those that the ring places, if it is the ring of a cluster with shards. */
+/** What the ring of a cluster with shards places, and by which rules. */
+type Sharded = Pick<ClusterStatus, 'holders' | 'placementAlgorithm' | 'shards'>;
+
 export function formatRing(
   ring: Ring,
   shown: ShownRing,
@@ -80,29 +92,55 @@ export function formatRing(
   paint: Paint,
   {
     key = EXAMPLE_KEY,
-    shards,
+    sharded,
     columns = Number.POSITIVE_INFINITY,
-  }: { columns?: number; key?: string | undefined; shards?: readonly ShardStatus[] | undefined } = {},
+  }: { columns?: number; key?: string | undefined; sharded?: Sharded | null } = {},
 ): string {
+  const shards = sharded?.shards;
   const marked = markKey(ring, key, shards);
-  const label = marked.shard === undefined ? toPrintableText(key) : `shard ${marked.shard}`;
   const names = shown.nodes.map(({ name }) => name);
-  const drawing: RingDrawing = { ring, before: null, names, mark: { label, hash: marked.hash }, glyphs };
-  const textAt = circleColumns(RADIUS) + 2;
+  const width = Math.min(columns, COLUMNS);
+  const { circle, way } = sharded
+    ? shardPicture({ walks: shardWalks(ring, sharded), shard: marked.shard ?? 0, names, glyphs }, width)
+    : keyPicture(
+        { ring, before: null, names, mark: { label: toPrintableText(key), hash: marked.hash }, glyphs },
+        width,
+      );
+  const textAt = circleColumns(SIZE.radius) + 2;
   const isWide = columns >= COLUMNS;
-  const circle = circleLines(drawing, RADIUS);
   const text = explanationLines(shown, marked, shards, isWide ? COLUMNS - textAt : columns);
-  const lines = [
-    ...(isWide ? beside(circle, text, textAt) : [...circle, ...text]),
-    ...(isCrowded(ring) ? magnifiedLines(drawing, Math.min(columns, COLUMNS)) : []),
-  ];
+  // If no node answers, the weights are not known, and neither are the reasons.
+  const isKnown = !sharded || sharded.holders !== undefined;
+  const lines = [...(isWide ? beside(circle, text, textAt) : [...circle, ...text]), ...(isKnown ? way : [])];
   const picture = printedLines(lines, paint).join('\n');
   const coloured: Coloured = (name, text) => paint(colourOfNode(names, name) ?? 'bold', text);
   if (shards !== undefined)
     return `${picture}\n\n${formatHolders(shown, shards, coloured)}\n${formatSlots(shards)}`;
   const hidden = shown.nodes.length - LISTED_MAX;
   const rest = hidden > 0 ? `and ${hidden} more nodes\n` : '';
-  return `${picture}\n\n${formatShares(shown, glyphs, coloured, columns)}${rest}${formatBalance(shown).replace(', ', ',\n')}\n`;
+  const balance = [formatBalance(shown).replace(', ', ',\n'), ...chanceLines(shown.nodes, width)];
+  return `${picture}\n\n${formatShares(shown, glyphs, coloured, columns)}${rest}${balance.join('\n')}\n`;
+}
+
+interface Picture {
+  readonly circle: readonly Line[];
+  /** What stands below the circle. */
+  readonly way: readonly Line[];
+}
+
+function keyPicture(drawing: RingDrawing, width: number): Picture {
+  return {
+    circle: circleLines(drawing, SIZE),
+    way: isCrowded(drawing.ring) ? magnifiedLines(drawing, width) : [],
+  };
+}
+
+function shardPicture(drawing: ShardDrawing, width: number): Picture {
+  const reasons = wrapWords(skipText(drawing.walks[drawing.shard] as ShardWalk), width);
+  return {
+    circle: shardCircleLines(drawing, NO_NEWS, SIZE),
+    way: [...walkLines(drawing, () => null, width), ...reasons.map((text) => [{ text }])],
+  };
 }
 
 /** Gives a text the colour that a node has in the picture. */
@@ -122,7 +160,7 @@ function explanationLines(
   const way =
     replicas === undefined
       ? `A key goes clockwise from its hash to the next ring token. So ${subject} belongs to ${owner}.`
-      : `This ring places shards, not keys. ${subject} is in shard ${shard}. The shard goes clockwise from its hash to the first nodes that have room. Its replicas are on ${replicas}.`;
+      : `This ring places shards, not keys. ${subject} is in shard ${shard}. The shard goes clockwise from its hash to the next nodes. Its replicas are now on ${replicas}.`;
   const paragraph = (text: string): readonly Line[] => wrapWords(text, width).map((row) => [{ text: row }]);
   const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
   return [

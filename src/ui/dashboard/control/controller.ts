@@ -31,6 +31,7 @@ import { ShardChoice, type ShardPlace } from './shard-choice.js';
 import {
   FIRST_STATE,
   shownChange,
+  shownPlacementChange,
   subjectOf,
   takesSuggestions,
   type View,
@@ -311,11 +312,11 @@ export class Controller extends Observable {
   /** Closes what is open, one thing at a time. */
   back(): void {
     const { explainsRule, overlay, filter, frozen, scroll } = this.state;
+    const change = shownChange(this.shown(), this.state) ?? shownPlacementChange(this.shown(), this.state);
     if (overlay !== null) this.change({ overlay: null });
     else if (explainsRule) this.toggleRule();
     else if (this.state.view === 'ring' && this.state.whatIf !== null) this.change({ whatIf: null });
-    else if (this.state.view === 'ring' && shownChange(this.shown(), this.state) !== null)
-      this.change({ hiddenChange: this.shown().formerNodes });
+    else if (this.state.view === 'ring' && change !== null) this.change({ hiddenChange: change });
     else if (filter !== '') this.change({ filter: '' });
     else if (frozen !== null && this.player === null) this.change({ frozen: null });
     else if (scroll > 0 || this.state.entry !== null) this.change({ scroll: 0, entry: null });
@@ -429,7 +430,7 @@ export class Controller extends Observable {
     if (state.view === 'application') application?.takeBackFreeze();
   }
 
-  private showKey(key: string): void {
+  showKey(key: string): void {
     this.change({ key, ...this.shards.ofKey(key) });
   }
 

@@ -6,6 +6,7 @@ import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { WhatIf } from '../../ring/what-if.js';
 import { type ClusterState, isPresent } from '../model/cluster-state.js';
 import type { OwnEntry } from '../model/log-lanes.js';
+import type { PlacementChange } from '../model/shards/placement-change.js';
 import type { PendingKeys } from './first-letters.js';
 import type { EditedLine } from './line-editor.js';
 
@@ -37,6 +38,14 @@ export function shownChange(
   const isShown =
     shards === null && whatIf === null && formerNodes !== hiddenChange && nodes.every(isPresent);
   return isShown ? formerNodes : null;
+}
+
+/** The same for the ring of a cluster with shards. */
+export function shownPlacementChange(
+  { placement }: ClusterState,
+  { hiddenChange }: Pick<ViewState, 'hiddenChange'>,
+): PlacementChange | null {
+  return placement === null || placement.change === hiddenChange ? null : placement.change;
 }
 
 interface Frozen {
@@ -103,8 +112,8 @@ export interface ViewState extends Selection {
   readonly key: string;
   /** What the user tries out on the ring; null: the view shows the ring of the cluster. */
   readonly whatIf: WhatIf | null;
-  /** The `formerNodes` of the change whose moves the user has hidden on the ring. */
-  readonly hiddenChange?: ClusterState['formerNodes'];
+  /** The change whose moves the user has hidden on the ring; without shards, its `formerNodes`. */
+  readonly hiddenChange?: ClusterState['formerNodes'] | PlacementChange;
   /** The node that receives continuous writes; null: no continuous writes. */
   readonly writingThrough: string | null;
   /** The action in progress, such as `restart n1`. */

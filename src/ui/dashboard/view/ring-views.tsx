@@ -3,7 +3,7 @@ import { type ReactElement, useMemo } from 'react';
 import type { Line } from '../../../base/text/span.js';
 import { hintsOf, sceneLines, WHAT_IF_HINTS } from '../../ring/scene-lines.js';
 import { sceneAfterChange, sceneOf, UNCHANGED } from '../../ring/what-if.js';
-import { shownChange } from '../control/view-state.js';
+import { shownChange, shownPlacementChange } from '../control/view-state.js';
 import { ringMembersOf } from '../model/cluster-state.js';
 import { memberChangeBetween, memberChangeText } from '../model/member-change.js';
 import { Lines } from './lines.js';
@@ -54,7 +54,7 @@ function titleOf({ state, ui }: ViewProps, former: readonly string[] | null): Li
 /** With shards, the real ring places them. */
 export function ShardRingView(view: ViewProps): ReactElement {
   const { height, state, ui, width } = view;
-  const exampleKeys = useExampleKeys(view, state.placement?.change ?? null);
+  const exampleKeys = useExampleKeys(view, shownPlacementChange(state, ui));
   const lines = shardRingLines(state, ui, useTheme(), { width, height }, exampleKeys ?? []);
   return <Lines lines={lines} width={width} height={height} />;
 }

@@ -54,14 +54,17 @@ test('with shards, the moves have a key and their reasons, and a node that repor
   desk.source.readKeys = async () => keyInShard(odd.shard, 16, 'own:');
   await desk.feed(...shardedReports(before), ...shardedReports(after), ...shardedReports(before).slice(0, 1));
   await desk.feed(...shardedReports(after));
-  const shown = await Shown.open(desk, { columns: 80, env: { NO_COLOR: '1' } });
+  const shown = await Shown.open(desk, { columns: 80, rows: 32, env: { NO_COLOR: '1' } });
   await shown.type('5');
   await expect
     .poll(() => shown.text)
     .toMatch(
-      new RegExp(`shard ${odd.shard} +${odd.from} → ${odd.to}  e.g. own:\\d+\n.*n\\d (is nearer|would have)`),
+      new RegExp(
+        `shard ${odd.shard} +${odd.from} → ${odd.to} done  e.g. own:\\d+\n.*n\\d (is nearer|would have)`,
+      ),
     );
-  expect(shown.text).toContain(`n5 joined: ${moves.length} replicas moved`);
-  expect(shown.text).toContain(`${((100 * moves.length) / 16).toFixed(1)} % of the keys have a new replica.`);
-  expect(shown.text).toContain('what if the ring placed single keys');
+  expect(shown.text).toMatch(new RegExp(`n5 joined:\n.* ${moves.length} of 48 replicas moved`));
+  await shown.type('\u001b');
+  await expect.poll(() => shown.text).toContain('what if the ring placed single keys');
+  expect(shown.text).not.toContain('joined:');
 });

@@ -60,17 +60,12 @@ test('the grid and the ring show replicas that move or recover, and the ring loo
   expect(rowOf(shown, moving)).toMatch(/↓ +moving$/);
   expect(rowOf(shown, resting)).toMatch(/[ []r[ \]].*serving$/);
   await shown.type('5');
-  expect(shown.text).toMatch(new RegExp(`n6 +\\d+: ↓${moving}`));
-  expect(shown.text).toMatch(new RegExp(`→ shard ${moving} moves from n\\d to n6`));
+  expect(shown.text).toMatch(new RegExp(`shard ${moving} +n\\d → n6 moving`));
   for (const keys of ['/', 'user:1001', ENTER]) await shown.type(keys);
-  for (const text of [
-    'user:1001: slot 5712',
-    '◆ shard 2, slots 4096-6143',
-    `replicas ${actual[2]?.toSorted().join(', ')}`,
-    `leader ${actual[2]?.[0]} in term 2`,
-  ]) {
-    expect(shown.text).toContain(text);
-  }
+  const nodes = actual[2]?.toSorted().map((id) => (id === actual[2]?.[0] ? `${id} (leader)` : id));
+  expect(shown.text).toContain(
+    `key user:1001 → slot 5712 → shard 2 (slots 4096-6143) → on ${nodes?.join(', ')}`,
+  );
   await shown.type('+');
   expect(shown.text).toMatch(/WHAT IF +the ring placed single keys\. The real ring places shards\./);
 });

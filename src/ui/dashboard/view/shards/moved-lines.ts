@@ -1,63 +1,89 @@
-/** What the last change of the voters has moved: the share of the keys, and each shard with one of its keys. */
+/** The replicas that move, or that the last change of the voters has moved: its three numbers, and each shard with one of its keys. */
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { formatCount } from '../../../../base/text/count.js';
 import { toPrintable } from '../../../../base/text/printable.js';
-import type { Line } from '../../../../base/text/span.js';
-import type { ShardMove } from '../../../../contracts/shards/moves.js';
+import { beside, type Line, widthOf } from '../../../../base/text/span.js';
 import { shardOfKey } from '../../../../contracts/shards/slots.js';
-import { keysMovedText, replicasMovedText } from '../../../cli/clusters/moves-text.js';
+import { movesVerb } from '../../../cli/clusters/moves-text.js';
+import { moveFiguresText } from '../../../ring/move-figures.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
-import type { ClusterState } from '../../model/cluster-state.js';
 import { memberChangeText } from '../../model/member-change.js';
+import type { ShardRing, ShownMove } from '../../model/shards/shard-ring.js';
 
-/** At most `rows` lines, but always the two of the summary. Moves with a reason come first, because they are the surprising ones. */
+const GAP = 2;
+
+/** At most `rows` lines, but always those of the summary. Moves that do not fit below one another stand in columns, without their keys. */
 export function movedLines(
-  { placement }: ClusterState,
+  ring: ShardRing,
   exampleKeys: readonly BinaryString[],
   glyphs: Glyphs,
-  rows: number,
+  { rows, width }: { readonly width: number; readonly rows: number },
 ): readonly Line[] {
-  if (!placement?.change) return [];
-  const { change, shards } = placement;
-  const lines: Line[] = [
-    [
-      {
-        text: `${memberChangeText(change) || 'The voters changed'}: ${replicasMovedText(change.moves)}`,
-        bold: true,
-      },
-    ],
-    [{ text: `  ${keysMovedText(change.moves, shards)}` }],
-  ];
-  const keyOf = ({ shard }: ShardMove): BinaryString | undefined =>
-    exampleKeys.find((key) => shardOfKey(key, shards) === shard);
-  const rank = (move: ShardMove): number =>
-    move.reasons !== undefined ? 0 : keyOf(move) !== undefined ? 1 : 2;
-  const moves = change.moves.toSorted((one, other) => rank(one) - rank(other));
-  for (const [at, move] of moves.entries()) {
-    const own = moveLines(move, keyOf(move), glyphs);
-    const isLast = at === moves.length - 1;
-    if (lines.length + own.length + (isLast ? 0 : 1) > rows) {
-      const more = formatCount(moves.length - at, at === 0 ? 'shard' : 'more shard');
-      return lines.length < rows ? [...lines, [{ text: `  ${glyphs.ellipsis} ${more}`, dim: true }]] : lines;
-    }
-    lines.push(...own);
-  }
-  return lines;
+  if (ring.change === null && ring.moves.length === 0) return [];
+  const summary = summaryLines(ring);
+  const detailed = ring.moves.flatMap((move): readonly Line[] => {
+    const key = exampleKeys.find((one) => shardOfKey(one, ring.shards) === move.shard);
+    const example = { text: key === undefined ? '' : `  e.g. ${toPrintable(key)}`, dim: true };
+    return [[...moveLine(move, glyphs), example], ...reasonLines(move, '  ')];
+  });
+  const room = Math.max(0, rows - summary.length);
+  if (detailed.length <= room) return [...summary, ...detailed];
+  const reasons = ring.moves.flatMap((move) => reasonLines(move, `shard ${move.shard}: `));
+  return [...summary, ...[...columnLines(ring.moves, glyphs, width, room), ...reasons].slice(0, room)];
 }
 
-function moveLines(
-  { from, reasons = [], shard, to }: ShardMove,
-  key: BinaryString | undefined,
-  { arrows }: Glyphs,
+/** If not all fit, unfinished moves come first, and the last place counts the others. */
+function columnLines(
+  moves: readonly ShownMove[],
+  glyphs: Glyphs,
+  width: number,
+  rows: number,
 ): readonly Line[] {
+  const cellColumns = Math.max(...moves.map((move) => widthOf(moveLine(move, glyphs)))) + GAP;
+  const perRow = Math.max(1, Math.floor((width + GAP) / cellColumns));
+  const places = perRow * rows;
+  const isDone = ({ progress }: ShownMove): number => Number(progress === 'done');
+  const shown =
+    moves.length <= places
+      ? moves
+      : moves.toSorted((one, other) => isDone(one) - isDone(other)).slice(0, Math.max(0, places - 1));
+  const more = `${glyphs.ellipsis} ${formatCount(moves.length - shown.length, 'more shard')}`;
+  const cells = [
+    ...shown.map((move) => moveLine(move, glyphs)),
+    ...(shown === moves ? [] : [[{ text: more, dim: true }]]),
+  ];
+  return Array.from({ length: Math.ceil(cells.length / perRow) }, (_, row) =>
+    cells
+      .slice(row * perRow, (row + 1) * perRow)
+      .reduce((line, cell, at) => beside([line], [cell], at * cellColumns)[0] ?? []),
+  );
+}
+
+function summaryLines({ change, moves }: ShardRing): readonly Line[] {
+  const open = moves.filter(({ progress }) => progress !== 'done').length;
+  const progress = `${formatCount(open, 'shard')} still to move`;
+  if (change === null) return [[{ text: progress, bold: true }]];
+  const title = memberChangeText(change) || 'The voters changed';
+  return [
+    [{ text: open === 0 ? `${title}:` : `${title}, ${progress}:`, bold: true }],
+    ...moveFiguresText(change.figures, open === 0 ? movesVerb(moves) : 'to move').map(
+      (text, at): Line => [{ text: `  ${text}`, bold: at === 0 }],
+    ),
+  ];
+}
+
+function moveLine({ from, progress, shard, to }: ShownMove, { arrows }: Glyphs): Line {
   const way =
     to.length === 0
-      ? `left ${from.join()}`
-      : `${from.length === 0 ? 'copied' : from.join()} ${arrows[0]} ${to.join()}`;
-  const move: Line = [
-    { text: `  shard ${String(shard).padEnd(2)} ` },
+      ? `leaves ${from.join()}`
+      : `${from.length === 0 ? 'copy' : from.join()} ${arrows[0]} ${to.join()}`;
+  return [
+    { text: `shard ${String(shard).padEnd(2)} ` },
     { text: way, colour: 'yellow' },
-    { text: key === undefined ? '' : `  e.g. ${toPrintable(key)}` },
+    { text: ` ${progress}`, bold: progress !== 'done' },
   ];
-  return [move, ...reasons.map((text): Line => [{ text: `    ${text}`, dim: true }])];
+}
+
+function reasonLines({ reasons = [] }: ShownMove, prefix: string): readonly Line[] {
+  return reasons.map((reason) => [{ text: prefix + reason, dim: true }]);
 }

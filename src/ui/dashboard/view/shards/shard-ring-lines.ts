@@ -1,7 +1,9 @@
-/** The ring of a cluster with shards: where each shard lies, which nodes have it, what moves, and where a key belongs. */
+/** The ring of a cluster with shards: from a key to its slot, its shard and its nodes, the replicas of each node, and what moves. */
 import { keySlot } from '../../../../base/resp/key-slot.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { toBinary } from '../../../../base/text/binary-text.js';
+import { listed } from '../../../../base/text/count.js';
+import { toPrintableText } from '../../../../base/text/printable.js';
 import {
   BLANK,
   beside,
@@ -9,176 +11,181 @@ import {
   type Line,
   merged,
   padded,
-  plainText,
   type Span,
+  widthOf,
 } from '../../../../base/text/span.js';
-import { ringKeyOf } from '../../../../contracts/shards/placement.js';
-import { SHARDS_MAX, shardIds, shardOfKey } from '../../../../contracts/shards/slots.js';
-import { Ring } from '../../../../protocols/ring/index.js';
-import { RING_SIZE } from '../../../../protocols/ring/ring.js';
-import { positionOnPicture } from '../../../../protocols/ring/ring-places.js';
+import { wrapWords } from '../../../../base/text/text-width.js';
+import { shardOfKey } from '../../../../contracts/shards/slots.js';
+import type { ShardWalk } from '../../../../contracts/shards/walks.js';
+import { type CircleSize, circleColumns, circleWithin } from '../../../ring/circle.js';
+import { colourOfNode } from '../../../ring/ring-drawing.js';
 import { hintsOf } from '../../../ring/scene-lines.js';
+import {
+  type ShardDrawing,
+  type ShardNews,
+  shardCircleLines,
+  skipText,
+  walkLines,
+} from '../../../ring/shard-drawing.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
-import type { ViewState } from '../../control/view-state.js';
-import type { ClusterState, NodeState } from '../../model/cluster-state.js';
-import { isMoving, isPlacedOn, isServing, type ShardRow, shardRows } from '../../model/shards/shard-rows.js';
+import { shownPlacementChange, type ViewState } from '../../control/view-state.js';
+import type { ClusterState } from '../../model/cluster-state.js';
+import { shardRingOf } from '../../model/shards/shard-ring.js';
+import {
+  isMoving,
+  isPlacedOn,
+  isServing,
+  type ReplicaCondition,
+  type ShardRow,
+  shardRows,
+} from '../../model/shards/shard-rows.js';
 import type { Theme } from '../theme.js';
 import { movedLines } from './moved-lines.js';
-import { conditionIn, signOf } from './replica-signs.js';
+import { conditionIn, signOf, signsText } from './replica-signs.js';
 
-const GAP = 2;
-/** Enough for a closed circle at the largest radius. */
-const DOTS = 48;
-/** The columns that the text keeps, for the shards of each node. */
-const TEXT_COLUMNS = 51;
-const [RADIUS_MIN, RADIUS_MAX] = [4, 9];
-
-/** With more shards, only the chosen one and those that move have their number. */
-const NUMBERED_SHARDS_MAX = 24;
-
-let places: readonly number[] | null = null;
-
-/** The place of a shard does not depend on the nodes. */
-function placeOf({ id }: ShardRow): number {
-  if (places === null) {
-    const ring = Ring.of(['any']);
-    places = shardIds(SHARDS_MAX).map((shard) => ring.locate(ringKeyOf(shard)).hash);
-  }
-  return places[id] ?? 0;
-}
+/** The columns that the text keeps beside the circle. */
+const TEXT_COLUMNS = 48;
+const KEY_COLUMNS_MIN = 12;
+/** The hints give way to a circle and a text of this many rows. */
+const MIDDLE_ROWS_MIN = 11;
+/** A node in one of these conditions has its replica, and serves it as far as the shard can. */
+const USUAL: readonly ReplicaCondition[] = ['none', 'leader', 'follower', 'candidate', 'pre-candidate'];
 
 export function shardRingLines(
   state: ClusterState,
-  ui: Pick<ViewState, 'key' | 'playback' | 'selected' | 'shard'>,
+  ui: Pick<ViewState, 'hiddenChange' | 'key' | 'playback' | 'selected' | 'shard'>,
   { glyphs }: Theme,
   { width, height }: { readonly width: number; readonly height: number },
   exampleKeys: readonly BinaryString[] = [],
 ): readonly Line[] {
   const rows = shardRows(state);
-  const chosen = rows[ui.key === '' ? ui.shard : shardOfKey(toBinary(ui.key), rows.length)];
-  if (chosen === undefined) return [];
-  const above: readonly Line[] = [
-    ...lookupLines(chosen, ui.key, glyphs),
-    BLANK,
-    [{ text: '  NODE   REPLICAS', dim: true }],
-    ...state.nodes.map((node) => nodeLine(state, node, node.id === ui.selected, glyphs)),
-    BLANK,
-  ];
-  const moving = rows.filter(isMoving).map((row) => moveLine(row, glyphs));
-  const room = height - above.length - 1;
-  const text: readonly Line[] = [
-    ...above,
-    ...(moving.length > 0 ? moving : movedLines(state, exampleKeys, glyphs, room)),
-    ui.playback === null ? hintsOf([['v + -', 'what if the ring placed single keys']]) : BLANK,
-  ];
-  const radius = Math.min(RADIUS_MAX, Math.floor((height - 1) / 2), Math.floor((width - TEXT_COLUMNS) / 4));
-  return radius < RADIUS_MIN
-    ? text
-    : beside(pictureLines(rows, chosen, radius, glyphs), text, 4 * radius + 1 + GAP);
-}
-
-function lookupLines(row: ShardRow, key: string, glyphs: Glyphs): readonly Line[] {
-  const { condition, id, leader, replicas, slots, term } = row;
-  const subject: Line =
-    key === ''
-      ? [
-          { text: '/', bold: true },
-          { text: ' looks up a key', dim: true },
-        ]
-      : [
-          { text: cut(plainText(key), 30, glyphs.ellipsis), bold: true },
-          { text: `: slot ${keySlot(toBinary(key))}` },
-        ];
-  return [
-    subject,
-    [
-      { text: `${glyphs.key} shard ${id}`, bold: true },
-      { text: `, slots ${slots.join('-')}`, dim: true },
-    ],
-    [{ text: `  replicas ${replicas.toSorted().join(', ')}` }],
-    [
-      isServing(row)
-        ? { text: `  leader ${leader} in term ${term}` }
-        : { text: `  ${condition}`, bold: true, colour: 'red' },
-    ],
-  ];
-}
-
-/** Replicas that move come first, in case the line is cut off. */
-function nodeLine(state: ClusterState, node: NodeState, isSelected: boolean, glyphs: Glyphs): Line {
-  const held = shardRows(state).filter((row) => isPlacedOn(row, node.id));
-  const stays = ({ arriving, leaving }: ShardRow): number =>
-    [...arriving, ...leaving].includes(node.id) ? 0 : 1;
-  const replicas = held
-    .toSorted((one, other) => stays(one) - stays(other))
-    .map((row): Span => {
-      const condition = conditionIn(state, row, node);
-      const sign = signOf(condition, glyphs);
-      return { ...sign, text: ` ${condition === 'follower' ? '' : sign.text}${row.id}` };
-    });
-  return merged([
-    { text: isSelected ? `${glyphs.selected} ` : '  ', bold: true, colour: 'cyan' },
-    padded({ text: node.id, bold: true }, 6, glyphs.ellipsis),
-    { text: `${String(held.length).padStart(2)}:`, dim: true },
-    ...replicas,
+  const row = rows[ui.key === '' ? ui.shard : shardOfKey(toBinary(ui.key), rows.length)];
+  const walk = row && state.placement?.walks[row.id];
+  if (state.placement === null || row === undefined || walk === undefined) return [];
+  const ring = shardRingOf(state, state.placement, shownPlacementChange(state, ui));
+  const names = state.nodes.map(({ id }) => id);
+  const drawing: ShardDrawing = { walks: state.placement.walks, shard: row.id, names, glyphs };
+  const conditionOf = (id: string): string | null => unusualCondition(state, row, id);
+  const paragraph = (text: string, columns: number, look: Omit<Span, 'text'> = {}): readonly Line[] =>
+    text === '' ? [] : wrapWords(text, columns).map((wrapped) => [{ ...look, text: wrapped }]);
+  const way = [...walkLines(drawing, conditionOf, width), ...paragraph(skipText(walk), width)];
+  const hasHints = ui.playback === null && height - way.length - 2 >= MIDDLE_ROWS_MIN;
+  const room = Math.max(0, height - 1 - way.length - Number(hasHints));
+  const size = circleWithin(width - TEXT_COLUMNS - 1, room, true);
+  const textAt = size === null ? 0 : circleColumns(size.radius) + 1;
+  const trouble = paragraph(troubleText(row, conditionOf), width - textAt, { colour: 'yellow' });
+  const moved = movedLines(ring, exampleKeys, glyphs, { width: width - textAt, rows: room - trouble.length });
+  const table = nodeLines(state, walk, ui.selected, glyphs);
+  // The table of the nodes gives way to the moves.
+  const hasBoth = trouble.length + moved.length + 1 + table.length <= room;
+  const text = [...trouble, ...(moved.length === 0 ? table : hasBoth ? [...moved, BLANK, ...table] : moved)];
+  const news = {
+    failing: rows.filter((one) => !isServing(one)).map(({ id }) => id),
+    moving: ring.moves.filter(({ progress }) => progress !== 'done').map(({ shard }) => shard),
+    moved: ring.moves.filter(({ progress }) => progress === 'done').map(({ shard }) => shard),
+  };
+  const circle = size === null ? [] : circleOf(drawing, news, size);
+  // Text that has room to spare begins level with the top of the circle, below its row of names.
+  const lowered = circle.length > 0 && text.length < room ? [BLANK, ...text] : text.slice(0, room);
+  const middle = size === null ? lowered : beside(circle, lowered, textAt);
+  const hints = hintsOf([
+    ['/', 'key'],
+    ['Up Down', 'shard'],
+    ring.change === null ? ['v + -', 'what if the ring placed single keys'] : ['Esc', 'hide moves'],
   ]);
+  return [chainLine(row, ui.key, glyphs, width), ...middle, ...way, ...(hasHints ? [hints] : [])];
 }
 
-function moveLine({ arriving, id, leaving }: ShardRow, { arrows }: Glyphs): Line {
-  const from = leaving.length === 0 ? '' : ` from ${leaving.join(', ')}`;
-  const to = arriving.length === 0 ? '' : ` to ${arriving.join(', ')}`;
-  return [{ text: `${arrows[0]} shard ${id} moves${from}${to}`, colour: 'cyan' }];
+let drawn: { readonly key: string; readonly lines: readonly Line[] } | null = null;
+
+/** Under load, every report causes a frame, but hardly any changes the circle. */
+function circleOf(drawing: ShardDrawing, news: ShardNews, size: CircleSize): readonly Line[] {
+  const key = JSON.stringify([drawing.walks.length, drawing.shard, drawing.glyphs.key, news, size]);
+  if (drawn?.key !== key) drawn = { key, lines: shardCircleLines(drawing, news, size) };
+  return drawn.lines;
 }
 
-/** A number whose place is taken moves towards the middle. The chosen shard and those that move are placed first. */
-function pictureLines(
-  rows: readonly ShardRow[],
-  chosen: ShardRow,
-  radius: number,
-  glyphs: Glyphs,
-): readonly Line[] {
-  const blank: Span = { text: ' ' };
-  const dot: Span = { text: glyphs.absent, dim: true };
-  const cells = Array.from({ length: 2 * radius + 1 }, () => Array<Span>(4 * radius + 1).fill(blank));
-  for (let at = 0; at < DOTS; at += 1) {
-    const { row, column } = positionOnPicture((at * RING_SIZE) / DOTS, radius);
-    cells[row]?.splice(column, 1, dot);
-  }
-  const isCrowded = rows.length > NUMBERED_SHARDS_MAX;
-  const marks = new Set([blank, dot]);
-  // A shard that fails covers one that serves.
-  for (const shard of isCrowded
-    ? [...rows.filter(isServing), ...rows.filter((row) => !isServing(row))]
-    : []) {
-    const { row, column } = positionOnPicture(placeOf(shard), radius);
-    const mark = signOf(isServing(shard) ? 'follower' : 'down', glyphs);
-    marks.add(mark);
-    cells[row]?.splice(column, 1, mark);
-  }
-  for (const shard of new Set([chosen, ...rows.filter(isMoving), ...(isCrowded ? [] : rows)])) {
-    const label = labelOf(shard, shard === chosen, glyphs);
-    const letters = [...label.text].map((text) => ({ ...label, text }));
-    for (let inward = 0; inward < radius - 1; inward += 1) {
-      const { row, column } = positionOnPicture(placeOf(shard), radius - inward);
-      const line = cells[row + inward] ?? [];
-      const start = Math.max(
-        0,
-        Math.min(line.length - letters.length, column + 2 * inward - Math.floor(letters.length / 2)),
-      );
-      const around = line.slice(Math.max(0, start - 1), start + letters.length + 1);
-      if (around.some((cell) => !marks.has(cell))) continue;
-      line.splice(start, letters.length, ...letters);
-      break;
-    }
-  }
-  return cells.map(merged);
+/** It ends at the nodes that have the shard now, wherever the ring wants it. */
+function chainLine(row: ShardRow, key: string, { arrows, ellipsis }: Glyphs, width: number): Line {
+  const arrow: Span = { text: ` ${arrows[0]} `, dim: true };
+  const nodes = row.replicas
+    .toSorted()
+    .map((node) => (node === row.leader && isServing(row) ? `${node} (leader)` : node));
+  const lineWith = (label: string, hasSlots: boolean): Line => [
+    ...(key === ''
+      ? []
+      : [
+          { text: 'key ' },
+          { text: label, bold: true },
+          arrow,
+          { text: `slot ${keySlot(toBinary(key))}` },
+          arrow,
+        ]),
+    { text: `shard ${row.id}`, bold: true },
+    { text: hasSlots ? ` (slots ${row.slots.join('-')})` : '', dim: true },
+    arrow,
+    { text: `on ${nodes.join(', ')}`, bold: true },
+  ];
+  const label = toPrintableText(key);
+  if (widthOf(lineWith(label, true)) <= width) return lineWith(label, true);
+  return lineWith(
+    cut(label, Math.max(KEY_COLUMNS_MIN, width - widthOf(lineWith('', false))), ellipsis),
+    false,
+  );
 }
 
-function labelOf(row: ShardRow, isChosen: boolean, glyphs: Glyphs): Span {
-  const text = `${isChosen ? glyphs.key : ''}${row.id}`;
-  const style = { bold: true, inverse: isChosen };
-  if (!isServing(row)) return { ...style, text: `${text}${glyphs.crashed}`, colour: 'red' };
-  return isMoving(row)
-    ? { ...style, text: `${text}${glyphs.arrows[0]}`, colour: 'cyan' }
-    : { ...style, text };
+function unusualCondition(state: ClusterState, row: ShardRow, id: string): ReplicaCondition | null {
+  const node = state.nodes.find((one) => one.id === id);
+  const condition = node === undefined ? 'none' : conditionIn(state, row, node);
+  if (!USUAL.includes(condition)) return condition;
+  // A leader may be leaving, and so may a node that is no member any more.
+  return row.leaving.includes(id) ? 'leaving' : row.arriving.includes(id) ? 'arriving' : null;
+}
+
+/** How the shard differs from what the ring wants; empty if it does not. */
+function troubleText(row: ShardRow, conditionOf: (node: string) => string | null): string {
+  const nodes = [...row.planned, ...row.leaving].sort();
+  const conditions = [...new Set(nodes.flatMap((node) => conditionOf(node) ?? []))];
+  const clauses = conditions.map((condition) => {
+    const concerned = nodes.filter((node) => conditionOf(node) === condition);
+    return `${listed(concerned)} ${concerned.length === 1 ? 'is' : 'are'} ${condition}`;
+  });
+  const isLost = conditions.includes('down') && !isMoving(row);
+  return [
+    ...(isServing(row) ? [] : [`Shard ${row.id} has ${row.condition}.`]),
+    ...(clauses.length === 0 ? [] : [`${isMoving(row) ? `Shard ${row.id}: ` : ''}${clauses.join(', ')}.`]),
+    ...(isLost ? ['A crash moves no replica.'] : []),
+  ].join(' ');
+}
+
+/** A title, the shards of each node, and a legend. Replicas that move come first, in case a line is cut off. */
+function nodeLines(state: ClusterState, walk: ShardWalk, selected: string, glyphs: Glyphs): readonly Line[] {
+  const names = state.nodes.map(({ id }) => id);
+  const conditions = new Set<ReplicaCondition>();
+  const lines = state.nodes.map((node): Line => {
+    const held = shardRows(state).filter((row) => isPlacedOn(row, node.id));
+    const stays = ({ arriving, leaving }: ShardRow): number =>
+      [...arriving, ...leaving].includes(node.id) ? 0 : 1;
+    const replicas = held
+      .toSorted((one, other) => stays(one) - stays(other))
+      .map((row): Span => {
+        const condition = conditionIn(state, row, node);
+        const sign = signOf(condition, glyphs);
+        if (condition !== 'follower') conditions.add(condition);
+        return { ...sign, text: ` ${condition === 'follower' ? '' : sign.text}${row.id}` };
+      });
+    const { max = 0, min = 0 } = walk.stops.find((stop) => stop.node === node.id)?.bounds ?? {};
+    return merged([
+      { text: node.id === selected ? `${glyphs.selected} ` : '  ', bold: true },
+      padded({ text: node.id, bold: true, colour: colourOfNode(names, node.id) }, 5, glyphs.ellipsis),
+      { text: String(held.length).padStart(9) },
+      { text: `  ${min === max ? max : `${min}-${max}`}`.padEnd(8), dim: true },
+      ...replicas,
+    ]);
+  });
+  return [
+    [{ text: '  NODE  REPLICAS  FAIR   SHARDS', dim: true }],
+    ...lines,
+    [{ text: `  ${signsText([...conditions].sort(), glyphs)}`, dim: true }],
+  ];
 }
