@@ -5,6 +5,7 @@
 import { type ClusterChoice, closeCluster, type OpenedCluster } from './cluster-choice.js';
 import type { Arrival } from './control/cluster-switch.js';
 import { Controller, type ControllerParts } from './control/controller.js';
+import { followCues } from './control/cues.js';
 import { History } from './model/history.js';
 import { Observable } from './observable.js';
 import { Recording } from './replay/recording.js';
@@ -57,7 +58,9 @@ export class DashboardSession extends Observable {
     const onAnswer = caption.onAnswer?.bind(caption);
     const switching = clusters && { clusters, show: this.show };
     const controller = new Controller({ ...this.options, actions, commandLine, onAnswer, store, switching });
+    const stopCues = followCues(caption, controller);
     const close = (): void => {
+      stopCues();
       controller.close();
       stop();
       closeCluster(cluster);

@@ -72,8 +72,18 @@ export interface Caption {
   keyOf?(key: string): CaptionKey | null;
   /** The line that the empty prompt offers, and that Enter alone runs; null if there is none. Listeners hear of a change. */
   suggestion?(): string | null;
+  /** The picture that the text speaks of; null if the viewer's own will do. Listeners hear of a change. */
+  cue?(): Cue | null;
   /** Called after each line that has run at the prompt. */
   onAnswer?(answered: AnsweredLine): void;
+}
+
+/** A view is shown once for each step, so the viewer may then go elsewhere. */
+export interface Cue {
+  readonly step: string;
+  readonly view: 'ring';
+  /** It is marked unless the viewer has marked another. */
+  readonly key: string;
 }
 
 export interface CaptionKey {

@@ -50,6 +50,7 @@ export class Console extends Observable {
   private unfinished = '';
   /** The latest answer is read from its end. */
   private showsEnd = false;
+  private hasSteppedAside = false;
   private isClosed = false;
   private timer: NodeJS.Timeout | undefined;
 
@@ -161,6 +162,14 @@ export class Console extends Observable {
     return digit;
   }
 
+  /** Closes the panel to make room for a picture, unless the user is typing. If a command that still runs fails, it opens again. */
+  stepAside(): void {
+    const { isAsking, isOpen, isRunning, line } = this.state;
+    if (!isOpen || isAsking || line.text !== '') return;
+    this.hasSteppedAside = isRunning;
+    this.hide();
+  }
+
   /** Opens it, and shows messages that no command has printed. */
   announce(lines: readonly string[]): void {
     this.append('message', `${lines.join('\n')}\n`);
@@ -202,6 +211,7 @@ export class Console extends Observable {
     // What a stream has printed until Ctrl-C should not take the screen afterwards.
     options.signal.addEventListener('abort', () => this.scrollback.beginAnswer());
     this.showsEnd = false;
+    this.hasSteppedAside = false;
     const { clusterSwitch, lend, onClusterChange } = this.listener;
     let triesSwitch = false;
     const switchCluster = clusterSwitch
@@ -221,6 +231,7 @@ export class Console extends Observable {
     if (line === '') return answer;
     // Whoever has answered a question is reading the end.
     if (!hasAsked && !this.showsEnd) this.scrollback.showAnswer();
+    if (this.hasSteppedAside && answer.ok === false) this.open();
     this.listener.onAnswer?.({ line, ok: answer.ok === true, use });
     return answer;
   };

@@ -5,7 +5,7 @@
 
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { ClusterState } from '../../dashboard/model/cluster-state.js';
-import type { CaptionKey } from '../../dashboard/source.js';
+import type { CaptionKey, Cue } from '../../dashboard/source.js';
 import type { DemoCluster } from './demo-cluster.js';
 import type { Instruction } from './instructions.js';
 
@@ -36,6 +36,10 @@ export interface Step<P extends Progress, Result> {
   advance?(progress: P, state: ClusterState, viewer: Viewer): Partial<P> | null;
   /** What the tour waits for, such as `leader`. Without it, the tour waits for the viewer. */
   readonly awaits?: string;
+  /** How long that wait may take before the tour says so, if longer than an election. */
+  readonly patienceMs?: number;
+  /** The view that the caption speaks of. The dashboard shows it when the step begins. */
+  readonly view?: Cue['view'];
   /** In place of `advance`: such a line at the prompt, at any time since the kill, leads to the next step. */
   readonly endsWith?: 'read' | 'lookup';
   /** What a key does that the dashboard has no use for; null if nothing. */

@@ -1,12 +1,13 @@
 /** Shows a story as a guided tour in the dashboard: watches the cluster and the prompt, and suggests the next line. */
 import type { BinaryString } from '../../../base/resp/reply.js';
+import { toText } from '../../../base/text/binary-text.js';
 import type { KeyUse } from '../../../cluster/api/key-use.js';
 import type { AnsweredLine } from '../../dashboard/command-line.js';
 import { type ClusterState, isPresent, votesMissing } from '../../dashboard/model/cluster-state.js';
 import type { TimelineEntry } from '../../dashboard/model/timeline/timeline-entry.js';
-import type { Caption, CaptionKey } from '../../dashboard/source.js';
+import type { Caption, CaptionKey, Cue } from '../../dashboard/source.js';
 import type { DashboardStore } from '../../dashboard/store.js';
-import { type Instruction, inShell, remedyFor } from './instructions.js';
+import { type Instruction, inShell, KEY, remedyFor } from './instructions.js';
 import type { Progress, Step, Story, Viewer } from './story.js';
 
 /** An election at the slow tempo takes up to 12 s. */
@@ -53,6 +54,13 @@ export class Tour implements Caption {
 
   suggestion(): string | null {
     return this.line;
+  }
+
+  cue(): Cue | null {
+    const { view } = this.step;
+    return view === undefined
+      ? null
+      : { step: this.progress.step, view, key: toText(this.viewer.key ?? KEY) ?? '' };
   }
 
   keyOf(key: string): CaptionKey | null {
@@ -142,11 +150,11 @@ export class Tour implements Caption {
 
   /** Null while all is well. Writes are expected to fail while a step waits for the cluster, so only the length of that wait counts. */
   private setback(state: ClusterState): string | null {
-    const { awaits } = this.step;
+    const { awaits, patienceMs = PATIENCE_MS } = this.step;
     if (awaits !== undefined)
-      return state.nowMs - this.stepBeganMs < PATIENCE_MS
+      return state.nowMs - this.stepBeganMs < patienceMs
         ? null
-        : `Still no ${awaits} after ${PATIENCE_MS / 1000} s.`;
+        : `Still no ${awaits} after ${patienceMs / 1000} s.`;
     if (this.hasLineFailed) return 'That line failed; its error is below.';
     const last = lastActionIn(state);
     if (last?.tone !== 'trouble' || last.timeMs < Math.max(this.stepBeganMs, this.answeredMs)) return null;

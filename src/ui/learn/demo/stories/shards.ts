@@ -3,17 +3,24 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../../base/errors/user-error.js';
 import { keySlot } from '../../../../base/resp/key-slot.js';
 import { formatCount } from '../../../../base/text/count.js';
+import { wrapWords } from '../../../../base/text/text-width.js';
 import { controlOf } from '../../../../cluster/api/backend.js';
+import type { ClusterStatus, ShardStatus } from '../../../../cluster/api/status.js';
 import { newestSharding } from '../../../../contracts/report/shard-state.js';
-import { movesBetween } from '../../../../contracts/shards/moves.js';
+import { movesBetween, type Relocation } from '../../../../contracts/shards/moves.js';
 import { keyInShard, type ShardId, shardIds, shardOfKey } from '../../../../contracts/shards/slots.js';
+import type { ShardWalk } from '../../../../contracts/shards/walks.js';
 import { getKey, putKey } from '../../../cli/keys/key-operations.js';
+import { shardRing, shardWalks } from '../../../cli/ring/shard-lookup.js';
 import { type ClusterState, isDown, isPresent, raftReport } from '../../../dashboard/model/cluster-state.js';
 import { isMoving, isServing, type ShardRow, shardRows } from '../../../dashboard/model/shards/shard-rows.js';
+import { type MoveFigures, moveFiguresOf, moveFiguresText } from '../../../ring/move-figures.js';
+import { ruleText, skipText } from '../../../ring/shard-drawing.js';
 import { type DemoCluster, since } from '../demo-cluster.js';
 import { KEY, PUT_LINE, remedyFor, VALUE } from '../instructions.js';
+import { TEXT_COLUMNS } from '../stage.js';
 import type { Story, Viewer } from '../story.js';
-import { askToGet, askToKill, keyHint, LOOK_UP, whereNext } from './common-steps.js';
+import { askToGet, askToKill, LOOK_UP, whereNext } from './common-steps.js';
 
 interface ShardProgress {
   readonly step:
@@ -35,6 +42,8 @@ interface ShardProgress {
   readonly before: readonly ShardRow[];
   /** What the shards of other leaders committed during the failover. */
   readonly meanwhile: number;
+  /** When all shards first had a leader; null before. */
+  readonly electedMs: number | null;
   /** The number of nodes on the ring before one is added. */
   readonly holders: number;
 }
@@ -56,33 +65,49 @@ interface ShardResult {
 
 /** Enough for elections and moves at the slow tempo. */
 const STEP_TIMEOUT_MS = 60_000;
+/** Leaders spread within seconds, even at the slow tempo, but one that the viewer has chosen stays. */
+const SPREAD_TIMEOUT_MS = 30_000;
+const SPREAD_POLL_MS = 100;
 const RETRY_MS = 20;
 const GROUP = 'shard is a Raft group';
 const CATCHING_UP = 'catches up on its own shards only';
 
 export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
-  start: { step: 'elect', shard: 0, leader: '', before: [], meanwhile: 0, holders: 0 },
+  start: { step: 'elect', shard: 0, leader: '', before: [], meanwhile: 0, electedMs: null, holders: 0 },
   steps: {
     elect: {
       async perform(demo) {
-        const { shards } = await demo.waitFor('healthy', STEP_TIMEOUT_MS);
+        const shards = await spreadShards(demo);
         demo.stage.title(`Place: each ${GROUP}, on the nodes that the ring picks`);
         for (const { id, leader, replicas, slots } of shards) {
           demo.stage.say(`shard ${id}: slots ${slots.join('-')} on ${namesOf(replicas)}; ${leader} leads`);
         }
         return { shards: shards.length, key: KEY, slot: keySlot(KEY), shard: shardOfKey(KEY, shards.length) };
       },
-      caption: (_, { nodes, shards }) => ({
-        happened: `${formatCount(shards ?? 0, 'shard')} on ${nodes.length} nodes. Each ${GROUP}.`,
-        next: 'Wait: each one elects a leader of its own.',
-      }),
-      advance(_, state) {
+      caption(_, state) {
+        const rows = shardRows(state);
+        const spread = `${rows.filter(isLedAsPlanned).length} of ${rows.length} are in place`;
+        return {
+          happened: `${formatCount(state.shards ?? 0, 'shard')} on ${state.nodes.length} nodes. Each ${GROUP}.`,
+          next:
+            rows.length > 0 && rows.every(isServing)
+              ? `Wait: the leaders spread evenly over the nodes; ${spread}.`
+              : 'Wait: each one elects a leader of its own.',
+        };
+      },
+      advance({ electedMs }, state) {
         const before = shardRows(state);
         const shard = shardOfKey(KEY, before.length);
         const leader = before[shard]?.leader;
-        return leader && before.every(isServing) ? { step: 'write', shard, leader, before } : null;
+        if (!leader || !before.every(isServing)) return null;
+        // The first elections favour some nodes by chance, and a kill of such a node would stop most shards.
+        const isOverdue = state.nowMs - (electedMs ?? state.nowMs) >= SPREAD_TIMEOUT_MS;
+        return before.every(isLedAsPlanned) || isOverdue || state.nodes.some(isDown)
+          ? { step: 'write', shard, leader, before }
+          : { electedMs: electedMs ?? state.nowMs };
       },
       awaits: 'leader',
+      patienceMs: STEP_TIMEOUT_MS,
     },
     write: {
       async perform(demo, { shard = 0 }) {
@@ -94,7 +119,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         demo.stage.say(`the key is in shard ${shard}, of which ${other} has no replica`);
       },
       caption: () => ({
-        happened: 'Every shard has elected a leader.',
+        happened: 'Every shard has a leader, and the nodes share that work.',
         next: 'Put a key, and watch the commit index of its shard.',
         line: PUT_LINE,
       }),
@@ -131,7 +156,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         happened: `Shard ${shard} has committed the write.`,
         ...askToKill(
           leader,
-          `Now kill its leader, ${leader}. Other leaders may move too, to even out the load.`,
+          `Now kill its leader, ${leader}. Shards with another leader keep serving.`,
           state,
         ),
       }),
@@ -171,8 +196,19 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
       },
       endsWith: 'read',
     },
-    'look up': LOOK_UP,
+    'look up': {
+      ...LOOK_UP,
+      async perform(demo, { shard = 0 }) {
+        await demo.lookUp();
+        const status = await demo.backend.describe(STEP_TIMEOUT_MS);
+        const walk = shardWalks(shardRing(status), status)[shard] as ShardWalk;
+        const order = walk.stops.map(({ node }) => node).join(', ');
+        const text = `Clockwise from shard ${shard} come ${order}, and ${ruleText(walk.stops)}. ${skipText(walk)}`;
+        for (const line of wrapWords(text, TEXT_COLUMNS)) demo.stage.say(line);
+      },
+    },
     start: {
+      view: 'ring',
       async perform(demo, { leader = '' }) {
         demo.stage.title(`Restart ${leader}: it ${CATCHING_UP}`);
         demo.showLine(`start ${leader}`);
@@ -183,31 +219,35 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         const all = formatCount(shards.length, 'shard');
         demo.stage.say(`${leader} has the data of ${own} of ${all} after ${since(startedMs)} ms`);
       },
-      caption: ({ leader }, _, viewer) => ({
-        happened: `The ring places each shard. ${keyHint('5', viewer)} draws it; 1 returns.`,
-        next: `Start ${leader} again, and watch it catch up.`,
+      caption: ({ leader, shard }) => ({
+        happened: `The key is in shard ${shard}, and a shard goes to the next nodes clockwise.`,
+        next: `${leader} keeps its place on the ring while it is down. Start it again.`,
         line: `start ${leader}`,
       }),
       advance({ leader }, state) {
         const isAway = state.nodes.some((node) => node.id === leader && !isPresent(node));
-        return isAway ? null : { step: 'add', before: shardRows(state), holders: holdersIn(state) };
+        return isAway ? null : { step: 'add', holders: holdersIn(state) };
       },
     },
     add: {
+      view: 'ring',
       async perform(demo) {
         const { backend, signal, stage } = demo;
         stage.title('Add a node: the ring moves a few replicas, and the others stay');
         demo.showLine('node add');
-        const { shards: before } = await demo.waitFor('healthy', STEP_TIMEOUT_MS);
+        const before = await demo.waitFor('healthy', STEP_TIMEOUT_MS);
         const startedMs = performance.now();
         const request = { count: 1, name: null, asLearners: false };
         const limits = { timeoutMs: STEP_TIMEOUT_MS, signal };
         const [added] = await controlOf(backend).add(request, limits, () => undefined);
-        const moved = movesOf(before, (await demo.waitFor('healthy', STEP_TIMEOUT_MS)).shards);
-        for (const line of moved.lines) stage.say(line);
+        const relocation = relocationOf(before, await demo.waitFor('healthy', STEP_TIMEOUT_MS));
         const addedNode = added?.id ?? '';
-        stage.say(`${addedNode} joined in ${since(startedMs)} ms; ${moved.summary}`);
-        return { addedNode, movedReplicas: moved.count };
+        stage.say(`${addedNode} joined in ${since(startedMs)} ms`);
+        for (const { from, shard, to } of movesBetween(relocation.before, relocation.after))
+          stage.say(`shard ${shard} moved from ${namesOf(from)} to ${namesOf(to)}`);
+        const figures = moveFiguresOf(relocation);
+        for (const line of moveFiguresText(figures, 'moved')) stage.say(line);
+        return { addedNode, movedReplicas: figures.replicasMoved };
       },
       caption: ({ leader }) => ({
         happened: `${leader} is back, and ${CATCHING_UP}.`,
@@ -217,6 +257,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
       advance: ({ holders }, state) => (holdersIn(state) > holders ? { step: 'move' } : null),
     },
     move: {
+      view: 'ring',
       caption: (_, state) => ({
         happened: `The ring has a new node. Shards on the move: ${shardRows(state).filter(isMoving).length}.`,
         next: 'Wait: each replica arrives as a learner.',
@@ -229,6 +270,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
       awaits: 'end of the move',
     },
     done: {
+      view: 'ring',
       async perform(demo, { addedNode, shards = 1 }) {
         demo.stage.title(`Check at ${addedNode}: the acknowledged writes are still there`);
         const keys = [KEY, ...keysOf(shards)];
@@ -239,24 +281,44 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         if (lost !== undefined) throw new UserError('LOST_WRITE', `The cluster lost a write of ${lost}.`);
         demo.stage.say(`get ${KEY}, and another key of every shard: ${VALUE}`);
       },
-      caption: ({ before }, state, viewer) => ({
-        happened: `${movesOf(before, shardRows(state)).summary}. ${keyHint('Enter', viewer)} opens a shard in all views.`,
+      caption: (_, { placement }, viewer) => ({
+        happened: lessonOf(placement?.change?.figures),
         ...whereNext('ring show', 'up --nodes 5 --shards 16', viewer),
       }),
     },
   },
 };
 
-type Placed = readonly Pick<ShardRow, 'replicas'>[];
+function isLedAsPlanned({ leader, planned }: Pick<ShardStatus, 'leader' | 'planned'>): boolean {
+  return leader === planned[0];
+}
 
-function movesOf(before: Placed, after: Placed): { count: number; lines: string[]; summary: string } {
-  const [former = [], present = []] = [before, after].map((some) => some.map(({ replicas }) => replicas));
-  const moves = movesBetween(former, present);
-  const count = moves.flatMap(({ to }) => to).length;
-  const lines = moves.map(
-    ({ from, shard, to }) => `shard ${shard} moved from ${namesOf(from)} to ${namesOf(to)}`,
-  );
-  return { count, lines, summary: `${count} of ${present.flat().length} replicas moved` };
+/** The shards, once their leaders have spread over the nodes or have had their time for that. */
+async function spreadShards(demo: DemoCluster): Promise<readonly ShardStatus[]> {
+  const startedMs = performance.now();
+  for (;;) {
+    const { shards } = await demo.waitFor('healthy', STEP_TIMEOUT_MS);
+    if (shards.every(isLedAsPlanned) || since(startedMs) >= SPREAD_TIMEOUT_MS) return shards;
+    await sleep(SPREAD_POLL_MS, undefined, { signal: demo.signal });
+  }
+}
+
+function relocationOf(before: ClusterStatus, after: ClusterStatus): Relocation {
+  return {
+    before: before.shards.map(({ replicas }) => replicas),
+    after: after.shards.map(({ replicas }) => replicas),
+    formerNodes: shardRing(before).nodes.map(({ name }) => name),
+    holders: shardRing(after).nodes,
+  };
+}
+
+function lessonOf(figures: MoveFigures | undefined): string {
+  if (figures === undefined) return 'The new node has its replicas.';
+  const { replicas, replicasMoved, replicasMovedByModulo } = figures;
+  const moved = `${replicasMoved} of ${replicas} replicas moved`;
+  return replicasMovedByModulo === null
+    ? `${moved}.`
+    : `${moved}. Hash mod N would have moved ${replicasMovedByModulo}.`;
 }
 
 function namesOf(nodes: readonly string[]): string {

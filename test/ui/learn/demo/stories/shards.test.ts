@@ -1,5 +1,7 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { movesBetween } from '../../../../../src/contracts/shards/moves.js';
 import { keyInShard } from '../../../../../src/contracts/shards/slots.js';
+import { followCues } from '../../../../../src/ui/dashboard/control/cues.js';
 import { SHARD_STORY } from '../../../../../src/ui/learn/demo/stories/shards.js';
 import { membership } from '../../../dashboard/cluster.js';
 import { Desk } from '../../../dashboard/hand-fed-source.js';
@@ -40,7 +42,78 @@ test('the tour follows a write, a failover and a move', async () => {
   // The new node was taken back, and is added again.
   expect(await textAt({})).toContain(': node add');
   expect(await textAt({ nodes: 6, actual: placed(5, 8) })).toMatch(/^9 of 10/);
-  expect(await textAt({ nodes: 6 })).toMatch(/^10 of 10: [1-9] of 24 replicas moved/);
+  const last = await textAt({ nodes: 6, placementVersion: 2, change: () => ({ placementVersion: 2 }) });
+  const [, moved, byModulo] =
+    /^10 of 10: (\d) of 24 replicas moved\. Hash mod N would have moved (\d+)\./.exec(last) ?? [];
+  expect(Number(moved)).toBe(movesBetween(placed(5, 8), placed(6, 8)).length);
+  expect(Number(byModulo)).toBeGreaterThan(Number(moved));
+});
+
+test('the tour begins once the leaders are spread, or have had their time for that', async () => {
+  const crowded = placed(5, 8).map((nodes) => nodes.toSorted());
+  for (const end of ['spread', 'overdue']) {
+    const visit = new Visit(SHARD_STORY, new Desk({ nodes: 5, shards: 8 }));
+    await visit.see(...shardedReports({ nodes: 5, shards: 8, actual: crowded }));
+    visit.nowMs += 25_000;
+    expect(await visit.see()).toBeNull();
+    expect(visit.text).toMatch(/^1 of 10: 8 shards.*leaders spread evenly over the nodes; [0-7] of 8/s);
+    if (end === 'overdue') visit.nowMs += 5000;
+    const reports = end === 'spread' ? shardedReports({ nodes: 5, shards: 8 }) : [];
+    expect(await visit.see(...reports)).toBe('put user:1001 kim');
+  }
+});
+
+/** The visit is one lookup before the step that speaks of the ring, with an open prompt. */
+async function beforeTheRing(): Promise<Visit> {
+  const visit = new Visit(SHARD_STORY, new Desk({ nodes: 5, shards: 8 }));
+  onTestFinished(followCues(visit.tour, visit.desk.controller));
+  const [leader = '', heir] = placed(5, 8)[2] ?? [];
+  await visit.see(...shardedReports({ nodes: 5, shards: 8 }));
+  const change: ShardedScene['change'] = (shard, node) =>
+    shard === 2 && node === heir ? { role: 'leader', term: 3 } : {};
+  await visit.see(...shardedReports({ nodes: 5, shards: 8, crashed: [leader], change }));
+  visit.ran('read');
+  visit.desk.controller.openPrompt();
+  return visit;
+}
+
+test('the ring appears with the sentences about it, once, and the prompt makes room', async () => {
+  const visit = await beforeTheRing();
+  const { controller } = visit.desk;
+  expect(controller.current().view).toBe('overview');
+  visit.ran('lookup');
+  expect(controller.current()).toMatchObject({ view: 'ring', key: 'user:1001', shard: 2 });
+  expect(controller.commands?.current().isOpen).toBe(false);
+  controller.show('timeline');
+  await visit.see();
+  expect(controller.current().view).toBe('timeline');
+});
+
+test('the prompt stays open while the viewer types', async () => {
+  const visit = await beforeTheRing();
+  visit.press('g', 'e');
+  visit.ran('lookup');
+  expect(visit.desk.controller.commands?.current()).toMatchObject({ isOpen: true, line: { text: 'ge' } });
+});
+
+test('a prompt that has made room opens again if its command fails', async () => {
+  let fail = (): void => undefined;
+  const { commandLine, controller } = new Desk();
+  const { commands } = controller;
+  await expect.poll(() => commands?.isEmpty).toBe(true);
+  const run = vi.spyOn(commandLine, 'run').mockImplementation(
+    () =>
+      new Promise((resolve) => {
+        fail = () => resolve({ leaves: false, ok: false });
+      }),
+  );
+  const answered = commands?.enter('node add');
+  await expect.poll(() => run.mock.calls.length).toBe(1);
+  commands?.stepAside();
+  expect(commands?.current().isOpen).toBe(false);
+  fail();
+  await answered;
+  expect(commands?.current().isOpen).toBe(true);
 });
 
 test("the node to kill leads the shard of the viewer's own key", async () => {
