@@ -97,6 +97,7 @@ test('the prompt stays open while the viewer types', async () => {
 });
 
 test('a prompt that has made room opens again if its command fails', async () => {
+  const failure = { leaves: false, ok: false };
   let fail = (): void => undefined;
   const { commandLine, controller } = new Desk();
   const { commands } = controller;
@@ -104,7 +105,7 @@ test('a prompt that has made room opens again if its command fails', async () =>
   const run = vi.spyOn(commandLine, 'run').mockImplementation(
     () =>
       new Promise((resolve) => {
-        fail = () => resolve({ leaves: false, ok: false });
+        fail = () => resolve(failure);
       }),
   );
   const answered = commands?.enter('node add');
