@@ -82,6 +82,11 @@ export class Circle {
     return Math.floor((2 * this.track.length) / 3);
   }
 
+  /** With more signs, it is no longer clear which name is whose. */
+  get namesMax(): number {
+    return Math.floor(this.track.length / 2);
+  }
+
   /** Draws the line, except where `lookOf` returns null. */
   outline(lookOf: (hash: number) => Omit<Span, 'text'> | null): void {
     for (const hash of HASHES) {

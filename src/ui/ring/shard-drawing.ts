@@ -1,6 +1,7 @@
 /** Draws the ring of a cluster with shards: the shards on the circle, and the way from one of them to its nodes, magnified and in words. */
 import { formatCount, listed } from '../../base/text/count.js';
 import type { Line, Span } from '../../base/text/span.js';
+import { wrapWords } from '../../base/text/text-width.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { ShardWalk, WalkStop } from '../../contracts/shards/walks.js';
 import { RING_SIZE } from '../../protocols/ring/ring.js';
@@ -36,7 +37,7 @@ export function shardCircleLines(drawing: ShardDrawing, news: ShardNews, size: C
   // A shard is of the first kind that fits.
   const kinds = [
     { ids: [shard], sign: glyphs.key, legend: `shard ${shard}`, look: { bold: true } },
-    { ids: news.failing, sign: glyphs.crashed, legend: 'fails', look: { colour: 'red' as const } },
+    { ids: news.failing, sign: glyphs.faulty, legend: 'no leader', look: { colour: 'red' as const } },
     {
       ids: [...news.moving, ...news.moved],
       sign: glyphs.compacted,
@@ -66,7 +67,7 @@ export function shardCircleLines(drawing: ShardDrawing, news: ShardNews, size: C
   const placed = circle.apart(shown);
   // Where signs have to share a character, that of the chosen shard is drawn last.
   for (const { hash, kind } of placed.toReversed()) circle.put(hash, { ...kind.look, text: kind.sign });
-  for (const { hash, id, kind } of placed.slice(0, placed.length > circle.signsMax ? 1 : undefined))
+  for (const { hash, id, kind } of placed.slice(0, placed.length > circle.namesMax ? 1 : undefined))
     circle.name(hash, { ...kind.look, text: String(id) });
   return circle.lines(glyphs);
 }
@@ -106,7 +107,7 @@ export function walkLines(
   });
   const title = `Magnified, clockwise from shard ${shard}: ${ruleText(all, ` (${glyphs.point})`)}.`;
   return [
-    [{ text: title }],
+    ...wrapWords(title, width).map((text) => [{ text }]),
     ...straightLines(columnsOf(inOneRow) <= width ? inOneRow : inTwoRows, glyphs, width),
   ];
 }

@@ -45,7 +45,7 @@ test('a node that is down keeps its place, and a shard without a majority says s
   expect(text).toContain('→ on n1, n2, n3\n');
   expect(text).toMatch(/n4 skipped +n1 down +n2 down/);
   expect(text).toContain('Shard 4 has no majority. n1 and n2 are down.');
-  expect(text).toContain('✗ fails');
+  expect(text).toContain('! no leader');
 });
 
 test('while a node joins, the key is where it really is, and each move says whether it is done', async () => {
@@ -65,6 +65,19 @@ test('afterwards, it has the three numbers, and the reason for a move between ol
   );
   expect(text.match(/→ n\d done/g)).toHaveLength(8);
   expect(text).toContain('shard 4: n4 is nearer on the ring than n2');
+});
+
+test('of more moves than fit, the unfinished ones are listed, and the others counted', async () => {
+  const [before, after] = [placed(8, 64, 2), placed(9, 64, 2)];
+  const moves = movesBetween(before, after);
+  const { shard = 0 } = moves.at(-1) ?? {};
+  const actual = after.with(shard, before[shard] ?? []);
+  const text = textOf(
+    await stateAfter({ nodes: 8, shards: 64 }, { nodes: 9, shards: 64, placementVersion: 2, actual }),
+  );
+  expect(text).toMatch(new RegExp(`shard ${shard} n\\d → n\\d moving +shard`));
+  const listed = text.match(/→ n\d (done|moving)/g)?.length ?? 0;
+  expect(text).toContain(`… ${moves.flatMap(({ to }) => to).length - listed} more replicas`);
 });
 
 test('a move to a node that is down waits, and a move whose beginning was not seen has no numbers', async () => {

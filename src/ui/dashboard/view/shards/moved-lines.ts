@@ -29,7 +29,20 @@ export function movedLines(
   const room = Math.max(0, rows - summary.length);
   if (detailed.length <= room) return [...summary, ...detailed];
   const reasons = ring.moves.flatMap((move) => reasonLines(move, `shard ${move.shard}: `));
-  return [...summary, ...[...columnLines(ring.moves, glyphs, width, room), ...reasons].slice(0, room)];
+  return [
+    ...summary,
+    ...[...columnLines(ring.moves.flatMap(byReplica), glyphs, width, room), ...reasons].slice(0, room),
+  ];
+}
+
+/** One long move would widen all columns. */
+function byReplica(move: ShownMove): readonly ShownMove[] {
+  const { from, to } = move;
+  return Array.from({ length: Math.max(from.length, to.length) }, (_, at) => ({
+    ...move,
+    from: from.slice(at, at + 1),
+    to: to.slice(at, at + 1),
+  }));
 }
 
 /** If not all fit, unfinished moves come first, and the last place counts the others. */
@@ -47,7 +60,7 @@ function columnLines(
     moves.length <= places
       ? moves
       : moves.toSorted((one, other) => isDone(one) - isDone(other)).slice(0, Math.max(0, places - 1));
-  const more = `${glyphs.ellipsis} ${formatCount(moves.length - shown.length, 'more shard')}`;
+  const more = `${glyphs.ellipsis} ${formatCount(moves.length - shown.length, 'more replica')}`;
   const cells = [
     ...shown.map((move) => moveLine(move, glyphs)),
     ...(shown === moves ? [] : [[{ text: more, dim: true }]]),
