@@ -54,7 +54,7 @@ const PICTURES: Readonly<Record<string, Picture>> = {
   },
   messages: {
     description:
-      'Three nodes in a circle, with messages that move between them as arrows. The leader is killed, and the other two elect a new one.',
+      'Three nodes as circles, with messages that move between them as arrows. The leader is killed, and the other two elect a new one.',
     command: ['dash'],
     up: ['--tempo', 'slow'],
     columns: 90,

@@ -48,6 +48,10 @@ export interface Glyphs {
   readonly point: string;
   readonly stem: string;
   readonly rule: string;
+  /** A line that is broken. */
+  readonly dotted: string;
+  /** The corners of a box: the upper two, then the lower two. */
+  readonly box: string;
   readonly axis: string;
   readonly corner: string;
   readonly tick: string;
@@ -88,6 +92,8 @@ export const UNICODE: Glyphs = {
   point: '●',
   stem: '│',
   rule: '─',
+  dotted: '┄',
+  box: '┌┐└┘',
   axis: '┤',
   corner: '└',
   tick: '┴',
@@ -128,6 +134,8 @@ export const ASCII: Glyphs = {
   point: 'o',
   stem: '|',
   rule: '-',
+  dotted: '.',
+  box: '++++',
   axis: '|',
   corner: '+',
   tick: '+',

@@ -14,7 +14,7 @@ import { selectsShards, type ViewState } from './view-state.js';
 export type ShardPlace = 'closed' | 'opened' | 'elsewhere' | 'fixed';
 
 export class ShardChoice {
-  /** The user has opened a shard for all views. Otherwise, the selected one is open only while its log is shown. */
+  /** The user has opened a shard for all views. Otherwise, the selected one is open only while its log or its messages are shown. */
   private isOpenedByUser = false;
 
   constructor(
@@ -28,7 +28,7 @@ export class ShardChoice {
     return ui.group === null && selectsShards(this.store.current(), ui);
   }
 
-  /** Whether the open shard is only the selected one, whose log is shown. */
+  /** Whether the open shard is only the selected one, whose log or messages are shown. */
   get isFollowing(): boolean {
     return !this.isOpenedByUser && this.store.current().opened !== null;
   }
@@ -72,19 +72,20 @@ export class ShardChoice {
     this.store.openShard(null);
   }
 
-  /** Switches the log between the selected shard and the metadata group. */
+  /** Switches the log and the messages between the selected shard and the metadata group. */
   toggleMetadata(): void {
     if (this.isOpenedByUser) this.view.change({ remark: 'A shard is open. Close it with Esc first.' });
     else this.view.change({ showsMetadata: !this.view.current().showsMetadata });
   }
 
-  /** Opens or closes the shard that the view of the log needs. Call it after each change of the view or of the cluster. */
+  /** Opens or closes the shard that the views of the log and of the messages need. Call it after each change of the view or of the cluster. */
   follow(): void {
     const { opened, shards } = this.store.current();
     this.isOpenedByUser &&= opened !== null;
     if (this.isOpenedByUser || !this.canOpen) return;
     const { shard, showsMetadata, view } = this.view.current();
-    const wanted = shards !== null && view === 'log' && !showsMetadata ? this.existing(shard) : null;
+    const isOfOneGroup = view === 'log' || view === 'messages';
+    const wanted = shards !== null && isOfOneGroup && !showsMetadata ? this.existing(shard) : null;
     if (wanted === (opened?.shard?.id ?? null)) return;
     this.store.openShard(wanted);
     // The frozen frames and the selected entry are those of another log.

@@ -23,7 +23,7 @@ export const METADATA_BINDING: ViewBinding = {
   keys: ['m'],
   label: 'm',
   hint: null,
-  help: 'the log of the metadata group, or again that of the selected shard',
+  help: 'show the metadata group, or again the selected shard',
   run: ({ shards }) => shards.toggleMetadata(),
 };
 

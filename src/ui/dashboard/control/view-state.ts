@@ -83,7 +83,7 @@ export interface ViewState extends Selection {
   readonly view: View;
   /** The selected row of the grid; 0 without shards. */
   readonly shard: ShardId;
-  /** With shards, the log is that of the metadata group instead of the selected shard. */
+  /** With shards, the log and the messages are those of the metadata group instead of the selected shard. */
   readonly showsMetadata: boolean;
   readonly overlay: 'help' | 'details' | null;
   /** Whether the rule that was at work last is explained, below the view. */

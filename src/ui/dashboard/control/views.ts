@@ -42,7 +42,12 @@ export const VIEWS: Readonly<Record<View, ViewEntry>> = {
   links: {},
   timeline: {},
   ring: { keys: { heading: 'IN THE RING', all: () => RING_BINDINGS } },
-  messages: {},
+  messages: {
+    keys: {
+      heading: 'IN THE MESSAGES',
+      all: ({ shards }) => (shards === undefined ? [] : [METADATA_BINDING]),
+    },
+  },
   locks: {
     title: ({ engine }) => (ENGINES[engine].hasSharedLog ? 'changes' : 'locks'),
     asksNodes: true,

@@ -97,6 +97,8 @@ export interface NodeState {
   readonly standing?: 'learner' | 'proxy' | 'removed' | undefined;
   /** The picture shows its role even while it is cut off, because what it believes is the point of a scenario. */
   readonly showsRole?: boolean;
+  /** In a scenario: whether a client waits for it. Elsewhere, only its messages tell that it proposes. */
+  readonly isProposing?: boolean;
   /** Paxos only: what it has promised and accepted for the key that the picture shows. */
   readonly register?: HeldRegister & { readonly key: string };
 }
@@ -219,6 +221,11 @@ export function faultsOf(node: NodeState): readonly string[] {
 /** Those of the node itself, such as `disk is full`, without those of its links. */
 export function ownFaults(node: NodeState): readonly string[] {
   return faultsOf(node).filter((fault) => !describesLinks(fault));
+}
+
+/** Such as `disk`. Each description of a fault begins with its subject. */
+export function faultSubjects(node: NodeState): readonly string[] {
+  return [...new Set(ownFaults(node).map((fault) => fault.split(' ', 1)[0] ?? ''))];
 }
 
 /** The model keeps the last report of a silent node, but leader and quorum follow only from current reports. */

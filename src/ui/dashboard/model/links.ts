@@ -31,7 +31,7 @@ export function linkMatrix(state: ClusterState): readonly (readonly Link[])[] {
   return state.nodes.map((from) => state.nodes.map((to) => linkBetween(from, to)));
 }
 
-function linkBetween(from: NodeState, to: NodeState): Link {
+export function linkBetween(from: NodeState, to: NodeState): Link {
   const replication = replicationTo(from, to.id);
   return { from: from.id, to: to.id, state: stateOf(from, to, replication), replication };
 }

@@ -12,6 +12,8 @@ const QUIET_MS = 6000;
 export interface ObservedMessage extends SentMessage {
   /** A heartbeat, or an answer that confirms what was known. */
   readonly isRepetition: boolean;
+  /** In a scenario: the keys of the user act on it. */
+  readonly isSelected?: boolean;
 }
 
 export interface Traffic {

@@ -102,6 +102,12 @@ const TIMELINE_ROWS_MAX = 6;
 /** In which three nodes and their messages can be drawn well. */
 export const PICTURE_ROWS_MIN = 14;
 
+/** More nodes get three, two or one row each and a title, so that the rule and two rows of the timeline remain. */
+function pictureRows(nodes: number, height: number): number {
+  if (nodes <= 3) return PICTURE_ROWS_MIN;
+  return [3, 2].map((each) => each * nodes + 1).find((rows) => rows <= height - 3) ?? nodes + 1;
+}
+
 /** The sixth view: messages on their way between nodes, the rule they follow, and what happened. */
 export function MessagesView(view: ViewProps): ReactElement {
   const { height, state, ui, width } = view;
@@ -109,7 +115,7 @@ export function MessagesView(view: ViewProps): ReactElement {
   const isWide = width >= WIDE_COLUMNS;
   const timelineRows = isWide
     ? height - 2
-    : Math.max(0, Math.min(TIMELINE_ROWS_MAX, height - 1 - PICTURE_ROWS_MIN));
+    : Math.max(0, Math.min(TIMELINE_ROWS_MAX, height - 1 - pictureRows(state.nodes.length, height)));
   const timelineWidth = isWide ? TIMELINE_COLUMNS : width;
   const timeline = timelineLines(
     filteredEntries(state, ui.filter),

@@ -13,7 +13,7 @@ import type { RegisterInspection } from '../../dashboard/model/observation.js';
 import type { ObservedMessage } from '../../dashboard/model/traffic.js';
 
 /** Time stands still at 0, and each message is at a fixed place on a way of this length. */
-export const STILL_MOMENT = { timeMs: 0, visibleMs: 1000 } as const;
+export const STILL_MOMENT = { timeMs: 0, visibleMs: 1000, isStill: true } as const;
 /** Of the way, for the oldest message on a link. Each later one is further behind. */
 const FIRST_SHARE = 0.6;
 
@@ -24,6 +24,7 @@ export function stateOf(frame: Frame, engine: OwnEngineName, selectedMessage: nu
       process: isUp ? 'running' : 'crashed',
       isReachable: isUp,
       showsRole: true,
+      isProposing: frame.requests.some(({ node, reply }) => node === id && reply === 'waiting'),
       standing: membership === 'voter' || raft?.role === 'leader' ? undefined : membership,
       report,
     }),
@@ -56,6 +57,7 @@ function trafficOf({ messages }: Frame, selected: number): readonly ObservedMess
         arrivesMs: timeMs + STILL_MOMENT.visibleMs,
         message: shown,
         isRepetition: false,
+        isSelected: at === selected,
       }
     );
   });

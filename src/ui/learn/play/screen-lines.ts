@@ -28,6 +28,7 @@ const SIDE_SHARE = 0.4;
 const TABLE_COLUMNS_MAX = 120;
 const PICTURE_COLUMNS_MIN = 51;
 const FLIGHT_ROWS_MIN = 4;
+const NODES_BESIDE_LOGS_MAX = 5;
 const NAME_COLUMNS = 17;
 /** The heading and the details of the list of scenarios, and a row above and below it. */
 const LIST_OTHER_ROWS = 5;
@@ -230,7 +231,10 @@ function bodyLines(
     ? tableWidth
     : Math.min(SIDE_COLUMNS_MAX, Math.max(SIDE_COLUMNS_MIN, Math.floor(width * SIDE_SHARE)));
   const size = { width: width - sideWidth - 1, height };
-  const picture = pictureLines(state, { selected: keys.node, group: null }, STILL_MOMENT, theme, size);
+  const picture =
+    !hasTable && isAboutManyLogs(keys.session.playing?.frames[0] ?? frame)
+      ? null
+      : pictureLines(state, { selected: keys.node, group: null }, STILL_MOMENT, theme, size);
   // Without room for the picture, the nodes take the whole width if the messages fit below them, and otherwise the wider part.
   if (picture === null && !hasTable) {
     const table = nodeTable(frame, state, keys.node, theme, { width, height });
@@ -255,6 +259,11 @@ function bodyLines(
     fitted(line, leftWidth, theme.glyphs.ellipsis),
   );
   return beside(left, exactly(side, height), leftWidth + 1);
+}
+
+/** A scenario that begins with the logs of many nodes needs the whole width for them. */
+function isAboutManyLogs({ nodes }: Frame): boolean {
+  return nodes.length > NODES_BESIDE_LOGS_MAX && nodes.some(({ raft }) => (raft?.log.length ?? 0) > 0);
 }
 
 function flightLines(

@@ -89,18 +89,22 @@ describe('the picture', () => {
     return screen.text;
   };
 
-  it('shows with an arrow which direction of a link is faulty', async () => {
+  it('says which direction of a link is faulty', async () => {
     const text = await picture({ 'n3>n2': 'cut', 'n2>n3': 'slow' });
-    expect(text).toContain('≠→');
-    expect(text).toContain('◔←');
+    expect(text).toContain('≠ cut n3 to n2');
+    expect(text).toContain('◔ slow n2 to n3');
   });
 
-  it('shows one sign without an arrow if both directions have the same fault', async () => {
-    expect(await picture({ 'n3>n2': 'cut', 'n2>n3': 'cut' })).toMatch(/≠(?![→←])/);
+  it('shows one label without a direction if both directions have the same fault', async () => {
+    expect((await picture({ 'n3>n2': 'cut', 'n2>n3': 'cut' })).match(/≠ cut( n| to)?/g)).toEqual(['≠ cut']);
   });
 
   it('shows the faults of a large cluster, too', async () => {
-    expect((await picture({ 'n3>n6': 'cut', 'n6>n3': 'cut' }, 7)).match(/≠/g)).toHaveLength(1);
+    const text = await picture({ 'n3>n6': 'cut', 'n6>n3': 'cut' }, 7);
+    expect(text.match(/.*≠.*/g)).toEqual([
+      expect.stringMatching(/^│n3 .*≠ cut ┄┄ n6$/),
+      expect.stringMatching(/^│n6 .*≠ cut ┄┄ n3$/),
+    ]);
   });
 });
 

@@ -146,6 +146,27 @@ test('view 2 shows the log of the selected shard, and 1 returns to the grid', as
   expect(shown.lines[0]).toMatch(/^default +shard 2 /);
 });
 
+test('view 6 shows the replicas and messages of the selected shard, and keeps the tabs as view 2 does', async () => {
+  const { desk, shown } = await open({ nodes: 5, shards: 8 });
+  for (const keys of [DOWN, '6']) await shown.type(keys);
+  const source = desk.source.opened;
+  const voters = placed(5, 8)[1] ?? [];
+  const [from = '', to = ''] = voters;
+  for (const id of voters)
+    source?.feed(reported(id, report({ voters, leader: from, role: id === from ? 'leader' : 'follower' })));
+  const timeMs = source?.nowMs() ?? 0;
+  const message = { type: 'timeoutNow', term: 3 } as const;
+  source?.feed({ type: 'message', from, to, timeMs, arrivesMs: timeMs + 3_600_000, message });
+  await expect.poll(() => shown.text).toContain('lead now');
+  expect(shown.text.match(/(?<= {3})n\d(?= {3})/g)?.toSorted()).toEqual(voters.toSorted());
+  expect(shown.text).toMatch(/^Shard 1 has the slots.*\n1 grid .*\[6 messages\]/m);
+  await shown.type('2');
+  expect(shown.text).toMatch(/^Shard 1 has the slots.*\n1 grid +\[2 log\]/m);
+  await shown.type('6');
+  desk.press('m');
+  await expect.poll(() => shown.text).toMatch(/^The metadata group.*\n1 grid .*\[6 messages\]/m);
+});
+
 test('a shard that Enter has opened stays open after view 2', async () => {
   const { shown } = await open({ nodes: 5, shards: 8 });
   for (const keys of [DOWN, ENTER, '2', '1']) await shown.type(keys);

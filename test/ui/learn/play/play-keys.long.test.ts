@@ -94,7 +94,7 @@ describe('a viewer', () => {
   it('sees what each Paxos node has promised and accepted', async () => {
     const { press, screen } = await open(findScenario('paxos-adoption'));
     await press('return', 'return', 'return');
-    expect(screen()).toMatch(/▲1\.n3/);
+    expect(screen()).toMatch(/promised 1\.n3/);
     expect(screen()).toMatch(/n3 +1\.n3 +1\.n3 red/);
   });
 
@@ -202,8 +202,9 @@ describe('a viewer', () => {
       for (const _ of playing().frames) {
         const shown = lines();
         expect(shown).toHaveLength(23);
-        // Seven nodes leave no room for the picture, so their logs take its place.
-        expect(textOf(shown)).toMatch(named.name === 'figure-7' ? /n7 +follower .*(.1.){3}/ : /[⠁-⣿]/);
+        // The logs of seven nodes take the place of the picture. Up to three nodes are circles, and more are boxes.
+        const outline = (playing().frames[playing().position]?.nodes.length ?? 0) > 3 ? /^[│[]n\d/m : /[⠁-⣿]/;
+        expect(textOf(shown)).toMatch(named.name === 'figure-7' ? /n7 +follower .*(.1.){3}/ : outline);
         expect(widthOf(shown[0] ?? [])).toBeLessThanOrEqual(80);
         await press('return');
       }

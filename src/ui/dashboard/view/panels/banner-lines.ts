@@ -19,7 +19,8 @@ import type { Theme } from '../theme.js';
 import { faultSentences } from './fault-sentences.js';
 import { storageSentences } from './member-lines.js';
 
-/** Always at least one line, so that the panels below stay in place when a warning appears. While there is none, that line has `note`, or else `names`. */
+/** Always at least one line, so that the panels below stay in place when a warning appears. While there is none, that line has `note`, or else `names`.
+ * Below a note or a caption, `names` has a line of its own. */
 export function bannerLines(
   state: ClusterState,
   caption: readonly string[],
@@ -40,7 +41,7 @@ export function bannerLines(
   const captionLines = caption
     .flatMap((text) => wrapWords(text, width))
     .map((text): Line => [{ text: cut(text, width, glyphs.ellipsis), bold: true, colour: 'cyan' }]);
-  return captionLines.length === 0 ? [banner] : [banner, ...captionLines, names];
+  return captionLines.length === 0 && note === null ? [banner] : [banner, ...captionLines, names];
 }
 
 function troubleOf(state: ClusterState): string | null {

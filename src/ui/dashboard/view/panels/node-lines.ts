@@ -9,6 +9,7 @@ import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { Selection } from '../../control/view-state.js';
 import {
   type ClusterState,
+  faultSubjects,
   figuresOfNode,
   hidesLeader,
   isIsolated,
@@ -19,7 +20,6 @@ import {
   isUnknownMember,
   ledReport,
   type NodeState,
-  ownFaults,
   raftReport,
   roleOf,
 } from '../../model/cluster-state.js';
@@ -186,11 +186,10 @@ function processCell({ state, node, glyphs }: Row): Span {
 }
 
 /** What is faulty about the node itself, as in `! disk,clock`; null: nothing. */
-export function faultsSpan(node: NodeState, glyphs: Glyphs): Span | null {
-  // Each description begins with its subject.
-  const subjects = new Set(ownFaults(node).map((fault) => fault.split(' ', 1)[0]));
-  if (subjects.size === 0) return null;
-  return { text: `${glyphs.faulty} ${[...subjects].join()}`, colour: 'yellow', bold: true };
+function faultsSpan(node: NodeState, glyphs: Glyphs): Span | null {
+  const subjects = faultSubjects(node);
+  if (subjects.length === 0) return null;
+  return { text: `${glyphs.faulty} ${subjects.join()}`, colour: 'yellow', bold: true };
 }
 
 function roleCell({ node, state, glyphs }: Row): Span {
@@ -233,9 +232,14 @@ function timerCell({ state, node, glyphs }: Row): Span {
   const share = timeoutLeft(state, node, state.nowMs);
   if (share === null)
     return { text: isPresent(node) && isUnknown(node, 'electionTimeoutMs') ? UNKNOWN : '-', dim: true };
-  const left = Math.round(share * BAR_COLUMNS);
-  const colour = share === 1 ? 'green' : left > BAR_COLUMNS / 2 ? 'yellow' : 'red';
-  return { text: glyphs.barFull.repeat(left) + glyphs.barEmpty.repeat(BAR_COLUMNS - left), colour };
+  return timerBar(share, glyphs, BAR_COLUMNS);
+}
+
+/** `share` is what is left of an election timeout. */
+export function timerBar(share: number, glyphs: Glyphs, columns: number): Span {
+  const left = Math.round(share * columns);
+  const colour = share === 1 ? 'green' : left > columns / 2 ? 'yellow' : 'red';
+  return { text: glyphs.barFull.repeat(left) + glyphs.barEmpty.repeat(columns - left), colour };
 }
 
 function shortMs(ms: number): string {

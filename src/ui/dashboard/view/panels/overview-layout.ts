@@ -1,5 +1,4 @@
 /** Decides which panels of the overview fit: nodes first, then logs, the timeline and links, or the picture. */
-import { placesFor } from '../picture/places.js';
 import { compactLinksWidth } from './link-lines.js';
 
 export interface OverviewLayout {
@@ -37,6 +36,6 @@ export function overviewLayout(rows: number, columns: number, nodes: number): Ov
 /** At most half of the width. `height`: below the table of nodes. */
 function pictureSize(height: number, columns: number, nodes: number): OverviewLayout['picture'] {
   const width = Math.min(Math.floor(columns / 2), columns - SENTENCE_COLUMNS);
-  const fits = height >= PICTURE_ROWS_MIN && width >= PICTURE_COLUMNS_MIN;
-  return fits && placesFor(nodes, width, height) !== null ? { width, height } : null;
+  const fits = height >= Math.max(PICTURE_ROWS_MIN, nodes) && width >= PICTURE_COLUMNS_MIN;
+  return fits ? { width, height } : null;
 }

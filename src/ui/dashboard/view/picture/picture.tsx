@@ -7,11 +7,12 @@ import { type ClusterState, faultsOf } from '../../model/cluster-state.js';
 import { decisionsPerSecond } from '../../model/decision-history.js';
 import { hasSlowTimer } from '../../model/election-timer.js';
 import { withNewestRegister } from '../../model/newest-register.js';
+import { flightsAt, type Moment } from '../../model/picture.js';
 import { Lines } from '../lines.js';
 import { useTheme } from '../theme.js';
 import { usePolled } from '../use-polled.js';
 import type { ViewProps } from '../view-props.js';
-import { flightsAt, type Moment, pictureLines } from './picture-lines.js';
+import { pictureLines } from './picture-lines.js';
 
 const FRAME_MS = 66;
 

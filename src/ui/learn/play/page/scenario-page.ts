@@ -7,6 +7,8 @@ import { htmlPage } from '../../../../base/system/html-page.js';
 import { type Html, html } from '../../../../base/text/html.js';
 import { toPrintable } from '../../../../base/text/printable.js';
 import { type Frame, isProblem } from '../../../../verify/sim/scenario/frame.js';
+import { pictureOf } from '../../../dashboard/model/picture.js';
+import { STILL_MOMENT, stateOf } from '../frame-state.js';
 import { ANSWER_KEYS, answerText } from '../question-lines.js';
 import { type NamedScenario, scenarioPath } from '../scenario-files.js';
 import { noteText } from '../transcript.js';
@@ -42,7 +44,8 @@ export function scenarioPage(
     .reduce((most, { raft }) => Math.max(most, raft?.log.length ?? 0), 0);
   let bytes = 0;
   const slides = frames.map((frame, at) => {
-    const slide = slideOf(frame, stateTables(frame, frames[at - 1] ?? frame, longestLog));
+    const picture = clusterPicture(pictureOf(stateOf(frame, scenario.engine, 0), STILL_MOMENT));
+    const slide = slideOf(frame, picture, stateTables(frame, frames[at - 1] ?? frame, longestLog));
     bytes += Buffer.byteLength(slide.markup);
     if (bytes <= MEGABYTES_MAX * 1e6) return slide;
     throw usageError(
@@ -63,7 +66,7 @@ ${slides}`;
   return htmlPage('slides', title, body);
 }
 
-function slideOf(frame: Frame, state: Html): Html {
+function slideOf(frame: Frame, picture: Html, state: Html): Html {
   const messages = frame.messages.map(
     ({ from, isHeld, label, to }) =>
       html`<li><b>${from} → ${to}</b> ${label}${isHeld ? ' (held by the partition)' : ''}</li>`,
@@ -77,7 +80,7 @@ function slideOf(frame: Frame, state: Html): Html {
   const problems = frame.notes
     .filter(isProblem)
     .map((note) => html`<p class="problem">${noteText(note)}</p>`);
-  return html`<template>${clusterPicture(frame)}
+  return html`<template>${picture}
 <section id="state">${state}</section>
 <section>${list(html`<h3>In flight</h3>`, messages)}</section>
 <section><h2>${frame.step ?? 'Start'}</h2>${list('', events)}</section>

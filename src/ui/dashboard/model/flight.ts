@@ -1,6 +1,7 @@
 /** Where a message is at a given moment. */
-import { type ClusterState, isIsolated, isPresent } from '../../model/cluster-state.js';
-import type { ObservedMessage } from '../../model/traffic.js';
+import { type ClusterState, isPresent } from './cluster-state.js';
+import { linkBetween } from './links.js';
+import type { ObservedMessage } from './traffic.js';
 
 export interface Flight {
   readonly sent: ObservedMessage;
@@ -29,11 +30,12 @@ export function flightAt(
   if (progress < 0) return null;
   const end = sent.arrivesMs === null ? LOST_PROGRESS : 1;
   if (progress <= end) return { sent, progress, isLost: false };
-  const isLost = sent.arrivesMs === null || !isReceiving(sent.to, state);
+  const isLost = sent.arrivesMs === null || !isReceived(sent, state);
   return isLost && progress <= end + LOST_SHARE ? { sent, progress: end, isLost } : null;
 }
 
-function isReceiving(id: string, state: ClusterState): boolean {
-  const node = state.nodes.find((one) => one.id === id);
-  return node !== undefined && isPresent(node) && !isIsolated(node, state);
+/** The sender does not know of a link that only the receiver has cut. */
+function isReceived(sent: ObservedMessage, { nodes }: ClusterState): boolean {
+  const [from, to] = [sent.from, sent.to].map((id) => nodes.find((node) => node.id === id));
+  return from !== undefined && to !== undefined && isPresent(to) && linkBetween(from, to).state !== 'cut';
 }
