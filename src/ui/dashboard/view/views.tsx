@@ -126,7 +126,7 @@ export function MessagesView(view: ViewProps): ReactElement {
   const rule = ruleLine(state.traffic.rule);
   if (isWide) {
     return (
-      <Box>
+      <Box gap={2}>
         <Picture {...view} width={width - TIMELINE_COLUMNS - 2} />
         <Lines lines={[rule, BLANK, ...timeline]} width={TIMELINE_COLUMNS} height={height} />
       </Box>

@@ -139,9 +139,7 @@ function drawArrow({ canvas, room, scene, way }: Sheet, arrow: Arrow): Label {
   return { near: { x: 2 * own.x - middle.x, y: 2 * own.y - middle.y }, spans: arrowLabels(arrow, scene) };
 }
 
-/** The slashes of ASCII point both ways, so it gets only the four arrows that do not. */
-function headOf(start: Point, end: Point, { arrows, hasBraille }: Glyphs): string {
+function headOf(start: Point, end: Point, { arrows }: Glyphs): string {
   const turn = 1 + Math.atan2(end.y - start.y, end.x - start.x) / (2 * Math.PI);
-  const step = hasBraille ? 1 : 2;
-  return arrows[(Math.round((turn * arrows.length) / step) * step) % arrows.length] ?? '';
+  return arrows[Math.round(turn * arrows.length) % arrows.length] ?? '';
 }

@@ -12,6 +12,8 @@ import { type Fact, spanOf } from './node-face.js';
 export const LANE_COLUMNS_MIN = 20;
 /** An arrow has so many columns for its label and its line, if there is room. */
 const ARROW_COLUMNS = 26;
+/** Lines do not grow into the last columns, so that the names at their ends keep clear of a panel beside them. */
+const MARGIN = 4;
 const GAP: Span = { text: '  ' };
 
 /** An arrow, a faulty link, or a remark on the node. */
@@ -67,7 +69,7 @@ function laneRow(items: readonly Item[], width: number, isAllOrNothing = false):
     const wordings = Math.max(...shown.map((item) => item.wordings));
     for (let wording = 0; wording < wordings; wording += 1) {
       const spare = width - widthOf(drawn(wording, 0));
-      if (spare >= 0) return drawn(wording, Math.floor(spare / count));
+      if (spare >= 0) return drawn(wording, Math.floor(Math.max(0, spare - MARGIN) / count));
     }
     if (isAllOrNothing) break;
     if (count === 1) return drawn(wordings, 0);

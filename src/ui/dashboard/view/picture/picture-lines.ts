@@ -24,6 +24,9 @@ export function pictureLines(
   const key = picture.nodes.find(({ register }) => register)?.register?.key;
   const keyText = key === undefined ? null : `key ${cut(plainText(key), KEY_COLUMNS, glyphs.ellipsis)}`;
   const scene = { ...picture, selection, selectedArrow, keyText, glyphs };
-  const places = placesFor(picture.nodes.length, size.width, size.height, state.engine === 'paxos');
+  // Without Braille, outlines, arrows and faulty links would all be rows of dots.
+  const places = glyphs.hasBraille
+    ? placesFor(picture.nodes.length, size.width, size.height, state.engine === 'paxos')
+    : null;
   return places === null ? boxLines(scene, size) : circleLines(scene, places, size);
 }

@@ -171,7 +171,20 @@ it.each([3, 9])(
   },
 );
 
-it('the picture keeps within any box, in ASCII too, and a value stays text', () => {
+it('in ASCII, even three nodes are boxes, whose lines differ from those of a cut link', () => {
+  const state = clusterOf(
+    { count: 3, isCut: (from, to) => [from, to].includes('n3') },
+    sent('n1', 'n2', VOTE),
+  );
+  expect(textOf(state, VIEW, 250, ASCII)).toMatch(
+    /^\|n2 follower .*\| +<-+ vote t4\? - n1 +\.\. cut \.\. n3$/m,
+  );
+});
+
+it.each([
+  ['ASCII', ASCII, /^[ -~]*$/],
+  ['Unicode', UNICODE, /^\P{Cc}*$/u],
+])('in %s, the picture keeps within any box, and a value stays text', (_, glyphs, allowed) => {
   const register = {
     key: 'k\u001b[2J'.repeat(9),
     promised: '100002.n1',
@@ -188,8 +201,8 @@ it('the picture keeps within any box, in ASCII too, and a value stays text', () 
     }));
     for (const width of [12, 26, 33, 46, 80, 102])
       for (const height of [1, 5, 9, 13, 15, 27, 40]) {
-        const lines = linesOf({ ...plain, nodes }, { width, height }, 250, ASCII);
-        const isText = lines.flat().every(({ text }) => /^[ -~]*$/.test(text));
+        const lines = linesOf({ ...plain, nodes }, { width, height }, 250, glyphs);
+        const isText = lines.flat().every(({ text }) => allowed.test(text));
         const isMissing = lines.length === 0 && width >= 26 && height >= count;
         if (!isText || isMissing || lines.length > height || lines.some((line) => widthOf(line) > width))
           wrong.push(`${count} nodes in ${width}x${height}`);
