@@ -24,7 +24,7 @@ export function chanceLines(
 ): readonly string[] {
   const tokensEach = nodes[0]?.tokens ?? 0;
   if (nodes.length < 2 || nodes.some(({ tokens }) => tokens !== tokensEach)) return [];
-  const digits = Math.floor(Math.log10(nodes.length - 1));
+  const digits = nodes.length <= 10 ? 0 : Math.ceil(Math.log10(nodes.length));
   const [least, most] = usualShares(nodes.length, tokensEach);
   // A share that is printed like a limit must not be called an exception.
   const printed = (share: number): number => Number.parseFloat(percent(share, digits));

@@ -151,7 +151,8 @@ export class Circle {
         ? [column, column + 1, column - width + 1]
         : [column - width + 1, column - width, column];
       const across = starts.filter(isUnambiguous).map((start) => [start, row + Math.sign(down)] as const);
-      return Math.abs(right) > 0.45 ? [...aside, ...across] : across;
+      const isHidden = [1, 2].some((gap) => hasSign(column + gap * Math.sign(right)));
+      return Math.abs(right) > 0.45 && !isHidden ? [...aside, ...across] : across;
     };
     const places = [...placesTowards(1), ...placesTowards(-1)].filter(
       ([start, at]) =>

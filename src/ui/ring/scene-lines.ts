@@ -100,7 +100,11 @@ function keyLines(ring: Ring, { hash, label }: RingDrawing['mark']): readonly Li
 }
 
 /** A full bar is all keys, so that bars can be compared from one picture to the next. */
-function shareLines({ down, names, ring }: RingScene, view: SceneView, width: number): readonly Line[] {
+function shareLines(
+  { before, down, isPast, names, ring }: RingScene,
+  view: SceneView,
+  width: number,
+): readonly Line[] {
   const { glyphs, selected } = view;
   const { nodes } = balanceOf(ring);
   const shares = new Map(nodes.map(({ name, share }) => [name, share]));
@@ -117,8 +121,10 @@ function shareLines({ down, names, ring }: RingScene, view: SceneView, width: nu
         ...start,
         { text: `  ${glyphs.crashed} ${down.includes(name) ? 'off the ring' : 'removed'}`, colour: 'red' },
       ];
+    const isNew = before?.nodes.every((node) => node.name !== name) === true;
+    const news = isNew ? [{ text: isPast ? ' joined' : ' joins', bold: true }] : [];
     const bar = glyphs.block.repeat(Math.round(share * barColumns));
-    return [...start, { text: `${percent(share).padStart(8)} ` }, { text: bar, colour }];
+    return [...start, { text: `${percent(share).padStart(8)} ` }, { text: bar, colour }, ...news];
   });
   const [least, most] = [Math.min(...shares.values()), Math.max(...shares.values())];
   const each = `${ring.virtualNodes} virtual ${ring.virtualNodes === 1 ? 'node' : 'nodes'} each`;

@@ -168,6 +168,24 @@ test('the picture of the manual has a dot for each ring token, and the owner of 
   expect(svg.match(/●/g)).toHaveLength(ring.table.length + 1);
 });
 
+test('a new node is called that, and no name stands beside the ring token of another node', () => {
+  const scene = sceneOf(LESSON_MEMBERS, { ...UNCHANGED, virtualNodes: 3, added: ['kv4'] });
+  expect(textOf(scene)).toMatch(/kv4 +30\.5 % █+ joins$/m);
+  const mark = { label: 'k', hash: scene.ring.hashOf('user:23') };
+  const pairs = [4, 5, 6, 7].flatMap((radius) =>
+    circleLines({ ...scene, mark, glyphs: UNICODE }, { radius }).flatMap((line) =>
+      line.flatMap((name, at) => {
+        const [gap, sign] = [line[at + 1]?.text, line[at + 2]];
+        return /^kv/.test(name.text) && gap === ' ' && /^●/.test(sign?.text ?? '')
+          ? [[name.colour, sign?.colour]]
+          : [];
+      }),
+    ),
+  );
+  expect(pairs.length).toBeGreaterThan(4);
+  expect(pairs.filter(([one, other]) => one !== other)).toEqual([]);
+});
+
 test('the sample keys move as they do on the rings, about as often as all keys', () => {
   const [before, grown] = [Ring.of(NODES), Ring.of([...NODES, 'n4'])];
   const rows = [...textOf(sceneOf(MEMBERS, after('+')), 18).matchAll(/(user:\d+) +(stays|n\d → n\d)/g)];
