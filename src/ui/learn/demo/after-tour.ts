@@ -7,6 +7,7 @@ import { shardingOf } from '../../../cluster/api/sharding.js';
 import type { DemoPlan } from './stories/story-of.js';
 
 const TOUR_SHARDS = 12;
+const LINE_COLUMNS_MAX = 80;
 
 const TOURS = {
   raft: { flags: '', shows: 'Raft: a new leader takes over' },
@@ -47,13 +48,16 @@ export function commandName({ INIT_CWD, PATH = '' }: NodeJS.ProcessEnv): string 
 /** `command`: see `commandName`. The last line is the next step. */
 export function closingText(seen: readonly TourName[], command: string): string {
   const others = NAMES.filter((name) => !seen.includes(name)).map((name) => TOURS[name]);
-  const lines = others.map(({ flags }) => `  ${command} demo ${flags}`.trimEnd());
   const next = seen.at(-1) === 'ring' ? 'ring show --nodes 5 --virtual-nodes 2' : 'up';
-  return [
-    ...(lines.length === 0 ? [] : ['The other tours:', ...lines]),
+  const linesWith = (program: string): readonly string[] => [
+    ...(others.length === 0 ? [] : ['The other tours:']),
+    ...others.map(({ flags }) => `  ${program} demo ${flags}`.trimEnd()),
     ...(command === 'conclave' ? [] : ['To put "conclave" on your path, run "npm link" in its folder.']),
-    `Your turn: ${command} ${next}\n`,
-  ].join('\n');
+    `Your turn: ${program} ${next}`,
+  ];
+  // A long path would make the lines hard to read, and the remark on the path still leads to them.
+  const isShort = linesWith(command).every((line) => line.length <= LINE_COLUMNS_MAX);
+  return `${linesWith(isShort ? command : 'conclave').join('\n')}\n`;
 }
 
 type Input = NodeJS.ReadableStream & { ref?(): void; unref?(): void };

@@ -27,6 +27,12 @@ test('the next step can be typed, whether or not conclave is on the path', () =>
   );
 });
 
+test('a long path to conclave makes no line too wide', () => {
+  expect(closingText(['ring'], `node /${'x'.repeat(60)}/bin/run.js`)).toMatch(
+    /npm link.*\nYour turn: conclave ring/,
+  );
+});
+
 test.each([
   [['2'], 'paxos'],
   [['7', 'Ring'], 'ring'],
