@@ -42,7 +42,8 @@ Requires a leader and a majority of all nodes without this one. With shards, eac
       ),
     );
     progress.clear();
-    this.print(`${node.id} is rebuilt and can vote again${node.pid === null ? '' : ` (pid ${node.pid})`}\n`);
+    const role = node.id === backend.proxy ? '' : ' and can vote again';
+    this.print(`${node.id} is rebuilt${role}${node.pid === null ? '' : ` (pid ${node.pid})`}\n`);
     if (node.setAside !== undefined) this.remark(`Its former data was moved to ${node.setAside}\n`);
     return { cluster: backend.name, nodes: [node] };
   }
