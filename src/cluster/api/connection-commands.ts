@@ -25,6 +25,7 @@ const ABOUT_CLIENTS = [
 const NEAR_CLIENTS = ['PUBLISH', 'SPUBLISH', 'MULTI', 'WATCH'];
 const UNANSWERED: readonly (readonly [start: string, reason: string, hint: string])[] = [
   ['EVENTS FOLLOW', 'has a reply that never ends', 'Use: conclave events --follow'],
+  ['TRACE BALLOTS', 'has a reply that never ends', 'See the ballots in: conclave dash'],
   ['TRACE COMMANDS', 'has a reply that never ends', 'Use: conclave monitor'],
   ['TRACE FOLLOW', 'has a reply that never ends', 'Use: conclave trace COMMAND'],
   ['TRACE MESSAGES', 'has a reply that never ends', 'See the messages in: conclave dash'],

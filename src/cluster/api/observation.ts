@@ -10,6 +10,7 @@ import type { ObservedEtcd, ObservedPaxos, ObservedRaft } from '../../contracts/
 import type { HeldRegister } from '../../contracts/report/paxos-report.js';
 import type { UsageReport } from '../../contracts/report/usage-report.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
+import type { BallotFact } from '../../contracts/trace/ballots/ballot-fact.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { SentMessage } from '../../contracts/trace/peer-message.js';
 import type { EndpointStatus, Mode } from './status.js';
@@ -53,6 +54,7 @@ export type Observation =
   /** The cluster does not exist or cannot be read, until the next `membership`. */
   | { readonly type: 'absent'; readonly timeMs: number; readonly text: string }
   | ({ readonly type: 'message' } & SentMessage)
+  | { readonly type: 'ballot'; readonly timeMs: number; readonly fact: BallotFact }
   /** An action of the dashboard on the cluster, as a sentence. */
   | { readonly type: 'action'; readonly timeMs: number; readonly text: string; readonly failed: boolean };
 

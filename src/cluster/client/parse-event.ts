@@ -1,6 +1,7 @@
 /** Parses what nodes push: JSON in UTF-8. */
 import type { Reply } from '../../base/resp/reply.js';
 import { tryParseJson } from '../../base/text/json.js';
+import type { BallotFact } from '../../contracts/trace/ballots/ballot-fact.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { SentMessage } from '../../contracts/trace/peer-message.js';
 import type { MissedCommands, SeenCommand } from '../../contracts/trace/seen-commands.js';
@@ -25,6 +26,12 @@ export function parseMessage(reply: Reply | undefined): SentMessage | null {
   return isMessage && typeof from === 'string' && typeof to === 'string' && typeof timeMs === 'number'
     ? (value as SentMessage)
     : null;
+}
+
+/** Null if `reply` is nothing that `TRACE BALLOTS` pushes. */
+export function parseBallotFact(reply: Reply | undefined): BallotFact | null {
+  const value = parseJson(reply) as Partial<BallotFact> | null | undefined;
+  return typeof value?.key === 'string' && typeof value.timeMs === 'number' ? (value as BallotFact) : null;
 }
 
 /** Null if `reply` is nothing that `TRACE COMMANDS` pushes. */

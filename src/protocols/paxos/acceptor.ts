@@ -131,6 +131,7 @@ export class Acceptor {
   protected mayAnswer(message: Prepare | Accept): boolean {
     const { state } = this;
     const { ballot, from, age } = message;
+    state.lastKey = message.key;
     invariant(ballot.nodeId === from, () => `${from} uses a ballot of ${ballot.nodeId}`);
     if (age < state.durable.ageRequiredOf(from)) {
       this.reject(message, null);

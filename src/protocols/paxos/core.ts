@@ -21,7 +21,7 @@ import { Proposer } from './proposer.js';
 import type { DurableState } from './records.js';
 import { Recovery } from './recovery.js';
 import type { Acceptance, Register, RegisterBallot } from './register.js';
-import { PaxosState, type RecoveryStep } from './state.js';
+import { PaxosState, type RecoveryStep, type Tap } from './state.js';
 import type { PaxosStatistics } from './statistics.js';
 
 export class PaxosCore<Reply> {
@@ -146,6 +146,16 @@ export class PaxosCore<Reply> {
     state.events = [];
     proposer.answers = [];
     return { messages, persist, answers, membersAnswers, chosen, events };
+  }
+
+  /** Gets each message when it leaves, and before it is handled, also those from this node to itself. It may only read the core. */
+  set tap(tap: Tap | null) {
+    this.state.tap = tap;
+  }
+
+  /** The register that this node's acceptor was asked about last; null if it was not asked since the start. */
+  get lastKey(): string | null {
+    return this.state.lastKey;
   }
 
   get id(): NodeId {
@@ -281,7 +291,8 @@ export class PaxosCore<Reply> {
 
   /** Messages of another version are not handled: see `membership/configuration-exchange.ts`. */
   private receive(message: PaxosMessage): void {
-    const { id, members, membership } = this.state;
+    const { id, members, membership, tap } = this.state;
+    tap?.(message, false);
     if (message.type === 'configured' || message.version === membership.version) {
       if (message.type === 'configured' || members.includes(message.from)) this.dispatcher.handle(message);
     } else if (message.from !== id) this.exchange.inform(message.from);

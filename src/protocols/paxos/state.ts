@@ -27,6 +27,8 @@ export type Held =
  */
 export type RecoveryStep = 'recalling' | 'raising' | 'copying' | 'copied' | 'whole';
 
+export type Tap = (message: PaxosMessage, isSent: boolean) => void;
+
 export class PaxosState {
   membership: Membership;
   /** The nodes that promise and accept. */
@@ -45,6 +47,10 @@ export class PaxosState {
   own: PaxosMessage[] = [];
   chosen: RegisterBallot[] = [];
   events: PaxosEvent[] = [];
+  /** See `PaxosCore.tap`. */
+  tap: Tap | null = null;
+  /** The register of the last prepare or accept that the acceptor got. */
+  lastKey: string | null = null;
 
   constructor(
     readonly options: PaxosOptions,
@@ -140,6 +146,7 @@ export class PaxosState {
 
   /** For messages that promise nothing, or only what is already durable. */
   send(message: PaxosMessage): void {
+    this.tap?.(message, true);
     if (message.to === this.options.id) this.own.push(message);
     else this.messages.push(message);
   }

@@ -331,11 +331,12 @@ export const serverCommands = onNode('server', [
     name: 'TRACE',
     arity: -2,
     flags: ['readonly'],
-    subcommands: { CLIENTS: 2, COMMANDS: -2, FOLLOW: 2, MESSAGES: 2, USAGE: 2 },
+    subcommands: { BALLOTS: 2, CLIENTS: 2, COMMANDS: -2, FOLLOW: 2, MESSAGES: 2, USAGE: 2 },
     changesNothing: true,
-    syntax: 'CLIENTS|COMMANDS|FOLLOW|MESSAGES|USAGE [per-second]',
+    syntax: 'BALLOTS|CLIENTS|COMMANDS|FOLLOW|MESSAGES|USAGE [per-second]',
     since: '0.1.0',
-    summary: 'Streams commands, their steps or the messages to other nodes, or reports clients and usage',
+    summary:
+      'Streams commands, their steps, ballots or messages to other nodes, or reports clients and usage',
   },
   {
     name: 'WAIT',

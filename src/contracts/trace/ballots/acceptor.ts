@@ -38,5 +38,7 @@ export function acceptorWords(
 
 /** A deletion proposes that the key has no value, and so does a read of a missing key. */
 export function valueWords(value: string | null): string {
-  return value === null ? 'no value' : `"${value}"`;
+  if (value === null) return 'no value';
+  // A value with escapes has its quotes already.
+  return value.startsWith('"') ? value : `"${value}"`;
 }

@@ -5,8 +5,10 @@ import { upperCase } from '../../../base/resp/upper-case.js';
 import { toBinary } from '../../../base/text/binary-text.js';
 import { writeFields } from '../../../contracts/report/fields.js';
 import { USAGE_FIELDS } from '../../../contracts/report/usage-report.js';
+import type { Obstacle } from '../../../contracts/trace/ballots/ballot-fact.js';
 import { concernsShard } from '../../../contracts/trace/events.js';
 import { parseWatchRequest } from '../../replica/contract/watch-request.js';
+import { sampleBallots } from '../../replica/services/feeds/ballot-sampler.js';
 import { NOT_AN_INTEGER } from '../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Uses } from '../context/server-context.js';
@@ -18,7 +20,15 @@ type EventsCaller = ScopedClient & Uses<'feeds', 'events'>;
 type TraceCaller = ScopedClient &
   Uses<
     'feeds' | 'output',
-    'clients' | 'followers' | 'messages' | 'scheduler' | 'steps' | 'subscriptions' | 'usage'
+    | 'clients'
+    | 'engine'
+    | 'followers'
+    | 'information'
+    | 'messages'
+    | 'scheduler'
+    | 'steps'
+    | 'subscriptions'
+    | 'usage'
   >;
 type ChangesCaller = Uses<'database' | 'feeds' | 'output' | 'push' | 'shardScope', 'watchers'>;
 
@@ -53,6 +63,7 @@ function recent(client: EventsCaller, count: number, withSamples: boolean): Repl
 
 /**
  * TRACE FOLLOW | MESSAGES: the steps that commands cause on this node from now on, or the messages it sends to peers, as JSON.
+ * TRACE BALLOTS: under Paxos, the facts of the table of ballots, as JSON.
  * TRACE USAGE: how applications use this node.
  */
 export const trace: NodeBehaviour<TraceCaller> = {
@@ -60,6 +71,7 @@ export const trace: NodeBehaviour<TraceCaller> = {
   run: immediately((client, [, subcommand = '', ...rest]) => {
     const { feeds, server } = client;
     if (upperCase(subcommand) === 'COMMANDS') return followCommands(client, rest);
+    if (upperCase(subcommand) === 'BALLOTS') return followBallots(client);
     if (upperCase(subcommand) === 'USAGE') return usageReply(client);
     if (upperCase(subcommand) === 'CLIENTS') return clientsReply(client);
     if (upperCase(subcommand) === 'MESSAGES')
@@ -68,6 +80,21 @@ export const trace: NodeBehaviour<TraceCaller> = {
     return OK;
   }),
 };
+
+const NO_BALLOTS = new ErrorReply('NOTSUPPORTED only Paxos has ballots. See TRACE MESSAGES');
+
+function followBallots({ feeds, server }: TraceCaller): Reply {
+  const { engine, information, scheduler } = server;
+  if (engine.kind !== 'paxos') return NO_BALLOTS;
+  const obstacleTo = (node: string): Obstacle | null => {
+    const peer = information.peers().find(({ id }) => id === node);
+    if (peer?.sending === 'cut') return 'cut off';
+    return peer?.connected === true ? null : 'no link';
+  };
+  const node = { id: engine.status().id, ballots: engine.ballots, scheduler, obstacleTo };
+  feeds.follow('ballots', (send) => sampleBallots(node, send));
+  return OK;
+}
 
 function usageReply({ server }: TraceCaller): Reply {
   const { information, usage } = server;

@@ -21,6 +21,7 @@ import type { ClientCommand, ReadCommand, SingleCommand, WriteCommand } from '..
 import { VERSION_READ } from '../../store/commands/internal-reads.js';
 import type { Audience } from '../../store/publication.js';
 import type { ReceiptUsage } from '../../store/receipts/receipt-budget.js';
+import type { Ballots } from './ballots.js';
 import type { ChangeHistory } from './history.js';
 import type { Locks } from './lock-request.js';
 import type { Sightings } from './sightings.js';
@@ -178,6 +179,7 @@ export interface ReplicaCount {
 
 export interface PaxosNodeEngine extends ReplicatedMachine {
   readonly kind: 'paxos';
+  readonly ballots: Ballots;
   status(): PaxosStatus;
   /** Asks every node for its acceptor's state of a key; answers once all have replied or time is up. */
   inspect(

@@ -111,6 +111,6 @@ export function tracedRegister({ ballot, key }: RegisterBallot): TracedRegister 
   return { key, ballot: ballotText(ballot) };
 }
 
-function shownValue({ state }: RegisterValue): string | null {
+export function shownValue({ state }: RegisterValue): string | null {
   return state === null ? null : shortText(shownContent(state));
 }

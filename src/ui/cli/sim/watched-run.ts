@@ -77,6 +77,10 @@ function moved(sighting: Sighting): Sighting {
       const arrival = arrivesMs === null ? null : atMidnight(arrivesMs);
       return { ...sighting, timeMs: atMidnight(timeMs), arrivesMs: arrival };
     }
+    case 'ballot': {
+      const timeMs = atMidnight(sighting.timeMs);
+      return { type: 'ballot', timeMs, fact: { ...sighting.fact, timeMs } };
+    }
     case 'event':
       return { type: 'event', event: { ...sighting.event, time: atMidnight(sighting.event.time) } };
     default:

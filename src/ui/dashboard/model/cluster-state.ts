@@ -27,6 +27,7 @@ import {
 } from '../../../contracts/report/paxos-report.js';
 import { type RoleName, roleName } from '../../../contracts/report/role-name.js';
 import type { ShardId, SlotRange } from '../../../contracts/shards/slots.js';
+import type { BallotTables } from '../../../contracts/trace/ballots/ballot-table.js';
 import type { RingMembers } from '../../ring/what-if.js';
 import { type Application, NO_APPLICATION } from './application.js';
 import { type DecisionHistory, NO_DECISIONS } from './decision-history.js';
@@ -131,6 +132,8 @@ export interface ClusterState {
   readonly timeline: Timeline;
   readonly decisions: DecisionHistory;
   readonly traffic: Traffic;
+  /** Empty under other engines than Paxos. */
+  readonly ballots: BallotTables;
   /** Counts the changes worth stepping through. The passing of time is not one. */
   readonly revision: number;
 }
@@ -155,6 +158,7 @@ export function emptyState(membership: Membership): ClusterState {
     timeline: { entries: [] },
     decisions: NO_DECISIONS,
     traffic: NO_TRAFFIC,
+    ballots: [],
     revision: 0,
   };
 }

@@ -3,8 +3,10 @@
 import { ENGINES, isLedReport } from '../../../contracts/report/engines.js';
 import { nameScript } from '../../../contracts/report/long-script.js';
 import { roleName } from '../../../contracts/report/role-name.js';
+import { withoutAcceptor } from '../../../contracts/trace/ballots/ballot-table.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import { applicationAfter } from './application.js';
+import { ballotsAfter } from './ballots.js';
 import { clusterAbsent, endpointChanged, membershipChanged } from './change-of-cluster.js';
 import { type ClusterState, highestCommit, type NodeState } from './cluster-state.js';
 import { recordDecisions } from './decision-history.js';
@@ -33,6 +35,7 @@ export function observe(state: ClusterState, observation: Observation): ClusterS
   const isNews = observation.type === 'message' && !isRepetition(state.traffic, observation);
   const isChange =
     isNews ||
+    seen.ballots[0] !== state.ballots[0] ||
     seen.endpoint !== state.endpoint ||
     hasShardChanged(state.opened, opened) ||
     seen.timeline !== state.timeline ||
@@ -67,6 +70,8 @@ function take(state: ClusterState, observation: Observation): ClusterState {
       return takeReport(state, observation);
     case 'message':
       return { ...state, traffic: trafficAfterMessage(state.traffic, observation) };
+    case 'ballot':
+      return { ...state, ballots: ballotsAfter(state, observation.fact) };
     case 'usage':
       return { ...state, application: applicationAfter(state.application, observation) };
     case 'membership':
@@ -148,7 +153,9 @@ function takeEvent(state: ClusterState, event: ClusterEvent): ClusterState {
     const proposals = proposalsAfter(before.proposals, event.time, report);
     return { ...before, ...campaign, discarded, report, proposals };
   });
-  return { ...state, timeline, nodes, traffic: trafficAfterEvent(state.traffic, event) };
+  const ballots =
+    event.type === 'nodeStarted' ? withoutAcceptor(state.ballots, event.node, event.time) : state.ballots;
+  return { ...state, timeline, nodes, ballots, traffic: trafficAfterEvent(state.traffic, event) };
 }
 
 function takeReport(

@@ -7,12 +7,12 @@ import { BLANK, type Line } from '../../../base/text/span.js';
 import { subjectOf, type ViewState } from '../control/view-state.js';
 import type { ClusterState } from '../model/cluster-state.js';
 import { Lines } from './lines.js';
+import { ballotLines } from './panels/ballot-lines.js';
 import { laneLines } from './panels/lane-lines.js';
 import { compactLinkLines, compactLinksWidth } from './panels/link-lines.js';
 import { memberLines } from './panels/member-lines.js';
 import { nodeLines } from './panels/node-lines.js';
-import { overviewLayout } from './panels/overview-layout.js';
-import { proposalLines } from './panels/proposal-lines.js';
+import { ballotRowsIn, ballotsLayout, overviewLayout } from './panels/overview-layout.js';
 import { filteredEntries, timelineLines } from './panels/timeline-lines.js';
 import { Picture } from './picture/picture.js';
 import { GRID_FRAME_ROWS, gridLines } from './shards/grid-lines.js';
@@ -26,16 +26,23 @@ export function Overview(view: ViewProps): ReactElement {
   const { height, state, ui, width } = view;
   const theme = useTheme();
   const nodes = state.nodes.length;
-  const layout = useMemo(() => overviewLayout(height, width, nodes), [height, width, nodes]);
+  const hasBallots = subjectOf(state.engine) === 'registers';
+  const layout = useMemo(
+    () => (hasBallots ? ballotsLayout : overviewLayout)(height, width, nodes),
+    [hasBallots, height, width, nodes],
+  );
   const gap: readonly Line[] = layout.isSpaced ? [BLANK] : [];
   const table = [...nodeLines(state, ui, theme, width), ...gap];
   if (height <= nodes)
     return <Lines lines={shortTable(table, height, theme)} width={width} height={height} />;
   const restWidth = layout.picture === null ? width : width - layout.picture.width - PICTURE_GAP;
   // An etcd may have more members than there are gateways.
-  const logs = layout.hasLanes
-    ? [...lanes(state, ui, theme, restWidth), ...gap].slice(0, height - table.length)
-    : [];
+  const room = height - table.length;
+  const logs = hasBallots
+    ? ballotPanel(state, theme, restWidth, room)
+    : layout.hasLanes
+      ? [...lanes(state, ui, theme, restWidth), ...gap].slice(0, room)
+      : [];
   const timelineHeight = height - table.length - logs.length;
   if (layout.picture !== null) {
     return (
@@ -80,14 +87,26 @@ function lanes(
   theme: Theme,
   width: number,
 ): readonly Line[] {
-  switch (subjectOf(state.engine)) {
-    case 'log':
-      return laneLines(state, selected, theme, width, false, written);
-    case 'registers':
-      return proposalLines(state, selected, theme, width);
-    case 'members':
-      return memberLines(state, theme, width);
-  }
+  return subjectOf(state.engine) === 'log'
+    ? laneLines(state, selected, theme, width, false, written)
+    : memberLines(state, theme, width);
+}
+
+/** It keeps its height, so that the timeline below stays in place. */
+function ballotPanel(
+  { ballots, nodes }: ClusterState,
+  { glyphs }: Theme,
+  width: number,
+  room: number,
+): readonly Line[] {
+  const height = ballotRowsIn(room);
+  const lines = ballotLines(
+    ballots,
+    nodes.map(({ id }) => id),
+    glyphs,
+    { width, height },
+  );
+  return Array.from({ length: height }, (_, row) => lines[row] ?? BLANK);
 }
 
 function TimelinePanel({ state, ui, width, height }: Omit<ViewProps, 'source'>): ReactElement {

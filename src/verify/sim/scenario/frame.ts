@@ -1,6 +1,7 @@
 /** What a scenario shows after each step, as plain data. Frames never change, so going back costs nothing. */
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { HeldRegister } from '../../../contracts/report/paxos-report.js';
+import type { BallotTables } from '../../../contracts/trace/ballots/ballot-table.js';
 import type { PeerMessage } from '../../../contracts/trace/peer-message.js';
 import type { Role } from '../../../protocols/consensus/events.js';
 import type { LogIndex, NodeId, Term } from '../../../protocols/consensus/types.js';
@@ -80,6 +81,8 @@ export interface Snapshot {
   readonly requests: readonly RequestView[];
   /** Under Paxos: for each key, the newest value that a majority has accepted. */
   readonly chosen: readonly (readonly [key: BinaryString, value: BinaryString | null])[];
+  /** Under Paxos: the ballots of the keys that were used last, first that of the latest step. */
+  readonly ballots: BallotTables;
   /** The keys for which classic Paxos has chosen more than one value, which takes a bug. */
   readonly conflicts: readonly (readonly [key: BinaryString, values: readonly BinaryString[]])[];
 }

@@ -5,10 +5,12 @@
 
 import type { ObservedPaxos, ObservedRaft } from '../../../contracts/report/node-report.js';
 import { figuresOf } from '../../../contracts/report/paxos-report.js';
+import type { BallotFact } from '../../../contracts/trace/ballots/ballot-fact.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import type { SentMessage } from '../../../contracts/trace/peer-message.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import { partsOf, peerMessage } from '../../../server/replica/contract/peer-message.js';
+import { PaxosReplica } from '../../../server/replica/engines/paxos/paxos-replica.js';
 import type { Step } from '../driver/steps.js';
 import type { Plan } from '../plan.js';
 import type { SimulatedLink, Transmission } from '../world/network.js';
@@ -30,12 +32,16 @@ export type Sighting =
       readonly report: SimulatedReport | null;
     }
   | ({ readonly type: 'message' } & SentMessage)
+  | { readonly type: 'ballot'; readonly timeMs: number; readonly fact: BallotFact }
   | { readonly type: 'action'; readonly timeMs: number; readonly text: string; readonly failed: boolean };
 
 export class Watcher {
   private sightings: Sighting[] = [];
   private readonly processes = new Map<NodeId, Process>();
   private readonly reported = new Map<NodeId, string>();
+  /** The replicas whose ballots are followed. Each start of a node has a new one. */
+  private readonly followed = new WeakSet<PaxosReplica>();
+  private readonly facts: BallotFact[] = [];
   private sequence = 0;
 
   constructor(private readonly plan: Plan) {}
@@ -69,6 +75,9 @@ export class Watcher {
 
   /** Must be called when the node or its connections may have changed. */
   look(timeMs: number, node: SimulatedNode, linkTo: (peer: NodeId) => SimulatedLink): void {
+    this.followBallots(node, linkTo);
+    for (const fact of this.facts.splice(0))
+      this.sightings.push({ type: 'ballot', timeMs, fact: { ...fact, timeMs } });
     const process = node.isDeployed ? (this.processes.get(node.id) ?? 'crashed') : 'stopped';
     const report = reportOf(node, this.plan.nodes, linkTo);
     const seen = fingerprint(process, report);
@@ -87,6 +96,21 @@ export class Watcher {
     const { sightings } = this;
     this.sightings = [];
     return sightings;
+  }
+
+  private followBallots({ replica }: SimulatedNode, linkTo: (peer: NodeId) => SimulatedLink): void {
+    if (!(replica instanceof PaxosReplica) || this.followed.has(replica)) return;
+    this.followed.add(replica);
+    replica.engine.ballots.follow({
+      // The node is looked at after each of its steps, which gives the facts their time.
+      nowMs: () => 0,
+      obstacleTo(peer) {
+        const { condition, connected } = linkTo(peer);
+        if (condition === 'cut') return 'cut off';
+        return connected ? null : 'down';
+      },
+      onFact: (fact) => this.facts.push(fact),
+    });
   }
 
   /** A replay cannot open a shard, so the messages of shards are left out. */

@@ -10,6 +10,7 @@ import { NodeEvents } from '../../../client/node-events.js';
 import type { ClusterRecord, MemberAddress } from '../../registry/cluster-record.js';
 import type { Home } from '../../registry/home.js';
 import { clientPassword } from '../../registry/password.js';
+import { BallotObserver } from './ballot-observer.js';
 import { NodeObserver } from './node-observer.js';
 
 /** How many past events each node sends at first. */
@@ -41,6 +42,8 @@ export class ClusterObserver {
   private hadScripts = false;
   /** Null while messages are not shown. */
   private stopMessages: (() => void) | null = null;
+  /** Null unless the engine is Paxos. */
+  private readonly ballots: BallotObserver | null;
 
   constructor(
     private readonly home: Home,
@@ -50,6 +53,7 @@ export class ClusterObserver {
     private readonly observe: (observation: Observation) => void,
   ) {
     this.timer = setInterval(() => this.check(), CHECK_MS);
+    this.ballots = record.engine === 'paxos' ? new BallotObserver(record, observe) : null;
     this.follow(record);
   }
 
@@ -73,6 +77,7 @@ export class ClusterObserver {
       );
       this.nodes.set(member.id, { observer, events: this.followEvents(record, member) });
     }
+    this.ballots?.follow(record);
     if (this.stopMessages !== null) this.showMessages(true);
     this.poll();
     // New nodes are about to start.
@@ -91,6 +96,7 @@ export class ClusterObserver {
 
   close(): void {
     this.stopMessages?.();
+    this.ballots?.close();
     clearInterval(this.timer);
     for (const node of this.nodes.values()) closeNode(node);
   }
@@ -109,6 +115,7 @@ export class ClusterObserver {
       // The commit indexes of all shards are in the next reports, which is often enough.
       const isSkipped = this.shard === undefined && event.shard !== undefined && isSample(event);
       if (!isSkipped) this.observe({ type: 'event', event });
+      this.ballots?.noteEvent(event);
       this.pollSoon();
     };
     const events = new NodeEvents(member, options, {

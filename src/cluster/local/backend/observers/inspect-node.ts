@@ -9,7 +9,10 @@ import { entryMatcher } from '../../../../contracts/report/entry-text.js';
 import { listOf, readFields, text } from '../../../../contracts/report/fields.js';
 import { type HeldRegister, REGISTER_FIELDS } from '../../../../contracts/report/paxos-report.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
+import type { HeldFact } from '../../../../contracts/trace/ballots/ballot-fact.js';
 import { describeConfiguration } from '../../../../contracts/trace/describe-event.js';
+import { isLaterBallot } from '../../../../contracts/trace/proposal.js';
+import { shortText } from '../../../../contracts/trace/steps.js';
 import { decodeConfiguration } from '../../../../protocols/consensus/configuration.js';
 import type { EntryPosition, Inspection, RegisterInspection, SoughtWrite } from '../../../api/observation.js';
 import { answerTimeoutMs } from '../../../api/timeouts.js';
@@ -17,7 +20,7 @@ import { connectToAny } from '../../../client/connect-to-any.js';
 import { connectToNode } from '../../../client/connect-to-node.js';
 import type { NodeConnection } from '../../../client/node-connection.js';
 import { kindOf } from '../../registry/cluster-kind.js';
-import type { ClusterRecord } from '../../registry/cluster-record.js';
+import type { ClusterRecord, MemberAddress } from '../../registry/cluster-record.js';
 import type { Home } from '../../registry/home.js';
 import { lastLines } from '../../registry/intact-data.js';
 import { clientPassword } from '../../registry/password.js';
@@ -146,6 +149,51 @@ export async function inspectRegisters(
   }
 }
 
+/** What one acceptor holds of a register. Rejects if its node does not answer. */
+export async function heldByNode(
+  record: ClusterRecord,
+  member: MemberAddress,
+  register: string,
+): Promise<readonly HeldFact[]> {
+  const timeoutMs = answerTimeoutMs(record);
+  const options = { host: processHost, password: clientPassword(record), timeoutMs };
+  const connection = await connectToNode(member, options);
+  try {
+    await connection.call(['SELECT', String(register.charCodeAt(0))], timeoutMs);
+    const timeMs = Date.now();
+    const { acceptors } = await inspectRegister(connection, register.slice(1), timeoutMs);
+    return acceptors.filter(({ node }) => node === member.id).map((held) => factOf(register, held, timeMs));
+  } finally {
+    connection.close();
+  }
+}
+
+/** What the acceptors hold of the key with the highest ballot, among those that `inspectRegisters` finds. */
+export async function heldOfNewestKey(record: ClusterRecord): Promise<readonly HeldFact[]> {
+  const timeoutMs = answerTimeoutMs(record);
+  const options = { host: processHost, password: clientPassword(record), timeoutMs };
+  const connection = await connectToAny(record.members, options);
+  try {
+    const timeMs = Date.now();
+    const inspect = async (key: string): Promise<readonly HeldFact[]> => {
+      const { acceptors } = await inspectRegister(connection, key, timeoutMs);
+      return acceptors.filter((held) => held.hasAnswered).map((held) => factOf(`\0${key}`, held, timeMs));
+    };
+    const facts = (await Promise.all((await someKeys(connection, timeoutMs)).map(inspect))).flat();
+    const [newest] = facts.toSorted((one, other) =>
+      isLaterBallot(one.promised ?? '0', other.promised ?? '0') ? -1 : 1,
+    );
+    return facts.filter(({ key }) => key === newest?.key).map((fact) => ({ ...fact, isLastUsed: true }));
+  } finally {
+    connection.close();
+  }
+}
+
+function factOf(key: string, held: HeldRegister, timeMs: number): HeldFact {
+  const { accepted, isChosen, node, promised, value } = held;
+  return { type: 'held', key, timeMs, node, promised, accepted, value, isChosen, isLastUsed: false };
+}
+
 async function someKeys(connection: NodeConnection, timeoutMs: number): Promise<readonly string[]> {
   const reply = await connection.call(['SCAN', '0', 'COUNT', String(KEYS_MAX)], timeoutMs);
   const [, keys] = Array.isArray(reply) ? reply : [];
@@ -163,5 +211,5 @@ async function inspectRegister(
 
 function parseAcceptor(reply: Reply): HeldRegister {
   const register = readFields(REGISTER_FIELDS, reply);
-  return { ...register, value: register.value === null ? null : toPrintable(register.value) };
+  return { ...register, value: register.value === null ? null : toPrintable(shortText(register.value)) };
 }

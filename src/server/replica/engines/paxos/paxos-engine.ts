@@ -55,6 +55,7 @@ import { RequestBatcher } from '../../shared/batcher.js';
 import { SharedScripts } from '../../shared/shared-scripts.js';
 import { SlowScriptGate } from '../../shared/slow-script-gate.js';
 import { scanByType } from '../../shared/typed-scan.js';
+import { BallotFeed } from './ballot-feed.js';
 import { ExpirySweep } from './expiry-sweep.js';
 import { KeySurvey } from './key-survey.js';
 import { PaxosLocks } from './paxos-locks.js';
@@ -102,6 +103,7 @@ export class PaxosEngine implements PaxosNodeEngine {
   readonly history = null;
   readonly messages = null;
   readonly locks: Locks;
+  readonly ballots: BallotFeed;
   private readonly lockRegisters: PaxosLocks;
   private readonly core: PaxosCore<Reply>;
   private readonly machine: SingleKeyMachine;
@@ -116,6 +118,7 @@ export class PaxosEngine implements PaxosNodeEngine {
 
   constructor(private readonly parts: PaxosEngineParts) {
     this.core = parts.core;
+    this.ballots = new BallotFeed(parts.core);
     parts.registers.wallMs = () => parts.host.wallMs();
     this.machine = new SingleKeyMachine(
       parts.host.random,

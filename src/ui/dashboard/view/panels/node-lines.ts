@@ -2,11 +2,13 @@
 
 import { formatNumber, megabytes } from '../../../../base/text/count.js';
 import { formatUptime } from '../../../../base/text/duration.js';
-import type { Line, Span } from '../../../../base/text/span.js';
+import { cut, type Line, type Span } from '../../../../base/text/span.js';
 import { type FixedColumn, rowLine, tableWidth, titleLine } from '../../../../base/text/table.js';
 import { type PaxosFigures, roundsPerOperation } from '../../../../contracts/report/paxos-report.js';
+import { acceptorWords } from '../../../../contracts/trace/ballots/acceptor.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { Selection } from '../../control/view-state.js';
+import { acceptorOf } from '../../model/ballots.js';
 import {
   type ClusterState,
   faultSubjects,
@@ -40,6 +42,9 @@ const BAR_COLUMNS = 8;
 const TIMER_COLUMNS = 15;
 /** The width of `was follower` and `not a member`. */
 const ROLE_COLUMNS = 12;
+/** Enough for a ballot such as `1073841827.n2`, which follows a change of the members. */
+const PROMISED_COLUMNS = 13;
+const ACCEPTED_COLUMNS = 27;
 /** Left of the table, for the mark of the selected node. */
 const MARK_COLUMNS = 2;
 
@@ -69,19 +74,18 @@ const TIMER_COLUMN: RankedColumn = {
 };
 
 const PAXOS_COLUMNS: readonly RankedColumn[] = [
-  paxosNumber(1, 'BALLOT', 7, ({ ballotCounter }) => ballotCounter),
-  paxosNumber(1, 'KEYS', 7, ({ keys }) => keys),
-  paxosNumber(1, 'PROPOSED', 8, ({ chosen }) => chosen),
+  { rank: 2, title: 'HAS PROMISED', width: PROMISED_COLUMNS, cell: (row) => acceptorCell(row, 'promised') },
+  { rank: 1, title: 'HAS ACCEPTED', width: ACCEPTED_COLUMNS, cell: (row) => acceptorCell(row, 'accepted') },
+  paxosNumber(7, 'KEYS', 7, ({ keys }) => keys),
+  paxosNumber(8, 'PROPOSED', 8, ({ chosen }) => chosen),
   {
-    rank: 2,
+    rank: 10,
     title: 'ROUNDS/OP',
     width: 9,
     alignRight: true,
     cell: ({ node }) => ofReport(node, figuresOfNode(node), (figures) => roundsPerOperation(figures) ?? '-'),
   },
-  { rank: 3, title: 'CONFLICTS', width: 9, alignRight: true, cell: conflictsCell },
-  paxosNumber(5, 'PROMISES', 9, ({ promises }) => promises),
-  paxosNumber(5, 'ACCEPTED', 9, ({ acceptances }) => acceptances),
+  { rank: 8, title: 'CONFLICTS', width: 9, alignRight: true, cell: conflictsCell },
 ];
 
 const LAST_COLUMNS: readonly RankedColumn[] = [
@@ -209,6 +213,15 @@ function roleCell({ node, state, glyphs }: Row): Span {
 /** Values of a node that is down or does not answer are dim. */
 function ofReport<Report>(node: NodeState, report: Report | null, read: (report: Report) => string): Span {
   return report === null ? { text: '-', dim: true } : { text: read(report), dim: !isPresent(node) };
+}
+
+/** For the key of the table of ballots. */
+function acceptorCell({ glyphs, node, state }: Row, field: 'accepted' | 'promised'): Span {
+  if (state.ballots.length === 0) return { text: '-', dim: true };
+  const acceptor = acceptorOf(state, node.id);
+  const room = ACCEPTED_COLUMNS - `"" in ${acceptor?.accepted}`.length;
+  const words = acceptorWords(acceptor, (value) => cut(value, room, glyphs.ellipsis));
+  return { text: words[field], dim: !isPresent(node) || !acceptor?.[field] };
 }
 
 function conflictsCell({ node }: Row): Span {

@@ -32,6 +32,7 @@ import { Decisions } from './decisions.js';
 import { NodeViews } from './node-views.js';
 import { Notes } from './notes.js';
 import { causedPredicate, refusalPredicate } from './raft-reasons.js';
+import { ScenarioBallots } from './scenario-ballots.js';
 import { ScenarioClients } from './scenario-clients.js';
 import { openReplica, REPEAT_MS } from './settings.js';
 import { SingleDecree } from './single-decree.js';
@@ -55,6 +56,7 @@ export class ScenarioCluster extends ScriptedCluster {
   groups: readonly (readonly NodeId[])[] = [];
   private readonly checker: EngineChecker;
   private readonly decisions = new Decisions(this.notes, this.decree);
+  private readonly ballots = new ScenarioBallots(this);
   private readonly ticks = new Map<NodeId, () => void>();
   private readonly frontEnds = new Map<NodeId, FrontEnd>();
   /** The nodes whose newest campaign is a PreVote. */
@@ -148,8 +150,10 @@ export class ScenarioCluster extends ScriptedCluster {
       ...flight,
       isHeld: this.isCut(flight),
     }));
+    const nodes = this.nodeViews();
     return {
-      nodes: this.nodeViews(),
+      nodes,
+      ballots: this.ballots.tablesWith(nodes),
       messages,
       requests: this.clients.views,
       chosen: this.decisions.chosen,
@@ -180,6 +184,7 @@ export class ScenarioCluster extends ScriptedCluster {
     };
     // As in the paper, a write that is lost with its leader stays lost, and the logs that scenario files expect have no second attempt.
     const replica = await openReplica(choices, withoutReceipts(host));
+    if (replica instanceof PaxosReplica) this.ballots.follow(id, replica);
     this.frontEnds.set(id, new FrontEnd(replica.engine, host, { requestTimeoutMs: REPEAT_MS }));
     return replica;
   }

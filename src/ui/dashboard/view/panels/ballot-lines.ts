@@ -1,0 +1,201 @@
+/** The table of ballots for one key: a row for each request of a proposer, a column for each acceptor, and below a row the reasons for it. */
+
+import { cut, fitted, type Line, padded, type Span, widthOf } from '../../../../base/text/span.js';
+import { textWidth, wrapWords } from '../../../../base/text/text-width.js';
+import { UNSEEN } from '../../../../contracts/trace/ballots/acceptor.js';
+import {
+  type BallotCell,
+  type BallotRow,
+  ballotRows,
+} from '../../../../contracts/trace/ballots/ballot-rows.js';
+import { type BallotTables, keyWords } from '../../../../contracts/trace/ballots/ballot-table.js';
+import type { Glyphs } from '../../../terminal/glyphs.js';
+
+/** The title, the names of the columns, and one row. */
+export const BALLOT_ROWS_MIN = 3;
+const GAP = 2;
+const RESULT_COLUMNS = 'majority'.length;
+/** Columns have at least the width of their usual words, so that they stay in place from one ballot to the next. */
+const REQUEST_COLUMNS_MIN = 'accept "ABC"'.length;
+const CELL_COLUMNS_MIN = [22, 8, 4] as const;
+const REASON_INDENT = 2;
+
+type Look = Omit<Span, 'text'>;
+
+const CELL_LOOKS: Readonly<Record<BallotCell['kind'], Look>> = {
+  yes: {},
+  no: { colour: 'red', bold: true },
+  absent: { dim: true },
+  unknown: { dim: true },
+};
+const RESULT_LOOKS: Readonly<Record<NonNullable<BallotRow['result']>, Look>> = {
+  chosen: { colour: 'green', bold: true },
+  majority: {},
+  refused: { colour: 'red' },
+};
+
+interface Size {
+  readonly width: number;
+  readonly height: number;
+}
+
+/** Of the first table, with at most `height` lines. The oldest rows give way. */
+export function ballotLines(
+  tables: BallotTables,
+  nodes: readonly string[],
+  glyphs: Glyphs,
+  { height, width }: Size,
+): readonly Line[] {
+  const [table] = tables;
+  const shorten = (value: string): string => cut(value, valueColumns(width, nodes.length), glyphs.ellipsis);
+  const rows = table === undefined ? [] : ballotRows(table, nodes, shorten).slice(-Math.max(1, height));
+  const layout = layoutOf(rows, nodes, width);
+  const blocks = rows.map((row) => [rowLine(row, layout), ...reasonLines(row, glyphs, width)]);
+  const count = fittingCount(blocks, height - 2);
+  const hasUnknown = rows.slice(-count).some(({ cells }) => cells.some(({ kind }) => kind === 'unknown'));
+  const body =
+    rows.length === 0
+      ? [
+          [
+            {
+              text: table ? 'no ballot seen yet' : 'no key used yet: each read and write holds a ballot',
+              dim: true,
+            },
+          ],
+        ]
+      : [headingLine(nodes, layout), ...blocks.slice(-count).flat()];
+  return [titleLine(tables, hasUnknown, glyphs, width), ...body]
+    .slice(0, Math.max(0, height))
+    .map((line) => fitted(line, width, glyphs.ellipsis));
+}
+
+function valueColumns(width: number, nodeCount: number): number {
+  return Math.max(4, Math.min(24, Math.floor((width - 38 - 5 * nodeCount) / 2)));
+}
+
+/** How many of the last blocks fit whole; at least one. */
+function fittingCount(blocks: readonly (readonly Line[])[], rows: number): number {
+  let count = 1;
+  while (count < blocks.length && blocks.slice(-count - 1).flat().length <= rows) count += 1;
+  return count;
+}
+
+function titleLine(tables: BallotTables, hasUnknown: boolean, glyphs: Glyphs, width: number): Line {
+  const [table, ...others] = tables;
+  const short = (key: string): string => cut(keyWords(key), Math.floor(width / 3), glyphs.ellipsis);
+  const rule = (columns: number): Span => ({ text: glyphs.rule.repeat(Math.max(0, columns)), dim: true });
+  const title: Span[] = [rule(2), { text: ' BALLOTS ', dim: true }];
+  if (table !== undefined)
+    title.push({ text: 'for the key ', dim: true }, { text: `${short(table.key)} `, bold: true });
+  const isSample = table !== undefined && table.sampledMs !== null;
+  const notes = [
+    ...(isSample ? ['a sample, under load'] : []),
+    ...(hasUnknown ? [`${UNSEEN} no answer seen`] : []),
+    ...(isSample || others.length === 0
+      ? []
+      : [
+          `other keys: ${others
+            .slice(0, 3)
+            .map(({ key }) => short(key))
+            .join(', ')}`,
+        ]),
+  ];
+  for (const note of notes) {
+    const more = [rule(2), { text: ` ${note} `, dim: true }];
+    if (widthOf([...title, ...more]) <= width) title.push(...more);
+  }
+  return [...title, rule(width - widthOf(title))];
+}
+
+interface Layout {
+  readonly ballot: number;
+  readonly proposer: number;
+  readonly request: number;
+  /** Which of the texts of a cell is shown. */
+  readonly detail: 0 | 1 | 2;
+  readonly cell: number;
+  readonly gap: number;
+}
+
+function layoutOf(rows: readonly BallotRow[], nodes: readonly string[], width: number): Layout {
+  const widest = (least: number, texts: readonly string[]): number =>
+    Math.max(least, ...texts.map(textWidth));
+  const ballot = widest(
+    'BALLOT'.length,
+    rows.map((row) => row.ballot),
+  );
+  const proposer = widest(
+    'FROM'.length,
+    rows.map((row) => row.proposer),
+  );
+  const request = widest(
+    REQUEST_COLUMNS_MIN,
+    rows.map((row) => row.request),
+  );
+  const layouts = (
+    [
+      [0, GAP],
+      [1, GAP],
+      [2, GAP],
+      [2, 1],
+    ] as const
+  ).map(([detail, gap]): Layout => {
+    const texts = rows.flatMap(({ cells }) => cells.map((cell) => cell.texts[detail]));
+    return {
+      ballot,
+      proposer,
+      request,
+      detail,
+      gap,
+      cell: widest(CELL_COLUMNS_MIN[detail], [...nodes, ...texts]),
+    };
+  });
+  const columnsOf = ({ cell, gap }: Layout): number =>
+    ballot + proposer + request + 3 * gap + nodes.length * (cell + gap) + RESULT_COLUMNS;
+  const narrowest = layouts.at(-1) as Layout;
+  // The ballot names its proposer too, so that column goes first.
+  return layouts.find((layout) => columnsOf(layout) <= width) ?? { ...narrowest, proposer: 0 };
+}
+
+function columns(
+  start: readonly [Span, Span, Span],
+  cells: readonly Span[],
+  end: Span,
+  layout: Layout,
+): Line {
+  const column = (span: Span, width: number): Span => padded(span, width === 0 ? 0 : width + layout.gap, '');
+  const [ballot, proposer, request] = start;
+  return [
+    column(ballot, layout.ballot),
+    column(proposer, layout.proposer),
+    column(request, layout.request),
+    ...cells.map((cell) => column(cell, layout.cell)),
+    end,
+  ];
+}
+
+function headingLine(nodes: readonly string[], layout: Layout): Line {
+  const dim = (text: string): Span => ({ text, dim: true });
+  const names = nodes.map((text): Span => ({ text, bold: true }));
+  return columns([dim('BALLOT'), dim('FROM'), dim('REQUEST')], names, dim('RESULT'), layout);
+}
+
+function rowLine({ ballot, cells, proposer, request, result }: BallotRow, layout: Layout): Line {
+  return columns(
+    [{ text: ballot, bold: true }, { text: proposer }, { text: request }],
+    cells.map(({ kind, texts }) => ({ ...CELL_LOOKS[kind], text: texts[layout.detail] })),
+    { ...(result && RESULT_LOOKS[result]), text: result ?? '' },
+    layout,
+  );
+}
+
+function reasonLines({ reasons }: BallotRow, { corner }: Glyphs, width: number): readonly Line[] {
+  return reasons.flatMap((reason) =>
+    wrapWords(reason, Math.max(1, width - REASON_INDENT - 2)).map(
+      (text, row): Line => [
+        { text: `${' '.repeat(REASON_INDENT)}${row === 0 ? corner : ' '} `, dim: true },
+        { text, colour: 'cyan' },
+      ],
+    ),
+  );
+}
