@@ -90,6 +90,8 @@ export interface CaptionKey {
   /** What the key will do, such as `play the next move`. It is shown while the key may still begin a command. */
   readonly intent: string;
   readonly run: () => void;
+  /** The caption turns to another subject, so the answers above the prompt are cleared. */
+  readonly clearsAnswers?: boolean;
 }
 
 const NO_LINES: readonly string[] = [];

@@ -157,7 +157,7 @@ function adoptionAfter(prepare: Round, table: BallotTable, say: Say): readonly s
   const hasRival = votes.some(({ ballot }) => isLaterBallot(adopted.ballot, ballot));
   const why =
     hasRival && !isMissed
-      ? `of the values reported, it has the highest ballot, ${adopted.ballot}`
+      ? `its ballot ${adopted.ballot} is the highest that the promises report`
       : `${who === '' ? 'it was accepted' : `${who} had accepted it`} in ${adopted.ballot}, so it may already be chosen`;
   return [`${proposer} must adopt ${say(adopted.value)}: ${why}`, ...missed];
 }

@@ -163,14 +163,19 @@ function withRound(table: BallotTable, round: Round, nodes: readonly string[], t
   const rounds = table.rounds.toSpliced(place, known === undefined ? 0 : 1, round).slice(-ROUNDS_MAX);
   const acceptors = { ...table.acceptors };
   for (const node of nodes) {
-    const told = acceptorAfter(round, round.answers[node]);
+    const told = acceptorAfter(round, round.answers[node], acceptors[node]);
     if (told !== null) acceptors[node] = furthest(acceptors[node], told, timeMs);
   }
   return { ...table, rounds, acceptors };
 }
 
 /** Null if the answer does not tell all that the acceptor holds. */
-function acceptorAfter({ ballot, request }: Round, answer: BallotAnswer | undefined): Acceptor | null {
+function acceptorAfter(
+  { ballot, request }: Round,
+  answer: BallotAnswer | undefined,
+  known?: Acceptor,
+): Acceptor | null {
+  if (answer?.type === 'refusal') return known === undefined ? null : { ...known, promised: answer.promised };
   if (answer?.type === 'promise')
     return {
       promised: ballot,

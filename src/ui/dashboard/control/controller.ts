@@ -11,6 +11,7 @@ import type { AnsweredLine, CommandLine } from '../command-line.js';
 import { type ClusterState, focusOf, raftReport, ringMembersOf } from '../model/cluster-state.js';
 import { Observable } from '../observable.js';
 import type { Replay } from '../replay/replay.js';
+import type { CaptionKey } from '../source.js';
 import type { DashboardStore } from '../store.js';
 import { Acting } from './acting.js';
 import { ActionQueue } from './action-queue.js';
@@ -212,7 +213,7 @@ export class Controller extends Observable {
   }
 
   /** Runs the line that a tour suggests, or `otherwise` if there is none. Returns false if Enter has another meaning now. */
-  continueTour(suggestion: string | null, otherwise?: () => void): boolean {
+  continueTour(suggestion: string | null, otherwise: CaptionKey | null): boolean {
     const { commands, state } = this;
     if (commands === null || !commands.isEmpty || !takesSuggestions(state, commands.current().isOpen))
       return false;
@@ -221,10 +222,11 @@ export class Controller extends Observable {
       if (state.busy !== null || this.queue.hasWaiting) return true;
       this.change({ overlay: null });
       void commands.enter(suggestion);
-    } else if (otherwise === undefined) return false;
+    } else if (otherwise === null) return false;
     else {
-      commands.readOn();
-      otherwise();
+      if (otherwise.clearsAnswers) commands.press('ctrl-l');
+      else commands.readOn();
+      otherwise.run();
     }
     return true;
   }

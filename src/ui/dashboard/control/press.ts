@@ -45,7 +45,7 @@ export function press(controller: Controller, key: string, caption?: Caption): v
 function takesEnter(controller: Controller, caption?: Caption): boolean {
   const digit = controller.commands?.takeDigit() ?? null;
   if (digit === null)
-    return controller.continueTour(caption?.suggestion?.() ?? null, caption?.keyOf?.('return')?.run);
+    return controller.continueTour(caption?.suggestion?.() ?? null, caption?.keyOf?.('return') ?? null);
   press(controller, digit, caption);
   return true;
 }

@@ -19,6 +19,8 @@ export interface Viewer {
 /** Each text should fit a line of 80 columns, so that the nodes, their logs and an answer fit below the caption. */
 export interface Scene extends Instruction {
   readonly happened: string;
+  /** For a step with several parts, what stands in place of its number, such as `Duel 2 of 8`. */
+  readonly number?: string;
 }
 
 /** Where a tour is. A story adds what its later steps must remember. */

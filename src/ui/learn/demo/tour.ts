@@ -8,7 +8,7 @@ import type { TimelineEntry } from '../../dashboard/model/timeline/timeline-entr
 import type { Caption, CaptionKey, Cue } from '../../dashboard/source.js';
 import type { DashboardStore } from '../../dashboard/store.js';
 import { type Instruction, inShell, KEY, remedyFor } from './instructions.js';
-import type { Progress, Step, Story, Viewer } from './story.js';
+import type { Progress, Scene, Step, Story, Viewer } from './story.js';
 
 /** An election at the slow tempo takes up to 12 s. */
 const PATIENCE_MS = 20_000;
@@ -133,14 +133,15 @@ export class Tour implements Caption {
 
   private describe(state: ClusterState): void {
     const { progress, shownSteps, viewer } = this;
-    const scene = this.step.caption?.(progress, state, viewer) ?? { happened: '', next: '' };
+    const scene: Scene = this.step.caption?.(progress, state, viewer) ?? { happened: '', next: '' };
     const setback = this.setback(state);
     const hasQuorum = votesMissing(state) === 0;
     const remedy = setback !== null || !hasQuorum ? remedyFor(state) : null;
     const { line, next }: Instruction = remedy ?? (hasQuorum ? scene : { next: scene.next });
     const cluster = viewer.readonlyCluster;
+    const number = scene.number ?? `${shownSteps.indexOf(progress.step) + 1} of ${shownSteps.length}`;
     const lines = [
-      `${shownSteps.indexOf(progress.step) + 1} of ${shownSteps.length}: ${setback ?? scene.happened}`,
+      `${number}: ${setback ?? scene.happened}`,
       ...next.split('\n'),
       ...(cluster === null || line === undefined ? [] : [inShell(line, cluster)]),
     ];

@@ -31,11 +31,13 @@ export function stateOf(frame: Frame, engine: OwnEngineName, selectedMessage: nu
   );
   const empty = emptyState({ cluster: '', engine, nodes: [] });
   const traffic = { ...empty.traffic, messages: trafficOf(frame, selectedMessage) };
-  return withNewestRegister({ ...empty, nodes, traffic }, registersOf(frame));
+  return withNewestRegister({ ...empty, nodes, traffic, ballots: frame.ballots }, registersOf(frame));
 }
 
-export function registersOf({ nodes }: Frame): readonly RegisterInspection[] {
-  const held = nodes.flatMap(({ registers }) => registers);
+function registersOf({ ballots, nodes }: Frame): readonly RegisterInspection[] {
+  const held = nodes
+    .flatMap(({ registers }) => registers)
+    .filter(({ key }) => key === ballots[0]?.key.slice(1));
   return [...new Set(held.map(({ key }) => key))].map((key) => ({
     key: toPrintable(key),
     acceptors: held

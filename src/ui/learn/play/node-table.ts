@@ -10,7 +10,7 @@ import {
   laneName,
 } from '../../dashboard/view/panels/lane-lines.js';
 import { ROLE_COLOURS, type Theme } from '../../dashboard/view/theme.js';
-import { registersOf } from './frame-state.js';
+import { acceptorLines } from './paxos-lines.js';
 import { wrapped } from './transcript.js';
 
 /** `beside` puts at least one space after a name. */
@@ -63,7 +63,7 @@ export function nodeTable(
   const rows =
     state.engine === 'raft'
       ? raftLines(frame, state, selected, theme, size)
-      : acceptorLines(frame, state, selected, theme);
+      : acceptorLines(frame, selected, theme);
   return [...rows, ...jointLines(frame.nodes, size.width)];
 }
 
@@ -178,20 +178,4 @@ function jointLines(nodes: readonly NodeView[], width: number): readonly Line[] 
         : [heading, ...wrapped(halves, width)];
     })
     .map((text): Line => [{ text, colour: 'yellow' }]);
-}
-
-/** Of the key that the picture shows. */
-function acceptorLines(frame: Frame, state: ClusterState, selected: string, theme: Theme): readonly Line[] {
-  const key = state.nodes.find(({ register }) => register)?.register?.key ?? null;
-  const others = registersOf(frame).length - 1;
-  const rows = state.nodes.map(({ id, isReachable, register, standing }): Line => {
-    const accepted = register?.accepted ? `${register.accepted} ${register.value ?? 'none'}` : '-';
-    return [
-      laneName(id, selected, !isReachable, theme),
-      { text: standing ? `${standing} ` : '', colour: 'yellow' },
-      { text: `${(register?.promised ?? '-').padEnd(10)}${accepted}`, dim: !isReachable },
-    ];
-  });
-  const subject = key === null ? '' : ` ${key}${others > 0 ? ` (+${others})` : ''}`;
-  return [[{ text: `       PROMISED  ACCEPTED${subject}`, dim: true }], ...rows];
 }

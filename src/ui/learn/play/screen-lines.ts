@@ -9,6 +9,7 @@ import type { Theme } from '../../dashboard/view/theme.js';
 import { hintsOf } from '../../ring/scene-lines.js';
 import { STILL_MOMENT, stateOf } from './frame-state.js';
 import { nodeTable, type Size, tableLayout } from './node-table.js';
+import { ballotsAndKeys, paxosLines } from './paxos-lines.js';
 import { KEY_HELP, type PlayKeys } from './play-keys.js';
 import type { Playing } from './play-session.js';
 import { ANSWER_KEYS, answerLines, questionLines } from './question-lines.js';
@@ -29,6 +30,9 @@ const TABLE_COLUMNS_MAX = 120;
 const PICTURE_COLUMNS_MIN = 51;
 const FLIGHT_ROWS_MIN = 4;
 const NODES_BESIDE_LOGS_MAX = 5;
+/** For the acceptors and the table of ballots, and for that table alone. */
+const BALLOTS_ROWS = 16;
+const BALLOT_TABLE = { width: 80, height: 12 };
 const NAME_COLUMNS = 17;
 /** The heading and the details of the list of scenarios, and a row above and below it. */
 const LIST_OTHER_ROWS = 5;
@@ -145,13 +149,20 @@ function playingLines(
     return [heading, ...transcriptLines(frames.slice(0, position + 1), textWidth).slice(1 - height)];
   const text = explanationLines(playing, textWidth);
   const free = height - 1 - text.length;
-  const wanted = frame.nodes.length > 3 ? PICTURE_ROWS.many : PICTURE_ROWS.few;
+  const pictureRows = frame.nodes.length > 3 ? PICTURE_ROWS.many : PICTURE_ROWS.few;
+  const wanted = frame.ballots.length > 0 ? BALLOTS_ROWS : pictureRows;
   const noteRows = Math.max(NOTE_ROWS_MIN, Math.min(NOTE_ROWS_MAX, free - wanted));
   const bottom = bottomLines(playing, textWidth, noteRows);
-  const body = bodyLines(keys, frame, stateOf(frame, scenario.engine, keys.message), theme, {
-    width,
-    height: Math.max(0, free - Math.max(noteRows, bottom.length)),
-  });
+  const body = (frame.ballots.length > 0 ? bodyWithBallots : bodyLines)(
+    keys,
+    frame,
+    stateOf(frame, scenario.engine, keys.message),
+    theme,
+    {
+      width,
+      height: Math.max(0, free - Math.max(noteRows, bottom.length)),
+    },
+  );
   return [heading, ...text, ...body, ...bottom];
 }
 
@@ -215,6 +226,39 @@ function noteLines(frame: Frame, width: number, rows: number): readonly Line[] {
   while (notes.length > 1 && stepLines({ ...frame, notes }, width).length >= rows) notes = notes.slice(1);
   const shown = stepLines({ ...frame, notes }, width);
   return [...shown, [{ text: 'Tab shows all that this step did.', dim: true }]];
+}
+
+/** The table of ballots also shows the messages, so the picture gives way if there is no room for both. */
+function bodyWithBallots(
+  keys: PlayKeys,
+  frame: Frame,
+  state: ClusterState,
+  theme: Theme,
+  size: Size,
+): readonly Line[] {
+  const { height, width } = size;
+  const linesIn = (room: Size): readonly Line[] => {
+    const flights = (place: Size): readonly Line[] => flightLines(frame, keys.message, theme, place);
+    return exactly(
+      paxosLines(frame, nodeTable(frame, state, keys.node, theme, room), flights, theme, room),
+      height,
+    );
+  };
+  const tableWidth = Math.max(BALLOT_TABLE.width, Math.floor(width * 0.6));
+  const left = { width: width - tableWidth - 1, height };
+  const selection = { selected: keys.node, group: null };
+  const picture =
+    left.width < PICTURE_COLUMNS_MIN ? null : pictureLines(state, selection, STILL_MOMENT, theme, left);
+  if (picture !== null) {
+    const drawn = exactly(picture, height).map((line) => fitted(line, left.width, theme.glyphs.ellipsis));
+    return beside(drawn, linesIn({ width: tableWidth, height }), left.width + 1);
+  }
+  if (height < PICTURE_ROWS.many + BALLOT_TABLE.height) return linesIn(size);
+  const above = bodyLines(keys, frame, state, theme, { width, height: PICTURE_ROWS.many });
+  return exactly(
+    [...above, ...ballotsAndKeys(frame, theme, { width, height: height - above.length })],
+    height,
+  );
 }
 
 function bodyLines(

@@ -4,9 +4,11 @@ import { toPrintable } from '../../../base/text/printable.js';
 import { type Line, plainText, type Span } from '../../../base/text/span.js';
 import { padText, textWidth, wrapWords } from '../../../base/text/text-width.js';
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
+import { type Acceptor, acceptorWords } from '../../../contracts/trace/ballots/acceptor.js';
 import type { Frame, NodeView, Note } from '../../../verify/sim/scenario/frame.js';
 import { ROLE_LETTERS } from '../../../verify/sim/transcript/lanes.js';
 import { letterOf } from '../../dashboard/view/panels/lane-lines.js';
+import { acceptorIn, keysIn } from './paxos-lines.js';
 import { answerText } from './question-lines.js';
 
 const STEP_COLUMNS = 22;
@@ -19,7 +21,7 @@ export const LEGENDS: Readonly<Record<OwnEngineName, string>> = {
 
 export function transcriptLines(frames: readonly Frame[], width: number): readonly Line[] {
   return frames.flatMap((frame, at) => {
-    const [before, now] = [frames[at - 1], frame].map((each) => stateOf(each?.nodes ?? []));
+    const [before, now] = [frames[at - 1], frame].map((each) => (each === undefined ? [] : stateOf(each)));
     const isEmptyStart = frame.step === null && !frame.nodes.some(({ raft }) => raft?.log.length);
     const changed = isEmptyStart
       ? []
@@ -88,11 +90,12 @@ interface StateRow {
 }
 
 /** One row under Raft, and one for each key under Paxos. */
-function stateOf(nodes: readonly NodeView[]): readonly StateRow[] {
+function stateOf(frame: Frame): readonly StateRow[] {
+  const { nodes } = frame;
   if (nodes[0]?.raft) return [{ cells: nodes.map(raftCell), data: nodes.map(logText).join() }];
-  const keys = [...new Set(nodes.flatMap(({ registers }) => registers.map(({ key }) => key)))];
+  const keys = keysIn(frame);
   return keys.map((key) => {
-    const cells = nodes.map((node) => paxosCell(node, key));
+    const cells = nodes.map(({ id }) => paxosCell(id, acceptorIn(frame, id, key)));
     return { cells: keys.length === 1 ? cells : [`${toPrintable(key)}:`, ...cells], data: cells.join() };
   });
 }
@@ -119,9 +122,9 @@ function logText({ raft }: NodeView): string {
     : `{${letters.slice(0, snapshotIndex)}}${letters.slice(snapshotIndex)}`;
 }
 
-function paxosCell({ id, registers }: NodeView, key: string): string {
-  const { accepted = null, promised = null, value = null } = registers.find((each) => each.key === key) ?? {};
-  return `[${id} ${promised ?? '-'}${accepted === null ? '' : ` ${accepted}=${toPrintable(value ?? 'none')}`}]`;
+function paxosCell(id: string, acceptor: Acceptor): string {
+  const { pair } = acceptorWords(acceptor);
+  return `[${id} ${acceptor.promised ?? '-'}${pair === null ? '' : ` ${pair}`}]`;
 }
 
 /** As many cells in each row as fit. */

@@ -142,6 +142,7 @@ export class ClusterInProcess implements Backend {
 
   readonly observer = {
     steps: () => Promise.reject(new Error('These nodes exchange no messages.')),
+    observe: () => Promise.reject(new Error('These nodes exchange no messages.')),
     followIncidents: async () => () => undefined,
     followUnsupported: () => () => undefined,
     longScripts: () => [],

@@ -17,6 +17,7 @@ import type { DashboardStore } from '../../../dashboard/store.js';
 import { type DemoCluster, TIMEOUT_MS } from '../demo-cluster.js';
 import { TEXT_COLUMNS } from '../stage.js';
 import type { Scene } from '../story.js';
+import { PrintedBallots } from './printed-ballots.js';
 
 const DUEL_KEY = 'duel';
 /** The name of a register begins with the number of its database. */
@@ -37,6 +38,9 @@ const DUEL_MOVES: readonly Move[] = [
   { proposer: 'n3', cutOff: 'n1', command: ['APPEND', DUEL_KEY, 'B'] },
   { proposer: 'n1', cutOff: null, command: ['APPEND', DUEL_KEY, 'C'] },
 ];
+
+/** A value and its lesson; then twice a refusal, an adoption and its lesson. */
+const PAGES_OF_MOVES = [2, 3, 3];
 
 /** Heals its partition, whether it succeeds or not. */
 export async function playMove(backend: Backend, move: Move, timeoutMs: number): Promise<PlayedMove> {
@@ -137,21 +141,31 @@ export async function performDuel({ backend, signal, stage }: DemoCluster): Prom
     for (const line of wrapWords(text, TEXT_COLUMNS)) stage.say(line);
   };
   const played: PlayedMove[] = [];
-  for (const move of DUEL_MOVES) {
-    if (played.length > 0) await stage.next();
-    stage.title(`Duel, move ${played.length + 1}: ${moveText(move)}`);
-    try {
-      const outcome = await playMove(backend, move, TIMEOUT_MS);
-      played.push(outcome);
-      for (const text of [...eventsOf(outcome), lessonOf(outcome) ?? []].flat()) say(text);
-    } catch (error) {
-      signal.throwIfAborted();
-      say(`That failed: ${errorMessage(error)}`);
-      say('The story goes on without the duel. Run the demo again to see it.');
-      break;
+  const table = new PrintedBallots(backend);
+  try {
+    for (const move of DUEL_MOVES) {
+      if (played.length > 0) await stage.next();
+      stage.title(`Duel, move ${played.length + 1}: ${moveText(move)}`);
+      try {
+        await table.begin(signal);
+        const outcome = await playMove(backend, move, TIMEOUT_MS);
+        played.push(outcome);
+        const rows = await table.takeLines(REGISTER, outcome.ballot, signal);
+        // The table gives its own reasons. Without it, the messages of the proposer tell the same.
+        for (const row of rows ?? []) stage.say(row);
+        for (const text of [rows === null ? eventsOf(outcome) : [], lessonOf(outcome) ?? []].flat())
+          say(text);
+      } catch (error) {
+        signal.throwIfAborted();
+        say(`That failed: ${errorMessage(error)}`);
+        say('The story goes on without the duel. Run the demo again to see it.');
+        break;
+      }
     }
+    return played;
+  } finally {
+    table.close();
   }
-  return played;
 }
 
 /**
@@ -163,6 +177,7 @@ export class GuidedDuel {
   private movesPlayed = 0;
   /** What remains to be told about the last move, in parts of two lines. The first part is on the screen. */
   private pages: readonly string[] = [];
+  private pagesRead = 0;
   private running: Move | null = null;
 
   constructor(
@@ -173,8 +188,10 @@ export class GuidedDuel {
   continue(): void {
     if (this.running !== null) return;
     const move = DUEL_MOVES[this.movesPlayed];
-    if (this.pages.length > 1) this.pages = this.pages.slice(1);
-    else if (move === undefined) this.end();
+    if (this.pages.length > 1) {
+      this.pages = this.pages.slice(1);
+      this.pagesRead += 1;
+    } else if (move === undefined) this.end();
     else void this.run(move);
   }
 
@@ -184,19 +201,23 @@ export class GuidedDuel {
     this.store.logAction('the duel is over');
   }
 
-  scene(): Scene {
+  /** `before`: what has happened before the duel. */
+  scene(before: string): Scene {
+    const coming = PAGES_OF_MOVES.slice(this.movesPlayed).reduce((sum, pages) => sum + pages, 0);
+    const total = this.pagesRead + this.pages.length + coming;
     if (this.running !== null)
       return {
+        number: `Duel ${this.pagesRead + this.pages.length + 1} of ${total}`,
         happened: `${moveText(this.running)}.`,
-        next: 'Wait. Esc, then 6 shows the messages; 1 returns.',
+        next: 'Watch the answers arrive in the table.',
       };
     const [page, ...unread] = this.pages;
     const move = DUEL_MOVES[this.movesPlayed];
     const next =
       move === undefined || unread.length > 0 ? 'Enter continues.' : `Press Enter: ${moveText(move)}.`;
     return page === undefined
-      ? { happened: 'A duel: n1 and n3 both want to write one key.', next: `${next} Esc, then N skips it.` }
-      : { happened: page, next };
+      ? { happened: `${before} Now a duel for one key.`, next: `${next} Esc, then N skips it.` }
+      : { number: `Duel ${this.pagesRead + 1} of ${total}`, happened: page, next };
   }
 
   private async run(move: Move): Promise<void> {
@@ -211,11 +232,13 @@ export class GuidedDuel {
     try {
       const played = await this.play(move);
       this.movesPlayed += 1;
+      this.pagesRead += this.pages.length;
       this.pages = pagesOf(played);
       store.logAction(`${move.command.join(' ')}: chosen with ballot ${played.ballot}`);
     } catch (error) {
       // The command may have taken effect, so only a new SET gives the next moves a known value.
       this.movesPlayed = 0;
+      this.pagesRead = 0;
       this.pages = [];
       store.logAction(errorMessage(error), true);
     } finally {

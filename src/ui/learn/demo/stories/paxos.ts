@@ -1,14 +1,23 @@
-/** The story of Paxos: a proposer is killed, and the others continue without an election. Then two proposers compete for a key. */
+/**
+ * The story of Paxos: two proposers compete for a key. Then a proposer is killed, and the others continue without an election. The duel
+ * comes first because a restart skips 100,000 ballots.
+ */
 import { roundsPerOperation } from '../../../../contracts/report/paxos-report.js';
-import { figuresOfNode, isDown, isPresent, type NodeState } from '../../../dashboard/model/cluster-state.js';
+import {
+  type ClusterState,
+  figuresOfNode,
+  isDown,
+  isPresent,
+  type NodeState,
+} from '../../../dashboard/model/cluster-state.js';
 import { since, TIMEOUT_MS } from '../demo-cluster.js';
 import { PUT_LINE } from '../instructions.js';
-import type { Story } from '../story.js';
+import type { Scene, Story } from '../story.js';
 import { askToGet, askToKill, LOOK_UP, whereNext } from './common-steps.js';
 import { type GuidedDuel, type PlayedMove, performDuel } from './duel.js';
 
 export interface PaxosProgress {
-  readonly step: 'write' | 'kill' | 'get' | 'look up' | 'start' | 'duel' | 'done';
+  readonly step: 'write' | 'duel' | 'kill' | 'get' | 'look up' | 'start' | 'done';
   /** The proposer of the write, which is to be killed, then the killed node. Empty before the first write. */
   readonly proposer: string;
 }
@@ -45,9 +54,10 @@ export const PAXOS_STORY: Story<PaxosProgress, PaxosResult> = {
         // Reads are chosen too, so the count alone serves only where no prompt reports the write.
         const mayHaveWritten = key !== null || readonlyCluster !== null;
         const node = nodes.find(isDown) ?? nodes.find((one) => mayHaveWritten && chosenBy(one) > 0);
-        return node === undefined ? null : { step: 'kill', proposer: node.id };
+        return node === undefined ? null : { step: isDown(node) ? 'kill' : 'duel', proposer: node.id };
       },
     },
+    duel: { perform: async (demo) => ({ duel: await performDuel(demo) }) },
     kill: {
       async perform(demo) {
         demo.stage.title(`Kill ${WRITER}: send SIGKILL and keep writing; no election needed`);
@@ -55,10 +65,7 @@ export const PAXOS_STORY: Story<PaxosProgress, PaxosResult> = {
         const gap = await demo.killAndWrite(WRITER);
         return { killed: WRITER, gapMs: gap.ms };
       },
-      caption: ({ proposer }, state) => ({
-        happened: `${proposer} proposed the value, a majority accepted.`,
-        ...askToKill(proposer, `There is no leader to kill, so kill ${proposer}.`, state),
-      }),
+      caption: ({ proposer }, state) => killScene(firstWrite(proposer), proposer, state),
       advance(_, { nodes }) {
         const down = nodes.find(isDown);
         return down === undefined ? null : { step: 'get', proposer: down.id };
@@ -93,9 +100,8 @@ export const PAXOS_STORY: Story<PaxosProgress, PaxosResult> = {
         line: `start ${proposer}`,
       }),
       advance: ({ proposer }, { nodes }) =>
-        nodes.some((node) => node.id === proposer && !isPresent(node)) ? null : { step: 'duel' },
+        nodes.some((node) => node.id === proposer && !isPresent(node)) ? null : { step: 'done' },
     },
-    duel: { perform: async (demo) => ({ duel: await performDuel(demo) }) },
     done: {
       caption: ({ proposer }, _, viewer) => ({
         happened: `${proposer} is back. No acknowledged write was lost.`,
@@ -110,20 +116,35 @@ export const PAXOS_STORY: Story<PaxosProgress, PaxosResult> = {
   },
 };
 
-/** The story in which the viewer plays the duel. Other steps are skipped if things happen early, but the duel never is. */
+/** The story in which the viewer plays the duel. It needs all nodes, so it is skipped if one is down before the first write. */
 export function paxosStoryWith(duel: GuidedDuel): typeof PAXOS_STORY {
   const steps: typeof PAXOS_STORY.steps = {
     ...PAXOS_STORY.steps,
     duel: {
-      caption: () => duel.scene(),
+      caption: ({ proposer }) => duel.scene(firstWrite(proposer)),
       keyOf(key) {
         if (key === 'N') return { intent: 'end the duel', run: () => duel.end() };
-        return key === 'return' ? { intent: 'continue the duel', run: () => duel.continue() } : null;
+        return key === 'return'
+          ? { intent: 'continue the duel', run: () => duel.continue(), clearsAnswers: true }
+          : null;
       },
-      advance: () => (duel.isOver ? { step: 'done' } : null),
+      advance: () => (duel.isOver ? { step: 'kill' } : null),
+    },
+    kill: {
+      ...PAXOS_STORY.steps.kill,
+      caption: ({ proposer }, state) =>
+        killScene('Any node can propose, and no chosen value is lost.', proposer, state),
     },
   };
   return { ...PAXOS_STORY, steps };
+}
+
+function firstWrite(proposer: string): string {
+  return `${proposer} proposed the value, a majority accepted.`;
+}
+
+function killScene(happened: string, proposer: string, state: ClusterState): Scene {
+  return { happened, ...askToKill(proposer, `There is no leader to kill, so kill ${proposer}.`, state) };
 }
 
 /** Counted from the start of the node, since a write can be faster than the first report. */

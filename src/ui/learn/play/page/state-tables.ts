@@ -1,21 +1,28 @@
-/** The state of the nodes, laid out as in the papers: logs under Raft, and acceptors under Paxos. */
+/** The state of the nodes, laid out as in the papers: logs under Raft, and the table of ballots under Paxos. */
 import { listed } from '../../../../base/text/count.js';
 import { type Html, html } from '../../../../base/text/html.js';
 import { toPrintable } from '../../../../base/text/printable.js';
+import { cut } from '../../../../base/text/span.js';
+import { acceptorWords } from '../../../../contracts/trace/ballots/acceptor.js';
+import { type BallotRow, ballotRows } from '../../../../contracts/trace/ballots/ballot-rows.js';
 import { type Frame, leaderIn, type NodeView, type RaftView } from '../../../../verify/sim/scenario/frame.js';
+import { acceptorIn, keysIn, latestKey } from '../paxos-lines.js';
 
 const ENTRIES_MAX = 16;
 /** Logs up to this length leave room for wide entries. */
 const SHORT_LOG = 6;
 const TERM_COLOURS = 6;
+/** An audience cannot scroll. */
+const BALLOT_ROWS_MAX = 4;
+const FEW_NODES = 5;
+const VALUE_COLUMNS = 16;
 const NOTHING = '–';
 const RAFT_FIELDS = ['term', html`voted<br>For`, html`next<br>Index`, html`match<br>Index`];
 
 /** What differs from `before` is highlighted. `longestLog`: of all frames, so that columns stay in place. */
 export function stateTables(frame: Frame, before: Frame, longestLog: number): Html {
   if (frame.nodes[0]?.raft) return logTable(frame, before, longestLog);
-  const keys = new Set(frame.nodes.flatMap(({ registers }) => registers.map(({ key }) => key)));
-  return html`${(keys.size === 0 ? [null] : [...keys]).map((key) => registerTable(frame, before, key))}`;
+  return html`${ballotTable(frame, before)}${chosenValues(frame)}`;
 }
 
 function logTable(frame: Frame, before: Frame, longestLog: number): Html {
@@ -63,30 +70,51 @@ function entry(raft: RaftView | null, index: number): Html {
   return html`<td class="slot entry term-${term % TERM_COLOURS} ${index <= raft.commitIndex ? 'committed' : ''}"><b>${term}</b>${caption}</td>`;
 }
 
-/** `key` is null until the scenario uses one. */
-function registerTable(frame: Frame, before: Frame, key: string | null): Html {
-  const fields = ({ nodes }: Frame, id: string): readonly string[] => {
-    const held = nodes.find((node) => node.id === id)?.registers.find((each) => each.key === key);
-    return [
-      held?.promised ?? NOTHING,
-      held?.accepted ?? NOTHING,
-      held?.accepted ? toPrintable(held.value ?? 'none') : NOTHING,
-    ];
+/** For the key of the latest step: what the acceptors hold, and below that its latest ballots. */
+function ballotTable(frame: Frame, before: Frame): Html {
+  const key = latestKey(frame);
+  const ids = frame.nodes.map(({ id }) => id);
+  const held = (field: 'accepted' | 'promised'): Html => {
+    const words = (each: Frame): readonly string[] =>
+      ids.map((id) => acceptorWords(acceptorIn(each, id, key), shorten)[field]);
+    return html`<tr class="held"><th>has ${field}</th>${cells(words(frame), words(before))}<td></td></tr>`;
   };
-  const rows = frame.nodes.map((node) => row(node, cells(fields(frame, node.id), fields(before, node.id))));
-  return html`<table class="registers">${chosenCaption(frame, key)}${head(['promised ballot', 'accepted ballot', 'accepted value'])}${rows}</table>`;
+  const names = frame.nodes.map(({ id, isUp, membership }) => {
+    const standing = [...(isUp ? [] : ['down']), ...(membership === 'voter' ? [] : [membership])];
+    return html`${id}${standing.length === 0 ? '' : html`<small>${standing.join(', ')}</small>`}`;
+  });
+  const [table] = frame.ballots;
+  const rows = table === undefined ? [] : ballotRows(table, ids, shorten).slice(-BALLOT_ROWS_MAX);
+  const caption = key === null ? '' : html`<caption>Ballots for the key <b>${toPrintable(key)}</b></caption>`;
+  return html`<table class="registers">${caption}${head([...names, ''])}${held('promised')}${held('accepted')}${rows.map(ballotRow)}</table>`;
 }
 
-function chosenCaption(frame: Frame, key: string | null): Html {
-  if (key === null) return html`<caption>Nothing is chosen</caption>`;
+function ballotRow({ ballot, cells: answers, reasons, request, result }: BallotRow): Html {
+  const detail = answers.length > FEW_NODES ? 2 : 1;
+  const why = reasons.map(
+    (reason) => html`<tr class="reason"><td colspan="${answers.length + 2}">${reason}</td></tr>`,
+  );
+  return html`<tr><th>${ballot} ${request}</th>${answers.map(({ kind, texts }) => html`<td class="${kind}">${texts[detail]}</td>`)}<td class="${result ?? ''}">${result ?? ''}</td></tr>${why}`;
+}
+
+function shorten(value: string): string {
+  return cut(value, VALUE_COLUMNS, '…');
+}
+
+function chosenValues(frame: Frame): Html {
+  const keys = keysIn(frame);
+  return html`<p class="values">${keys.length === 0 ? 'Nothing is chosen' : keys.map((key) => chosenValue(frame, key))}</p>`;
+}
+
+function chosenValue(frame: Frame, key: string): Html {
   const name = toPrintable(key);
   const values = new Map(frame.conflicts).get(key)?.map((value) => toPrintable(value));
   if (values !== undefined)
-    return html`<caption class="problem">${values.length} values are chosen for ${name}: ${listed(values)}</caption>`;
+    return html`<span class="problem">${values.length} values are chosen for ${name}: ${listed(values)}</span>`;
   const value = new Map(frame.chosen).get(key);
   return value === undefined
-    ? html`<caption>Nothing is chosen for ${name}</caption>`
-    : html`<caption class="chosen">Chosen: ${name} = ${toPrintable(value ?? 'none')}</caption>`;
+    ? html`<span>Nothing is chosen for ${name}</span>`
+    : html`<span class="chosen">Chosen: ${name} = ${toPrintable(value ?? 'none')}</span>`;
 }
 
 function head(names: readonly (string | number | Html)[]): Html {
