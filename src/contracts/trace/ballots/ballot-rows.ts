@@ -2,7 +2,7 @@
 import { listed } from '../../../base/text/count.js';
 import { isLaterBallot } from '../proposal.js';
 import { UNSEEN, valueWords } from './acceptor.js';
-import type { BallotAnswer, Obstacle, Vote } from './ballot-fact.js';
+import type { BallotAnswer, BallotRequest, Obstacle, Vote } from './ballot-fact.js';
 import { type BallotTable, type Round, roundIn } from './ballot-table.js';
 
 export interface BallotCell {
@@ -103,14 +103,16 @@ function answerCell(answer: BallotAnswer, say: Say): BallotCell {
 
 function resultOf({ answers, ballot, phase, request }: Round, table: BallotTable): BallotRow['result'] {
   const isGranted = (node: string): boolean => (answers[node]?.type ?? 'refusal') !== 'refusal';
-  const electorates = request?.electorates ?? [];
-  const hasMajority =
-    electorates.length > 0 && electorates.every((all) => all.filter(isGranted).length > all.length / 2);
-  if (hasMajority) return phase === 'accept' ? 'chosen' : 'majority';
+  if (request !== null && isMajority(request, isGranted)) return phase === 'accept' ? 'chosen' : 'majority';
   // An acceptor calls a ballot chosen only after its proposer has counted a majority.
   if (phase === 'accept' && Object.values(table.acceptors).some(({ chosen }) => chosen === ballot))
     return 'chosen';
   return Object.values(answers).some(({ type }) => type === 'refusal') ? 'refused' : null;
+}
+
+/** False if the voters are not known. */
+function isMajority({ electorates }: BallotRequest, counts: (node: string) => boolean): boolean {
+  return electorates.length > 0 && electorates.every((all) => all.filter(counts).length > all.length / 2);
 }
 
 /** The nodes whose answers fit, in the order of their names. */
@@ -177,7 +179,10 @@ function acceptReasons(accept: Round, table: BallotTable, say: Say): readonly st
   );
   if (next !== null && promisers.length > 0 && (isCited || accept === table.rounds.at(-1))) {
     const who = promisers.length > 3 ? `${promisers.length} acceptors` : listed(promisers);
-    reasons.push(`${who} also promised ${next}, so ${proposer} can skip its next prepare`);
+    const what = isMajority(request, (node) => promisers.includes(node))
+      ? `so ${proposer} can skip its next prepare`
+      : `the next ballot of ${proposer}`;
+    reasons.push(`${who} also promised ${next}, ${what}`);
   }
   return reasons;
 }

@@ -12,7 +12,7 @@ import { laneLines } from './panels/lane-lines.js';
 import { compactLinkLines, compactLinksWidth } from './panels/link-lines.js';
 import { memberLines } from './panels/member-lines.js';
 import { nodeLines } from './panels/node-lines.js';
-import { ballotRowsIn, ballotsLayout, overviewLayout } from './panels/overview-layout.js';
+import { BALLOT_ROWS, ballotRowsIn, ballotsLayout, overviewLayout } from './panels/overview-layout.js';
 import { filteredEntries, timelineLines } from './panels/timeline-lines.js';
 import { Picture } from './picture/picture.js';
 import { GRID_FRAME_ROWS, gridLines } from './shards/grid-lines.js';
@@ -70,6 +70,11 @@ export function Overview(view: ViewProps): ReactElement {
       </Box>
     </Box>
   );
+}
+
+/** The nodes, and below them their logs or the ballots with a row of the timeline. */
+export function overviewRows({ engine, nodes }: ClusterState): number {
+  return nodes.length + 1 + (subjectOf(engine) === 'registers' ? BALLOT_ROWS + 1 : nodes.length + 1);
 }
 
 /** The titles give way first. If nodes are left out too, the last row says so. */

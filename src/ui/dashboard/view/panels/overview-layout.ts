@@ -37,7 +37,7 @@ export function overviewLayout(rows: number, columns: number, nodes: number): Ov
 /** The table of ballots needs so many columns for whole words and sentences. */
 const BALLOT_COLUMNS_MIN = 80;
 /** It takes up to so many rows before the timeline gets more than one, and then this share of the rest. */
-const BALLOT_ROWS = 11;
+export const BALLOT_ROWS = 11;
 const BALLOT_SHARE = 0.45;
 
 /** Under Paxos, the table of ballots takes the place of the logs. It tells which nodes are cut off, so the links stay out. */
