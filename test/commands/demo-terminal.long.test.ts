@@ -103,23 +103,32 @@ describe('demo', () => {
         await terminal.waitFor('1 of 7: Three nodes, no leader.');
         await terminal.waitFor(/(● running.*?){3}/s);
         terminal.send('w');
-        await accept(terminal, 'kill n1', 'get dashboard:1', 'ring lookup dashboard:1', 'start n1');
-        await terminal.waitFor(/6 of 7: A duel.*type a command/s);
+        await terminal.waitFor(/2 of 7: n1 proposed.*BALLOTS for the key dashboard:1.*chosen/s);
+        terminal.send(':');
+        await terminal.waitFor('Esc close the prompt');
+        terminal.send('get dashboard:1\r');
+        await terminal.waitFor(/^: get dashboard:1\n.*type a command/ms);
+        const refusal = '.*n2 refused: it had promised \\d+\\.n1, a higher ballot than \\d+\\.n3';
         const pages = [
-          '"A" was',
+          '"A" was.*n3 +● running +nothing +nothing.*accept "A" +accepted +accepted +cut off +chosen',
           'A majority',
-          'n2 refused',
-          'n3 prepared',
+          `n2 refused${refusal}`,
+          'n3 prepared.*n3 must adopt "A": n2 had accepted it',
           'Why adopt',
-          'n. refused',
-          'n1 prepared',
+          'n. refused.*accept "AC" +accepted +REFUSED +REFUSED',
+          'n1 prepared.*n1 must adopt "AB"',
           'Why not "AC"',
-          'n1 is back',
         ];
-        for (const page of pages) {
+        for (const [at, page] of pages.entries()) {
           terminal.send('\r');
-          await terminal.waitFor(new RegExp(`of 7: ${page}`));
+          const screen = await terminal.waitFor(new RegExp(`Duel ${at + 1} of 8: ${page}`, 's'));
+          expect(screen).not.toContain(': get dashboard:1');
         }
+        terminal.send('\r');
+        await accept(terminal, 'kill n1', 'get dashboard:1');
+        await terminal.waitFor(/accept "[^"]+" +down +accepted +accepted +chosen/);
+        await accept(terminal, 'ring lookup dashboard:1', 'start n1');
+        await terminal.waitFor('7 of 7: n1 is back');
         expect(terminal.screen).toMatch(/^demo paxos {3}quorum 3\/3 {3}chosen \d+ {3}rounds\/op/);
         expect(terminal.everything).not.toMatch(/\bterm\b|follower/);
         terminal.press('escape');

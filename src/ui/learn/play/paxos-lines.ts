@@ -16,7 +16,7 @@ interface Size {
 
 const EMPTY: Acceptor = { promised: null, accepted: null, value: null };
 const VALUE_COLUMNS = 12;
-/** The title, and a message to each of three other nodes or so. */
+/** The messages in flight get at least these rows, and also those that the ballots leave. */
 const FLIGHT_ROWS = 4;
 const FLIGHT_COLUMNS_MIN = 30;
 const KEY_ROWS_MAX = 2;
@@ -63,7 +63,9 @@ export function paxosLines(
 ): readonly Line[] {
   const { ellipsis } = theme.glyphs;
   const at = Math.max(0, Math.min(Math.floor(width / 2) + 1, width - FLIGHT_COLUMNS_MIN));
-  const rows = Math.max(acceptors.length, FLIGHT_ROWS, Math.floor(height / 3));
+  const spare = height - ballotsAndKeys(frame, theme, { width, height }).length;
+  const forFlights = Math.min(spare, flights({ width: width - at, height }).length + 1);
+  const rows = Math.max(acceptors.length, FLIGHT_ROWS, Math.floor(height / 3), forFlights);
   const left = Array.from({ length: rows }, (_, row) => fitted(acceptors[row] ?? [], at - 1, ellipsis));
   const top = beside(left, flights({ width: width - at, height: rows }).slice(0, rows), at);
   return [...top, ...ballotsAndKeys(frame, theme, { width, height: height - rows })];

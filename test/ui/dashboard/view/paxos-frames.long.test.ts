@@ -1,6 +1,7 @@
 /** The screen for a Paxos cluster, which has no leader. */
 import { describe, expect, it } from 'vitest';
 import type { HeldRegister } from '../../../../src/contracts/report/paxos-report.js';
+import type { Observation } from '../../../../src/ui/dashboard/model/observation.js';
 import { event, LEADERLESS, NOON_MS, paxosReport, reported } from '../cluster.js';
 import { Desk } from '../hand-fed-source.js';
 import { Shown } from './shown.js';
@@ -27,12 +28,16 @@ function held(node: string, changes: Partial<HeldRegister> = {}): HeldRegister {
 }
 
 describe('the overview', () => {
-  it('shows ballots, rounds, conflicts and proposals, and no leader', async () => {
+  it('shows what the acceptors hold of the key that was used last, and no leader', async () => {
     const desk = await leaderless();
     await desk.feed(
       reported('n1', paxosReport({ chosen: 108, conflicts: 5 }), 'running', NOON_MS + 1000),
       reported('n2', paxosReport({ chosen: 104 }), 'running', NOON_MS + 1000),
       reported('n3', null, 'crashed', NOON_MS + 2000),
+      ...['n1', 'n2'].map((node): Observation => {
+        const about = { type: 'held', key: '\0greeting', timeMs: NOON_MS, isLastUsed: true } as const;
+        return { type: 'ballot', timeMs: NOON_MS, fact: { ...held(node), ...about } };
+      }),
     );
     const { lines, text } = await Shown.open(desk, { columns: 110 });
     expect(lines).toEqual([
@@ -40,31 +45,26 @@ describe('the overview', () => {
         /^default paxos {3}quorum 2\/3 {3}chosen 312 {3}rounds\/op 1\.00 {3}conflicts 13 {3}ballot 9 +█ +\d+ chosen\/s$/,
       ),
       '[1 overview]  2 registers  3 links  4 timeline  5 ring  6 messages  7 locks  8 keys  9 app',
-      '  NODE   PROCESS        BALLOT     KEYS  PROPOSED  ROUNDS/OP  CONFLICTS   PROMISES   ACCEPTED   PORT      UP',
-      '▸ n1     ● running           9        3       108       0.96          5        220        210   7401      1m',
-      '  n2     ● running           9        3       104       1.00          4        220        210   7402      1m',
-      '  n3     ✗ crashed           9        3       100       1.04          4        220        210   7403       -',
-      '',
-      expect.stringMatching(
-        /^OPS +-80s +-70s +-60s +-50s +-40s +-30s +-20s +-10s {4}now proposed per second$/,
-      ),
-      expect.stringMatching(/^▸ n1 +█ +8, 1 lost$/),
-      expect.stringMatching(/^ {2}n2 +▄ +4 proposed$/),
-      expect.stringMatching(/^ {2}n3 +holds 3 keys$/),
-      '',
-      'LINKS  n1 n2 n3   TIMELINE',
-      '  n1   ─  ●  ○    12:00:02.000  ✗ n3 crashed: its process is gone',
-      '  n2   ●  ─  ○',
-      '  n3   ○  ○  ─',
-      '',
-      '',
-      '',
-      '',
+      '  NODE   PROCESS       HAS PROMISED   HAS ACCEPTED                    KEYS   PORT      UP',
+      '▸ n1     ● running     4.n2           "hello" in 3.n2                    3   7401      1m',
+      '  n2     ● running     4.n2           "hello" in 3.n2                    3   7402      1m',
+      '  n3     ✗ crashed     ?              ?                                  3   7403       -',
+      expect.stringMatching(/^── BALLOTS for the key greeting ── \? no answer seen ─+$/),
+      expect.stringMatching(/^BALLOT +FROM +REQUEST +n1 +n2 +n3 +RESULT$/),
+      expect.stringMatching(/^3\.n2 +n2 +accept "hello" +accepted +accepted +\? +chosen$/),
+      ...Array(9).fill(''),
+      'TIMELINE',
+      '12:00:02.000  ✗ n3 crashed: its process is gone',
       '',
       ': type a command, such as "put user:1001 kim" or "help"',
       '? help  q quit  : command  1-9 views  K kill  p pause  s start/stop  w write  P partition  a add node',
     ]);
     expect(text).not.toMatch(/leader|term|LOG|ROLE/);
+    const registers = await Shown.open(desk, { columns: 110 });
+    await registers.type('2');
+    expect(registers.text).toMatch(
+      /now proposed per second\n▸ n1 +█ +8, 1 lost\n {2}n2 +▄ +4 proposed\n {2}n3 +holds 3 keys$/m,
+    );
   });
 
   it('warns about a missing quorum, but not about a missing leader', async () => {

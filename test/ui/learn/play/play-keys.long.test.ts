@@ -94,8 +94,17 @@ describe('a viewer', () => {
   it('sees what each Paxos node has promised and accepted', async () => {
     const { press, screen } = await open(findScenario('paxos-adoption'));
     await press('return', 'return', 'return');
-    expect(screen()).toMatch(/promised 1\.n3/);
-    expect(screen()).toMatch(/n3 +1\.n3 +1\.n3 red/);
+    expect(screen()).toMatch(/n2 +1\.n3 +nothing/);
+    expect(screen()).toMatch(/n3 +1\.n3 +"red" in 1\.n3/);
+    expect(screen()).toMatch(/1\.n3 +n3 +accept "red" +\? +\? +accepted/);
+  });
+
+  it('sees the ballots of the key of the last step, and what is chosen for every key', async () => {
+    const { press, screen, type } = await open({ name: 'paxos', scenario: emptyScenario('paxos') });
+    await type('o', 'slot10 A');
+    await press('s');
+    await type('o', 'slot9 B');
+    expect(screen()).toMatch(/^CHOSEN slot9: nothing yet {3}slot10: "A"\n.. BALLOTS for the key slot9 /m);
   });
 
   it.each([80, 160])(
@@ -152,7 +161,7 @@ describe('a viewer', () => {
   });
 
   it('sees only whole messages, and is told if some do not fit', async () => {
-    const { press, screen } = await open(findScenario('paxos-livelock'));
+    const { press, screen } = await open(findScenario('paxos-livelock'), null, { width: 80, height: 19 });
     await press(...Array(6).fill('return'));
     expect(screen()).toContain('IN FLIGHT: 4 (2 shown');
     expect(screen()).not.toMatch(/n3 . n1 accept/);
@@ -199,12 +208,17 @@ describe('a viewer', () => {
     'sees the picture at every step of $name, on 80 columns and 24 rows',
     async (named) => {
       const { lines, playing, press } = await open(named, named.scenario.exposes[0]);
-      for (const _ of playing().frames) {
+      for (const frame of playing().frames) {
         const shown = lines();
         expect(shown).toHaveLength(23);
-        // The logs of seven nodes take the place of the picture. Up to three nodes are circles, and more are boxes.
-        const outline = (playing().frames[playing().position]?.nodes.length ?? 0) > 3 ? /^[│[]n\d/m : /[⠁-⣿]/;
-        expect(textOf(shown)).toMatch(named.name === 'figure-7' ? /n7 +follower .*(.1.){3}/ : outline);
+        // The table of ballots takes the place of the picture.
+        if (frame.ballots.length > 0) expect(textOf(shown)).toMatch(/BALLOT +FROM.*\n\d+\.n\d /);
+        else {
+          // The logs of seven nodes take the place of the picture. Up to three nodes are circles, and more are boxes.
+          const outline =
+            (playing().frames[playing().position]?.nodes.length ?? 0) > 3 ? /^[│[]n\d/m : /[⠁-⣿]/;
+          expect(textOf(shown)).toMatch(named.name === 'figure-7' ? /n7 +follower .*(.1.){3}/ : outline);
+        }
         expect(widthOf(shown[0] ?? [])).toBeLessThanOrEqual(80);
         await press('return');
       }

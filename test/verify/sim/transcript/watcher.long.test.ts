@@ -3,6 +3,7 @@
  */
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { OwnEngineName } from '../../../../src/contracts/report/engines.js';
+import { ballotRows } from '../../../../src/contracts/trace/ballots/ballot-rows.js';
 import {
   type ClusterState,
   emptyState,
@@ -53,7 +54,7 @@ describe('a watched run', () => {
   });
 
   it('of Paxos ends healthy and without a leader, and counts the chosen values', async () => {
-    const { state } = await watched(3, null, 'paxos');
+    const { result, state } = await watched(3, null, 'paxos');
     expect(state.nodes.every(isPresent)).toBe(true);
     expect(leaderOf(state)).toBeNull();
     expect(paxosFigures(state)).toMatchObject({ chosen: expect.any(Number), rounds: expect.any(Number) });
@@ -61,6 +62,13 @@ describe('a watched run', () => {
     const chosen = state.nodes.reduce((total, { proposals }) => total + proposals.chosen, 0);
     expect(chosen).toBeGreaterThanOrEqual(paxosFigures(state)?.chosen ?? Number.POSITIVE_INFINITY);
     expect(state.decisions.counts.at(-1)).toBe(chosen);
+    const ids = state.nodes.map(({ id }) => id);
+    expect(state.ballots.flatMap((table) => ballotRows(table, ids)).map(({ result }) => result)).toContain(
+      'chosen',
+    );
+    expect(result.digest).toBe(
+      (await simulate(drawPlan(3, { engine: 'paxos', workload: 'strings' }))).digest,
+    );
   });
 
   it('is identical to an unwatched run', async () => {

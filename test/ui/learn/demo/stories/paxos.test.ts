@@ -2,7 +2,11 @@
 import { expect, test } from 'vitest';
 import type { Observation } from '../../../../../src/ui/dashboard/model/observation.js';
 import { GuidedDuel } from '../../../../../src/ui/learn/demo/stories/duel.js';
-import { PAXOS_STORY, paxosStoryWith } from '../../../../../src/ui/learn/demo/stories/paxos.js';
+import {
+  PAXOS_STORY,
+  type PaxosProgress,
+  paxosStoryWith,
+} from '../../../../../src/ui/learn/demo/stories/paxos.js';
 import { paxosReport, reported } from '../../../dashboard/cluster.js';
 import { Desk } from '../../../dashboard/hand-fed-source.js';
 import { Visit } from '../visit.js';
@@ -41,7 +45,10 @@ test('Enter at the open prompt plays the duel, which starts again after a failur
     if (failure) throw failure;
     return { ...move, refused: null, adopted: null, next: null, ballot: '7.n1', value: 'A' };
   });
-  const visit = new Visit({ ...paxosStoryWith(duel), start: { step: 'duel' } }, desk);
+  const visit = new Visit(
+    { ...paxosStoryWith(duel), start: { step: 'duel', proposer: 'n1' } as PaxosProgress },
+    desk,
+  );
   const expectAfterEnter = async (text: string): Promise<void> => {
     visit.press('return');
     await expect.poll(() => visit.text).toContain(text);
@@ -51,9 +58,9 @@ test('Enter at the open prompt plays the duel, which starts again after a failur
   await expectAfterEnter('That failed: The duel needs n2');
   expect(await visit.see()).toBe('start n2');
   await visit.see(chose('n2', 0));
-  await expectAfterEnter('6 of 7: "A" was chosen with ballot 7.n1.');
-  await expectAfterEnter('A majority is enough');
+  await expectAfterEnter('Duel 1 of 8: "A" was chosen with ballot 7.n1.');
+  await expectAfterEnter('Duel 2 of 8: A majority is enough');
   await expectAfterEnter('That failed: No majority answered.\nPress Enter: n1 runs SET duel A');
   visit.press('escape', 'N');
-  expect(visit.text).toMatch(/^7 of 7/);
+  expect(visit.text).toMatch(/^3 of 7/);
 });
