@@ -122,6 +122,11 @@ function nodesWith({ answers }: Round, fits: (answer: BallotAnswer) => boolean):
     .sort((one, other) => one.length - other.length || (one < other ? -1 : 1));
 }
 
+/** The columns show who they are. */
+function named(nodes: readonly string[]): string {
+  return nodes.length > 3 ? `${nodes.length} acceptors` : listed(nodes);
+}
+
 function refusalsIn(round: Round): readonly string[] {
   const causes = Object.values(round.answers).flatMap((one) =>
     one.type === 'refusal' ? [one.promised] : [],
@@ -132,7 +137,7 @@ function refusalsIn(round: Round): readonly string[] {
       promised === null
         ? 'the request is older than the cleanup of a deleted key'
         : `${nodes.length === 1 ? 'it' : 'they'} had promised ${promised}, a higher ballot than ${round.ballot}`;
-    return `${listed(nodes)} refused: ${why}`;
+    return `${named(nodes)} refused: ${why}`;
   });
 }
 
@@ -140,7 +145,7 @@ function refusalsIn(round: Round): readonly string[] {
 function adoptionAfter(prepare: Round, table: BallotTable, say: Say): readonly string[] {
   const proposer = proposerOf(prepare.ballot);
   const carriers = ({ ballot }: Vote): string =>
-    listed(nodesWith(prepare, (answer) => answer.type === 'promise' && answer.carried?.ballot === ballot));
+    named(nodesWith(prepare, (answer) => answer.type === 'promise' && answer.carried?.ballot === ballot));
   const votes = Object.values(prepare.answers)
     .flatMap((answer) => (answer.type === 'promise' && answer.carried !== null ? [answer.carried] : []))
     .sort((one, other) => (isLaterBallot(one.ballot, other.ballot) ? -1 : 1));
@@ -178,11 +183,10 @@ function acceptReasons(accept: Round, table: BallotTable, say: Say): readonly st
     (round) => nodesWith(round, (answer) => answer.type === 'refusal' && answer.promised === next).length > 0,
   );
   if (next !== null && promisers.length > 0 && (isCited || accept === table.rounds.at(-1))) {
-    const who = promisers.length > 3 ? `${promisers.length} acceptors` : listed(promisers);
     const what = isMajority(request, (node) => promisers.includes(node))
       ? `so ${proposer} can skip its next prepare`
       : `the next ballot of ${proposer}`;
-    reasons.push(`${who} also promised ${next}, ${what}`);
+    reasons.push(`${named(promisers)} also promised ${next}, ${what}`);
   }
   return reasons;
 }

@@ -16,6 +16,7 @@ import { presentStatus, type Reporter } from './process-report.js';
 const HELP: readonly string[] = [
   'PAXOS STATUS: the state of this node: its ballots, its acceptor, and its rounds since it started.',
   'PAXOS REGISTER key: what the acceptor of each node has promised and accepted for a key. Changes nothing.',
+  'Its field "chosen" says that a majority accepted that ballot. A higher ballot may have replaced the value since.',
   ...MEMBER_HELP.paxos,
 ];
 

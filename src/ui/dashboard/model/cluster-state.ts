@@ -20,11 +20,7 @@ import {
   electoratesOf,
   membersOf,
 } from '../../../contracts/report/membership.js';
-import {
-  type HeldRegister,
-  type PaxosFigures,
-  sumOfFigures,
-} from '../../../contracts/report/paxos-report.js';
+import { type PaxosFigures, sumOfFigures } from '../../../contracts/report/paxos-report.js';
 import { type RoleName, roleName } from '../../../contracts/report/role-name.js';
 import type { ShardId, SlotRange } from '../../../contracts/shards/slots.js';
 import type { BallotTables } from '../../../contracts/trace/ballots/ballot-table.js';
@@ -100,8 +96,6 @@ export interface NodeState {
   readonly showsRole?: boolean;
   /** In a scenario: whether a client waits for it. Elsewhere, only its messages tell that it proposes. */
   readonly isProposing?: boolean;
-  /** Paxos only: what it has promised and accepted for the key that the picture shows. */
-  readonly register?: HeldRegister & { readonly key: string };
 }
 
 export interface ClusterState {

@@ -1,5 +1,7 @@
 /** What a picture of the cluster shows at one moment, without places or signs. The terminal and the page of `play` both draw it. */
+import type { Acceptor } from '../../../contracts/trace/ballots/acceptor.js';
 import { type PeerMessage, peerMessageLabel } from '../../../contracts/trace/peer-message.js';
+import { acceptorOf } from './ballots.js';
 import {
   type ClusterState,
   faultSubjects,
@@ -47,7 +49,8 @@ export interface PictureNode {
   readonly timer: number | null;
   /** Null unless it asks for votes. */
   readonly votes: Votes | null;
-  readonly register: NodeState['register'] | null;
+  /** Under Paxos, what it holds of the key that was used last. */
+  readonly register: Acceptor | null;
   /** Under Paxos, the counter of its ballots. */
   readonly ballot: number | null;
 }
@@ -165,7 +168,7 @@ function nodeOf(node: NodeState, state: ClusterState, arrows: readonly Arrow[], 
     votes: isCounting
       ? { granted: votesGranted.length, refused: votesRefused.length, all: votesIn(state)[0]?.all ?? 0 }
       : null,
-    register: isAlive ? (node.register ?? null) : null,
+    register: isAlive ? (acceptorOf(state, node.id) ?? null) : null,
     ballot: isAlive ? (paxosReport(node)?.ballotCounter ?? null) : null,
   };
 }

@@ -1,5 +1,4 @@
 /** Turns a frame of a scenario into the state that the dashboard's views draw. */
-import { toPrintable } from '../../../base/text/printable.js';
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
 import type { Frame } from '../../../verify/sim/scenario/frame.js';
 import {
@@ -8,8 +7,6 @@ import {
   type NodeState,
   unknownNode,
 } from '../../dashboard/model/cluster-state.js';
-import { withNewestRegister } from '../../dashboard/model/newest-register.js';
-import type { RegisterInspection } from '../../dashboard/model/observation.js';
 import type { ObservedMessage } from '../../dashboard/model/traffic.js';
 
 /** Time stands still at 0, and each message is at a fixed place on a way of this length. */
@@ -31,19 +28,7 @@ export function stateOf(frame: Frame, engine: OwnEngineName, selectedMessage: nu
   );
   const empty = emptyState({ cluster: '', engine, nodes: [] });
   const traffic = { ...empty.traffic, messages: trafficOf(frame, selectedMessage) };
-  return withNewestRegister({ ...empty, nodes, traffic, ballots: frame.ballots }, registersOf(frame));
-}
-
-function registersOf({ ballots, nodes }: Frame): readonly RegisterInspection[] {
-  const held = nodes
-    .flatMap(({ registers }) => registers)
-    .filter(({ key }) => key === ballots[0]?.key.slice(1));
-  return [...new Set(held.map(({ key }) => key))].map((key) => ({
-    key: toPrintable(key),
-    acceptors: held
-      .filter((each) => each.key === key)
-      .map((each) => ({ ...each, value: each.value && toPrintable(each.value) })),
-  }));
+  return { ...empty, nodes, traffic, ballots: frame.ballots };
 }
 
 /** The selected message comes first, so that its label gets the room. */

@@ -95,7 +95,7 @@ describe('the registers', () => {
   const registers = [
     {
       key: 'greeting',
-      acceptors: [held('n1'), held('n2'), held('n3', { accepted: '1.n3', isChosen: false })],
+      acceptors: [held('n1'), held('n2'), held('n3', { accepted: '1.n3' })],
     },
     {
       key: 'gone',
@@ -111,8 +111,8 @@ describe('the registers', () => {
     const shown = await Shown.open(await leaderless({ registers }));
     await shown.type('2');
     await expect.poll(() => shown.text).toContain('greeting');
-    expect(shown.text).toMatch(/^greeting +● 3\.n2 ▲4\.n2 +● 3\.n2 ▲4\.n2 +○ 1\.n3 ▲4\.n2 +hello$/m);
-    expect(shown.text).toMatch(/^gone +● 3\.n2 ▲4\.n2 +· none ▲9\.n1 +\? no answer +deleted$/m);
+    expect(shown.text).toMatch(/^greeting +● 3\.n2 ▲4\.n2 +● 3\.n2 ▲4\.n2 +○ 1\.n3 ▲4\.n2 +"hello"$/m);
+    expect(shown.text).toMatch(/^gone +● 3\.n2 ▲4\.n2 +nothing ▲9\.n1 +\? no answer +no v.*$/m);
   });
 
   it('show long ballots whole at 80 columns, even under a long caption, and mark those that are cut', async () => {
@@ -123,7 +123,7 @@ describe('the registers', () => {
     await shown.type('2');
     await expect
       .poll(() => shown.text)
-      .toMatch(/^duel +(● 1073841827\.n2 +){3}hello\n( +▲1073841828\.n2){3}$/m);
+      .toMatch(/^duel +(● 1073841827\.n2 +){3}"hell…\n( +▲1073841828\.n2){3}$/m);
     const narrow = await Shown.open(desk, { columns: 60 });
     await expect.poll(() => narrow.text).toMatch(/^duel +● 1073\d+… /m);
   });

@@ -136,6 +136,7 @@ function layoutOf(rows: readonly BallotRow[], nodes: readonly string[], width: n
     [
       [0, GAP],
       [1, GAP],
+      [1, 1],
       [2, GAP],
       [2, 1],
     ] as const

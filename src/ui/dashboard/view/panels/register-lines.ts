@@ -3,6 +3,7 @@
 import { BLANK, cut, type Line, padded, plainText, type Span } from '../../../../base/text/span.js';
 import type { RegisterInspection } from '../../../../cluster/api/observation.js';
 import type { HeldRegister } from '../../../../contracts/report/paxos-report.js';
+import { acceptorWords, valueWords } from '../../../../contracts/trace/ballots/acceptor.js';
 import { isLaterBallot } from '../../../../contracts/trace/proposal.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { Theme } from '../theme.js';
@@ -65,7 +66,7 @@ function linesOf(
     padded({ text: `${cut(plainText(key), KEY_COLUMNS - 1, glyphs.ellipsis)} ` }, KEY_COLUMNS, ''),
     ...acceptors.map((acceptor) => {
       const span = acceptedSpan(acceptor, acceptor.accepted === newest?.accepted, glyphs);
-      return cellOf(isStacked ? span : { ...span, text: wholeText(acceptor, glyphs) });
+      return cellOf(isStacked ? span : { ...span, text: span.text + promiseText(acceptor, glyphs) });
     }),
     valueSpan(newest, valueColumns, glyphs),
   ];
@@ -83,14 +84,12 @@ function promiseText({ accepted, hasAnswered, promised }: HeldRegister, glyphs: 
   return !hasAnswered || promised === null || promised === accepted ? '' : ` ${glyphs.pointer}${promised}`;
 }
 
-function acceptedSpan(
-  { accepted, hasAnswered, isChosen }: HeldRegister,
-  isNewest: boolean,
-  glyphs: Glyphs,
-): Span {
-  if (!hasAnswered) return { text: `${glyphs.unknown} no answer`, dim: true };
-  if (accepted === null) return { text: `${glyphs.absent} none`, dim: true };
-  const sign = isChosen ? glyphs.running : glyphs.stopped;
+function acceptedSpan(acceptor: HeldRegister, isNewest: boolean, glyphs: Glyphs): Span {
+  const { accepted, hasAnswered, isChosen } = acceptor;
+  if (!hasAnswered) return { text: `${acceptorWords(undefined).accepted} no answer`, dim: true };
+  if (accepted === null) return { text: acceptorWords(acceptor).accepted, dim: true };
+  // An older value may have been chosen too, but a later ballot has replaced it.
+  const sign = isChosen && isNewest ? glyphs.running : glyphs.stopped;
   const colour = isNewest ? (isChosen ? 'green' : undefined) : 'yellow';
   return { text: `${sign} ${accepted}`, colour };
 }
@@ -105,13 +104,15 @@ function newestOf(acceptors: readonly HeldRegister[]): HeldRegister | null {
 
 function valueSpan(newest: HeldRegister | null, columns: number, glyphs: Glyphs): Span {
   if (newest === null) return { text: '' };
-  if (newest.isTombstone) return { text: cut('deleted', columns, glyphs.ellipsis), dim: true };
-  return { text: cut(plainText(newest.value ?? ''), columns, glyphs.ellipsis) };
+  return {
+    text: cut(plainText(valueWords(newest.value)), columns, glyphs.ellipsis),
+    dim: newest.isTombstone,
+  };
 }
 
 function legend(glyphs: Glyphs): readonly Line[] {
   const texts = [
-    `${glyphs.running} chosen   ${glyphs.stopped} accepted   ${glyphs.absent} none   ${glyphs.unknown} no answer   ${glyphs.pointer} promised to a higher ballot`,
+    `${glyphs.running} chosen   ${glyphs.stopped} accepted   ${glyphs.pointer} promised to a higher ballot`,
     '7.n2 is ballot 7 of proposer n2. Press / to find a key.',
   ];
   return texts.map((text): Line => [{ text, dim: true }]);

@@ -1,6 +1,7 @@
 /** The picture of the cluster in a terminal: circles where they leave room for the messages, and otherwise boxes with lanes. */
 
-import { cut, type Line, plainText } from '../../../../base/text/span.js';
+import { cut, type Line } from '../../../../base/text/span.js';
+import { keyWords } from '../../../../contracts/trace/ballots/ballot-table.js';
 import type { Selection } from '../../control/view-state.js';
 import type { ClusterState } from '../../model/cluster-state.js';
 import { type Moment, pictureOf } from '../../model/picture.js';
@@ -21,8 +22,8 @@ export function pictureLines(
 ): readonly Line[] | null {
   const picture = pictureOf(state, moment);
   const selectedArrow = picture.arrows.find(({ first }) => first.sent.isSelected);
-  const key = picture.nodes.find(({ register }) => register)?.register?.key;
-  const keyText = key === undefined ? null : `key ${cut(plainText(key), KEY_COLUMNS, glyphs.ellipsis)}`;
+  const key = state.ballots[0]?.key;
+  const keyText = key === undefined ? null : `key ${cut(keyWords(key), KEY_COLUMNS, glyphs.ellipsis)}`;
   const scene = { ...picture, selection, selectedArrow, keyText, glyphs };
   // Without Braille, outlines, arrows and faulty links would all be rows of dots.
   const places = glyphs.hasBraille

@@ -2,15 +2,12 @@
 import { type ReactElement, useEffect, useReducer, useRef } from 'react';
 import type { Line } from '../../../../base/text/span.js';
 import type { PeerMessage } from '../../../../contracts/trace/peer-message.js';
-import { subjectOf } from '../../control/view-state.js';
-import { type ClusterState, faultsOf } from '../../model/cluster-state.js';
+import type { ClusterState } from '../../model/cluster-state.js';
 import { decisionsPerSecond } from '../../model/decision-history.js';
 import { hasSlowTimer } from '../../model/election-timer.js';
-import { withNewestRegister } from '../../model/newest-register.js';
 import { flightsAt, type Moment } from '../../model/picture.js';
 import { Lines } from '../lines.js';
 import { useTheme } from '../theme.js';
-import { usePolled } from '../use-polled.js';
 import type { ViewProps } from '../view-props.js';
 import { pictureLines } from './picture-lines.js';
 
@@ -60,14 +57,7 @@ export function Picture({ state: all, ui, width, height, source, isCalm }: Pictu
   const moment = momentOf({ state, ui, source });
   const isFrozen = ui.frozen !== null && ui.playback?.isPlaying !== true;
   useAnimation(!isFrozen && (flightsAt(state, moment).length > 0 || hasSlowTimers(state)));
-  // A register is asked for now, so it does not belong in a picture of the past.
-  const isLive = ui.frozen === null;
-  // A question that went into a partition waits for its timeout, long after the partition has healed.
-  const situation = state.nodes.map((node) => `${node.process} ${faultsOf(node)}`).join();
-  const inspect = subjectOf(state.engine) === 'registers' ? source.inspectRegisters : null;
-  const registers = usePolled(inspect, ui.key, isLive, situation, state.revision);
-  const shown = withNewestRegister(state, isLive ? (registers ?? []) : []);
-  const lines = pictureLines(shown, ui, moment, theme, { width, height }) ?? NO_ROOM;
+  const lines = pictureLines(state, ui, moment, theme, { width, height }) ?? NO_ROOM;
   return <Lines lines={lines} width={width} height={height} />;
 }
 

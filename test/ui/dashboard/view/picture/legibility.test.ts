@@ -195,13 +195,13 @@ it.each([
   for (const count of [1, 2, 3, 5, 9]) {
     const messages = idsOf(count).map((id) => sent('n1', id, { type: 'accept', ballot: '100002.n1' }));
     const plain = clusterOf({ count, engine: 'paxos', isCut: (from, to) => from > to }, ...messages);
-    const nodes = plain.nodes.map((node) => ({
-      ...node,
-      register: { ...register, node: node.id, hasAnswered: true, isChosen: false, isTombstone: false },
-    }));
+    const acceptors = Object.fromEntries(
+      idsOf(count).map((id) => [id, { ...register, timeMs: 0, chosen: null }]),
+    );
+    const ballots = [{ key: `\0${register.key}`, acceptors, rounds: [], sampledMs: null }];
     for (const width of [12, 26, 33, 46, 80, 102])
       for (const height of [1, 5, 9, 13, 15, 27, 40]) {
-        const lines = linesOf({ ...plain, nodes }, { width, height }, 250, glyphs);
+        const lines = linesOf({ ...plain, ballots }, { width, height }, 250, glyphs);
         const isText = lines.flat().every(({ text }) => allowed.test(text));
         const isMissing = lines.length === 0 && width >= 26 && height >= count;
         if (!isText || isMissing || lines.length > height || lines.some((line) => widthOf(line) > width))
