@@ -115,7 +115,7 @@ describe('demo', () => {
           `n2 refused${refusal}`,
           'n3 prepared.*n3 must adopt "A": n2 had accepted it',
           'Why adopt',
-          'n. refused.*accept "AC" +accepted +REFUSED +REFUSED',
+          'n. refused.*accept "AC" +accepted .*REFUSED',
           'n1 prepared.*n1 must adopt "AB"',
           'Why not "AC"',
         ];

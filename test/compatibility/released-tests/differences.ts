@@ -3,6 +3,13 @@ import type { Difference } from './judge.js';
 
 const HISTORY_WORDS = 'A node now logs "deleted the key history" instead of "gave up the history".';
 
+const PAXOS_TOUR: Difference = {
+  file: 'test/commands/demo-terminal.long.test.ts',
+  title: 'demo > has a separate tour for Paxos, without an election',
+  failsWith: ['+kill n1 +Enter'],
+  reason: 'The guided tour, which is for people, now holds its duel before it kills a node.',
+};
+
 const REMEDIES: readonly Difference[] = [
   {
     file: 'test/commands/explore.long.test.ts',
@@ -62,6 +69,6 @@ const OF_0_11_0: readonly Difference[] = [
 ];
 
 export const DIFFERENCES: Readonly<Record<string, readonly Difference[]>> = {
-  f474347d: [...OF_0_11_0, ...REMEDIES],
-  e3ad604fd: REMEDIES,
+  f474347d: [...OF_0_11_0, ...REMEDIES, PAXOS_TOUR],
+  e3ad604fd: [...REMEDIES, PAXOS_TOUR],
 };

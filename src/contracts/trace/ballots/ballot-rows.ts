@@ -93,7 +93,7 @@ function cellOf({ answers, request }: Round, node: string, say: Say): BallotCell
 function answerCell(answer: BallotAnswer, say: Say): BallotCell {
   if (answer.type === 'accepted') return { kind: 'yes', texts: ['accepted', 'accepted', 'yes'] };
   if (answer.type === 'refusal') {
-    const long = answer.promised === null ? 'REFUSED' : `REFUSED for ${answer.promised}`;
+    const long = answer.promised === null ? 'REFUSED' : `REFUSED, promised ${answer.promised}`;
     return { kind: 'no', texts: [long, 'REFUSED', 'NO'] };
   }
   const { carried } = answer;

@@ -161,7 +161,7 @@ describe('a viewer', () => {
   });
 
   it('sees only whole messages, and is told if some do not fit', async () => {
-    const { press, screen } = await open(findScenario('paxos-livelock'), null, { width: 80, height: 19 });
+    const { press, screen } = await open(findScenario('paxos-livelock'), null, { width: 66, height: 23 });
     await press(...Array(6).fill('return'));
     expect(screen()).toContain('IN FLIGHT: 4 (2 shown');
     expect(screen()).not.toMatch(/n3 . n1 accept/);
