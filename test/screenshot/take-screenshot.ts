@@ -75,6 +75,24 @@ const PICTURES: Readonly<Record<string, Picture>> = {
       await terminal.waitFor('PLAY 3/');
     }),
   },
+  paxos: {
+    description:
+      'A duel of two Paxos proposers, as a table with a row for each request and a column for each acceptor. n2 refuses the first ballot of n3, because it has promised a higher one. With its second ballot, n3 learns that n2 has accepted A, and adopts that value.',
+    command: ['demo', '--engine', 'paxos'],
+    columns: 80,
+    rows: 26,
+    take: still(async (terminal) => {
+      for (const page of [
+        /^: put .* Enter/m,
+        '2 of 7',
+        ...[1, 2, 3].map((at) => new RegExp(`Duel ${at} of 8: (?!n\\d runs)`)),
+      ]) {
+        await terminal.waitFor(page);
+        terminal.press('enter');
+      }
+      await terminal.waitFor(/quorum 3\/3.*Duel 4 of 8.*accept "AB" +cut off +accepted +accepted/s);
+    }),
+  },
   ring: {
     description:
       'A ring with one token for each of three nodes. Arrows lead clockwise from the key user:42 to its owner, n2, which has 75 % of all keys.',

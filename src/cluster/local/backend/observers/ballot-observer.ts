@@ -152,8 +152,10 @@ export class BallotObserver {
 
   /** What does not answer stays unknown. */
   private takeAnswer(answer: Promise<readonly BallotFact[]>): void {
-    void answer.catch(unanswered).then((facts) => {
-      for (const fact of facts ?? []) this.take(fact);
-    });
+    void answer
+      .catch(() => null)
+      .then((facts) => {
+        for (const fact of facts ?? []) this.take(fact);
+      });
   }
 }
