@@ -15,7 +15,7 @@ import {
   roleOf,
   votesIn,
 } from './cluster-state.js';
-import { timeoutLeft } from './election-timer.js';
+import { hasSlowTimer, timeoutLeft } from './election-timer.js';
 import { type Flight, flightAt } from './flight.js';
 import { type LinkState, linkMatrix } from './links.js';
 
@@ -115,8 +115,13 @@ export function pictureOf(state: ClusterState, moment: Moment): ClusterPicture {
   return { nodes: state.nodes.map((node) => nodeOf(node, state, arrows, moment)), links, arrows };
 }
 
+/** Whether the picture changes enough to need frames of its own. The heartbeats of a fast cluster are too many to be seen moving. */
+export function isMoving(state: ClusterState, moment: Moment): boolean {
+  return state.nodes.some(hasSlowTimer) || flightsAt(state, moment).some(({ sent }) => !sent.isRepetition);
+}
+
 /** News comes first. */
-export function flightsAt(state: ClusterState, { timeMs, visibleMs }: Moment): readonly Flight[] {
+function flightsAt(state: ClusterState, { timeMs, visibleMs }: Moment): readonly Flight[] {
   const flights = state.traffic.messages.flatMap((sent) => flightAt(sent, state, timeMs, visibleMs) ?? []);
   const rank = ({ sent }: Flight): number => (sent.isRepetition ? 1 : 0);
   return flights.sort((one, other) => rank(one) - rank(other));

@@ -1,11 +1,11 @@
 /** The picture of the cluster, as it moves. Messages are observed only while it is on the screen. */
-import { type ReactElement, useEffect, useReducer, useRef } from 'react';
+import { type ReactElement, useEffect, useReducer } from 'react';
 import type { Line } from '../../../../base/text/span.js';
 import type { PeerMessage } from '../../../../contracts/trace/peer-message.js';
 import type { ClusterState } from '../../model/cluster-state.js';
 import { decisionsPerSecond } from '../../model/decision-history.js';
 import { hasSlowTimer } from '../../model/election-timer.js';
-import { flightsAt, type Moment } from '../../model/picture.js';
+import { isMoving, type Moment } from '../../model/picture.js';
 import { Lines } from '../lines.js';
 import { useTheme } from '../theme.js';
 import type { ViewProps } from '../view-props.js';
@@ -13,18 +13,14 @@ import { pictureLines } from './picture-lines.js';
 
 const FRAME_MS = 66;
 
-function useAnimation(isMoving: boolean): void {
+function useAnimation(isOn: boolean): void {
   const [, drawAgain] = useReducer((frames: number) => frames + 1, 0);
-  const drawnMs = useRef(0);
-  drawnMs.current = performance.now();
+  // Each frame restarts the wait, so none is added while new observations draw enough of them.
   useEffect(() => {
-    if (!isMoving) return undefined;
-    const timer = setInterval(() => {
-      // New observations draw frames as well.
-      if (performance.now() - drawnMs.current > FRAME_MS / 2) drawAgain();
-    }, FRAME_MS);
-    return () => clearInterval(timer);
-  }, [isMoving]);
+    if (!isOn) return undefined;
+    const timer = setTimeout(drawAgain, FRAME_MS);
+    return () => clearTimeout(timer);
+  });
 }
 
 /** A message crosses the screen in this time at least, however fast it really was. */
@@ -56,7 +52,7 @@ export function Picture({ state: all, ui, width, height, source, isCalm }: Pictu
   }, [source]);
   const moment = momentOf({ state, ui, source });
   const isFrozen = ui.frozen !== null && ui.playback?.isPlaying !== true;
-  useAnimation(!isFrozen && (flightsAt(state, moment).length > 0 || hasSlowTimers(state)));
+  useAnimation(!isFrozen && isMoving(state, moment));
   const lines = pictureLines(state, ui, moment, theme, { width, height }) ?? NO_ROOM;
   return <Lines lines={lines} width={width} height={height} />;
 }

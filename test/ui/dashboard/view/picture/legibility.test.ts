@@ -5,6 +5,7 @@ import type { PeerMessage } from '../../../../../src/contracts/trace/peer-messag
 import { type ClusterState, emptyState } from '../../../../../src/ui/dashboard/model/cluster-state.js';
 import type { Observation, RaftReport } from '../../../../../src/ui/dashboard/model/observation.js';
 import { observe } from '../../../../../src/ui/dashboard/model/observe.js';
+import { isMoving } from '../../../../../src/ui/dashboard/model/picture.js';
 import { pictureLines } from '../../../../../src/ui/dashboard/view/picture/picture-lines.js';
 import { ASCII, UNICODE } from '../../../../../src/ui/terminal/glyphs.js';
 import { membership, NOON_MS, paxosReport, report, reported } from '../../cluster.js';
@@ -170,6 +171,20 @@ it.each([3, 9])(
     expect(textOf(state)).toContain('▰▰▱▱▱');
   },
 );
+
+it('news and slow timers are worth frames of their own, but the heartbeats of a fast cluster are not', () => {
+  const heartbeat = sent('n1', 'n2', { type: 'appendEntries', term: 3, firstIndex: 18, lastIndex: 17 });
+  const states = [
+    clusterOf({ count: 3 }, heartbeat),
+    clusterOf({ count: 3 }, sent('n1', 'n2', VOTE)),
+    clusterOf({ count: 3, changes: { n2: { heartbeatMs: 1000 } } }),
+  ];
+  expect(states.map((state) => isMoving(state, { timeMs: NOON_MS + 250, visibleMs: 400 }))).toEqual([
+    false,
+    true,
+    true,
+  ]);
+});
 
 it('in ASCII, even three nodes are boxes, whose lines differ from those of a cut link', () => {
   const state = clusterOf(
