@@ -30,10 +30,10 @@ export function keyHint(key: string, { readonlyCluster }: Viewer): string {
 }
 
 /** The last step suggests no line, so that one Enter too many neither breaks nor deletes the cluster. */
-export function whereNext(experiment: string, command: string, { readonlyCluster }: Viewer): Instruction {
+export function whereNext(experiment: string, { readonlyCluster }: Viewer): Instruction {
   const lines =
     readonlyCluster === null
-      ? [`Try "${experiment}".`, `Or type quit, then: conclave ${command}`]
-      : [inShell(experiment, readonlyCluster), `Or press q, then: conclave ${command}`];
+      ? [`Try "${experiment}".`, 'Or type quit, to find the other tours.']
+      : [inShell(experiment, readonlyCluster), 'Or press q, to find the other tours.'];
   return { next: lines.join('\n') };
 }

@@ -106,11 +106,7 @@ export const PAXOS_STORY: Story<PaxosProgress, PaxosResult> = {
       caption: ({ proposer }, _, viewer) => ({
         happened: `${proposer} is back. No acknowledged write was lost.`,
         // A read-only tour has no duel, but the printed story does.
-        ...whereNext(
-          `fault isolate ${proposer} --for 30s`,
-          viewer.readonlyCluster === null ? 'play' : 'demo --engine paxos --text',
-          viewer,
-        ),
+        ...whereNext(`fault isolate ${proposer} --for 30s`, viewer),
       }),
     },
   },

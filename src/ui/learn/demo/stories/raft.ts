@@ -146,11 +146,7 @@ export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
       caption: ({ leader }, { engine }, viewer) => ({
         happened: `${leader} caught up. No acknowledged write was lost.`,
         // The network of etcd cannot be disturbed.
-        ...whereNext(
-          engine === 'etcd' ? 'pause leader' : 'fault isolate leader --for 30s',
-          'demo --engine paxos',
-          viewer,
-        ),
+        ...whereNext(engine === 'etcd' ? 'pause leader' : 'fault isolate leader --for 30s', viewer),
       }),
     },
   },

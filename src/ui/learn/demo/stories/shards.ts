@@ -283,7 +283,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
       },
       caption: (_, { placement }, viewer) => ({
         happened: lessonOf(placement?.change?.figures),
-        ...whereNext('ring show', 'up --nodes 5 --shards 16', viewer),
+        ...whereNext('ring show', viewer),
       }),
     },
   },
