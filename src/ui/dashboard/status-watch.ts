@@ -63,7 +63,7 @@ export function watchLines(
   ];
   const table =
     state.shards === null
-      ? nodeLines(state, { selected: '', group: null }, theme, columns)
+      ? nodeLines(state, { selected: '', group: null }, theme, columns, true)
       : gridLines(state, { selected: '', shard: null }, theme, { width: columns, height: room - top.length });
   const lines = [...top, ...table];
   const hidden = lines.length > room ? `   no room for ${formatCount(lines.length - room, 'more row')}` : '';

@@ -73,19 +73,24 @@ const TIMER_COLUMN: RankedColumn = {
   cell: timerCell,
 };
 
-const PAXOS_COLUMNS: readonly RankedColumn[] = [
-  { rank: 2, title: 'HAS PROMISED', width: PROMISED_COLUMNS, cell: (row) => acceptorCell(row, 'promised') },
-  { rank: 1, title: 'HAS ACCEPTED', width: ACCEPTED_COLUMNS, cell: (row) => acceptorCell(row, 'accepted') },
-  paxosNumber(7, 'KEYS', 7, ({ keys }) => keys),
-  paxosNumber(8, 'PROPOSED', 8, ({ chosen }) => chosen),
+const PAXOS_COUNTERS: readonly RankedColumn[] = [
+  paxosNumber(1, 'KEYS', 7, ({ keys }) => keys),
+  paxosNumber(2, 'PROPOSED', 8, ({ chosen }) => chosen),
   {
-    rank: 10,
+    rank: 3,
     title: 'ROUNDS/OP',
     width: 9,
     alignRight: true,
     cell: ({ node }) => ofReport(node, figuresOfNode(node), (figures) => roundsPerOperation(figures) ?? '-'),
   },
-  { rank: 8, title: 'CONFLICTS', width: 9, alignRight: true, cell: conflictsCell },
+  { rank: 2, title: 'CONFLICTS', width: 9, alignRight: true, cell: conflictsCell },
+];
+
+/** Above the table of ballots, the counters matter less than the port. */
+const PAXOS_COLUMNS: readonly RankedColumn[] = [
+  { rank: 2, title: 'HAS PROMISED', width: PROMISED_COLUMNS, cell: (row) => acceptorCell(row, 'promised') },
+  { rank: 1, title: 'HAS ACCEPTED', width: ACCEPTED_COLUMNS, cell: (row) => acceptorCell(row, 'accepted') },
+  ...PAXOS_COUNTERS.map((column) => ({ ...column, rank: column.rank + 6 })),
 ];
 
 const LAST_COLUMNS: readonly RankedColumn[] = [
@@ -113,6 +118,17 @@ const COLUMNS = {
   etcd: [...FIRST_COLUMNS, ...LED_COLUMNS, ...LAST_COLUMNS],
 } as const;
 
+/** Without the table of ballots, nothing would say which key the acceptors' columns are about. */
+const COLUMNS_ALONE = {
+  ...COLUMNS,
+  paxos: [
+    ...FIRST_COLUMNS,
+    paxosNumber(1, 'BALLOT', 7, ({ ballotCounter }) => ballotCounter),
+    ...PAXOS_COUNTERS,
+    ...LAST_COLUMNS,
+  ],
+} as const;
+
 function ledNumber(rank: number, title: string, width: number, field: Figure): RankedColumn {
   const cell = ({ node }: Row): Span =>
     ofReport(node, ledReport(node), (report) => figureText(report, field));
@@ -129,12 +145,13 @@ function paxosNumber(
   return { rank, title, width, alignRight: true, cell };
 }
 
-/** The titles first, then one line per node; the selected one and those chosen for a partition are marked. */
+/** The titles first, then one line per node; the selected one and those chosen for a partition are marked. `isAlone`: no other panel follows. */
 export function nodeLines(
   state: ClusterState,
   selection: Selection,
   theme: Theme,
   width: number,
+  isAlone = false,
 ): readonly Line[] {
   const { glyphs } = theme;
   const markOf = (id: string): string => {
@@ -142,7 +159,7 @@ export function nodeLines(
     return pointer.padEnd(MARK_COLUMNS) + choiceMark(id, selection);
   };
   const blank = ' '.repeat(markOf('').length);
-  const columns = columnsFor(COLUMNS[state.engine], width - blank.length);
+  const columns = columnsFor((isAlone ? COLUMNS_ALONE : COLUMNS)[state.engine], width - blank.length);
   const rows = state.nodes.map((node): Line => {
     const line = rowLine(columnsOfRow(columns, node), { state, node, glyphs }, glyphs.ellipsis);
     return [{ text: markOf(node.id), bold: true, colour: 'cyan' }, ...line];
