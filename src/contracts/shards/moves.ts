@@ -54,7 +54,7 @@ export function explainedMoves(
     after.filter((nodes) => nodes.includes(node)).length >= (bounds.get(node)?.max ?? 0);
   const reasonFor = (shard: ShardId, from: NodeId, to: NodeId): string => {
     const preference = [...(distances[shard]?.keys() ?? [])];
-    if (preference.indexOf(to) < preference.indexOf(from)) return `${to} is nearer on the ring than ${from}`;
+    if (preference.indexOf(to) < preference.indexOf(from)) return `${to} is nearer, and no longer skipped`;
     return isFull(from) ? `${from} would have more than its share` : `${to} would have less than its share`;
   };
   return movesBetween(before, after).map((move) => {

@@ -115,12 +115,15 @@ export function walkLines(
 /** `sign`: what stands for a node in a picture. */
 export function ruleText(stops: readonly WalkStop[], sign = ''): string {
   const { length } = stops.filter(({ verdict }) => verdict === 'chosen');
+  // "The first" would contradict the picture if a node among them is skipped.
+  if (stops.slice(0, length).some(({ verdict }) => verdict !== 'chosen'))
+    return `the nearest ${length === 1 ? 'node' : `${length} nodes`}${sign}, as balance allows`;
   return length === 1
     ? `the first node${sign} gets the replica`
     : `the first ${length} nodes${sign} get a replica`;
 }
 
-/** Which nodes are skipped in spite of that rule, and why. */
+/** Which nodes are skipped, and why. */
 export function skipText({ stops }: ShardWalk): string {
   const [chosen = [], full = [], yielded = []] = (['chosen', 'full', 'yielded'] as const).map((wanted) =>
     stops.filter(({ verdict }) => verdict === wanted),
@@ -136,7 +139,7 @@ export function skipText({ stops }: ShardWalk): string {
         ? `it already has its full share, ${share}`
         : 'each already has its full share of the replicas',
     ),
-    ...skipped(yielded, `without this replica, ${chosen.at(-1)?.node} would have less than its fair share`),
+    ...skipped(yielded, `${chosen.at(-1)?.node} needs this replica to reach its fair share`),
   ];
   return sentences.join(' ') || `No node is skipped, so the ring picks ${namesOf(chosen)}.`;
 }

@@ -38,12 +38,15 @@ it('every move between two old nodes has a reason that is true, and no other mov
         const obvious = [...move.from, ...move.to].filter((node) => changed.includes(node)).length;
         expect(reasons).toHaveLength(Math.max(0, move.to.length - obvious));
         for (const reason of reasons) {
-          const [one = '', other = ''] = reason.match(/n\d/g) ?? [];
+          const [one = ''] = reason.match(/n\d/g) ?? [];
           const kind = /nearer|more|less/.exec(reason)?.[0] ?? '';
           kinds.add(kind);
           if (kind === 'more') expect(loadOf(one) + 1).toBeGreaterThan(Math.ceil(share));
           else if (kind === 'less') expect(loadOf(one) - 1).toBeLessThan(Math.floor(share));
-          else expect(distances[shard]?.get(one)).toBeLessThan(distances[shard]?.get(other) as number);
+          else
+            expect(distances[shard]?.get(one)).toBeLessThan(
+              Math.max(...move.from.map((node) => distances[shard]?.get(node) ?? 0)),
+            );
         }
       }
     }

@@ -29,9 +29,9 @@ test('a key leads to its slot, its shard and the next nodes, and a skipped node 
   const state = await stateAfter(FIVE);
   const text = textOf(state);
   expect(text).toContain('key user:1001 → slot 5712 → shard 4 (slots 5462-6826) → on n1 (leader), n2, n3');
-  expect(text).toContain('clockwise from shard 4: the first 3 nodes (●) get a replica.');
+  expect(text).toContain('clockwise from shard 4: the nearest 3 nodes (●), as balance allows.');
   expect(text).toMatch(/^◆(→+●){4}─+●─+\nshard 4 +n3 replica +n4 skipped +n1 replica +n2 replica +n5$/m);
-  expect(text).toContain('n4 is skipped: without this replica, n2 would have less than its fair share.');
+  expect(text).toContain('n4 is skipped: n2 needs this replica to reach its fair share.');
   expect(text).toMatch(/n2 +7 +7-8 /);
   // One of each sign is in the legend.
   expect(text.match(/◇/g)).toHaveLength(12);
@@ -64,7 +64,7 @@ test('afterwards, it has the three numbers, and the reason for a move between ol
     / 8 of 36 replicas moved\n.* 6 is the fewest that gives fair shares\n.* 19 would move with hash mod N/,
   );
   expect(text.match(/→ n\d done/g)).toHaveLength(8);
-  expect(text).toContain('shard 4: n4 is nearer on the ring than n2');
+  expect(text).toContain('shard 4: n4 is nearer, and no longer skipped');
 });
 
 test('of more moves than fit, the unfinished ones are listed, and the others counted', async () => {

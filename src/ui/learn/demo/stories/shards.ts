@@ -42,7 +42,7 @@ interface ShardProgress {
   readonly before: readonly ShardRow[];
   /** What the shards of other leaders committed during the failover. */
   readonly meanwhile: number;
-  /** When all shards first had a leader; null before. */
+  /** Since when the tour waits for the leaders to spread; null while it does not. */
   readonly electedMs: number | null;
   /** The number of nodes on the ring before one is added. */
   readonly holders: number;
@@ -101,10 +101,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         const leader = before[shard]?.leader;
         if (!leader || !before.every(isServing)) return null;
         // The first elections favour some nodes by chance, and a kill of such a node would stop most shards.
-        const isOverdue = state.nowMs - (electedMs ?? state.nowMs) >= SPREAD_TIMEOUT_MS;
-        return before.every(isLedAsPlanned) || isOverdue || state.nodes.some(isDown)
-          ? { step: 'write', shard, leader, before }
-          : { electedMs: electedMs ?? state.nowMs };
+        return whileSpreading(electedMs, state) ?? { step: 'write', shard, leader, before, electedMs: null };
       },
       awaits: 'leader',
       patienceMs: STEP_TIMEOUT_MS,
@@ -203,7 +200,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         const status = await demo.backend.describe(STEP_TIMEOUT_MS);
         const walk = shardWalks(shardRing(status), status)[shard] as ShardWalk;
         const order = walk.stops.map(({ node }) => node).join(', ');
-        const text = `Clockwise from shard ${shard} come ${order}, and ${ruleText(walk.stops)}. ${skipText(walk)}`;
+        const text = `Clockwise from shard ${shard} come ${order}: ${ruleText(walk.stops)}. ${skipText(walk)}`;
         for (const line of wrapWords(text, TEXT_COLUMNS)) demo.stage.say(line);
       },
     },
@@ -258,14 +255,19 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
     },
     move: {
       view: 'ring',
-      caption: (_, state) => ({
+      caption: ({ electedMs }, state) => ({
         happened: `The ring has a new node. Shards on the move: ${shardRows(state).filter(isMoving).length}.`,
-        next: 'Wait: each replica arrives as a learner.',
+        next:
+          electedMs === null
+            ? 'Wait: each replica arrives as a learner.'
+            : 'Wait: some leaders hand over, so that the new node leads its share.',
       }),
-      advance({ holders }, state) {
+      advance({ electedMs, holders }, state) {
         // A node that could not be added is taken back.
         if (holdersIn(state) <= holders) return { step: 'add' };
-        return shardRows(state).every(({ isSettled }) => isSettled) ? { step: 'done' } : null;
+        if (!shardRows(state).every(({ isSettled }) => isSettled)) return null;
+        // A shard has no leader for a moment during a handover, which would look like harm on the last screen.
+        return whileSpreading(electedMs, state) ?? { step: 'done' };
       },
       awaits: 'end of the move',
     },
@@ -291,6 +293,13 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
 
 function isLedAsPlanned({ leader, planned }: Pick<ShardStatus, 'leader' | 'planned'>): boolean {
   return leader === planned[0];
+}
+
+/** The progress of a step that waits for the leaders to spread; null once they have, or have had their time for that. */
+function whileSpreading(electedMs: number | null, state: ClusterState): Partial<ShardProgress> | null {
+  const isOverdue = state.nowMs - (electedMs ?? state.nowMs) >= SPREAD_TIMEOUT_MS;
+  const isOver = shardRows(state).every(isLedAsPlanned) || isOverdue || state.nodes.some(isDown);
+  return isOver ? null : { electedMs: electedMs ?? state.nowMs };
 }
 
 /** The shards, once their leaders have spread over the nodes or have had their time for that. */
