@@ -171,7 +171,7 @@ test('node add --learner --name adds a node without a vote, which node promote g
 test('node add --weight sets the share of the replicas, which a replacement inherits', async () => {
   const desk = await deskAfter('up --nodes 1 --shards 2 --replicas 1');
   expect(await desk.output('node add --weight 2')).toMatch(
-    /replicas? moved\n.*\n +\d +n1 +n2\n[\s\S]*\n100.0 % of the keys have a new replica/,
+    /replicas? moved\n.*\n +\d +n1 +n2\n[\s\S]*\n2 of 2 replicas moved/,
   );
   await desk.output('node replace n2');
   const { holders, shards } = await desk.json('status');

@@ -53,11 +53,11 @@ const namesIn = ({ nodes: members }: Membership): string => members.map(({ id })
 it('watches nodes that join and forgets removed ones, without new connections to the others', async () => {
   const { memberships, save } = follow();
   const [first, second, third] = nodes as [ListeningNode, ListeningNode, ListeningNode];
-  // For events: reports are requested only from running processes, and these nodes have none.
-  await eventually(() => expect([first.sockets.size, second.sockets.size]).toEqual([1, 1]));
+  // For events and ballots: reports are requested only from running processes, and these nodes have none.
+  await eventually(() => expect([first.sockets.size, second.sockets.size]).toEqual([2, 2]));
   const kept = [...second.sockets];
   save(recordOf([second, third]));
-  await eventually(() => expect([first.sockets.size, third.sockets.size]).toEqual([0, 1]));
+  await eventually(() => expect([first.sockets.size, third.sockets.size]).toEqual([0, 2]));
   expect(memberships.map(namesIn)).toEqual(['n2,n3']);
   expect([...second.sockets]).toEqual(kept);
 });
