@@ -151,10 +151,8 @@ export async function performDuel({ backend, signal, stage }: DemoCluster): Prom
         const outcome = await playMove(backend, move, TIMEOUT_MS);
         played.push(outcome);
         const rows = await table.takeLines(REGISTER, outcome.ballot, signal);
-        // The table gives its own reasons. Without it, the messages of the proposer tell the same.
         for (const row of rows ?? []) stage.say(row);
-        for (const text of [rows === null ? eventsOf(outcome) : [], lessonOf(outcome) ?? []].flat())
-          say(text);
+        for (const text of [eventsOf(outcome), lessonOf(outcome) ?? []].flat()) say(text);
       } catch (error) {
         signal.throwIfAborted();
         say(`That failed: ${errorMessage(error)}`);
