@@ -1,7 +1,24 @@
-/** The releases whose tests the campaign runs, each with the tests that fail on this build on purpose. */
+/** The releases whose tests the campaign runs, each with the tests that differ on this build on purpose. */
 import type { Difference } from './judge.js';
+import type { Rewording } from './mixed-tree.js';
 
-const HISTORY_WORDS = 'A node now logs "deleted the key history" instead of "gave up the history".';
+const HISTORY_WORDS = { before: 'gave up the history', after: 'deleted the key history' };
+
+/** Text for people that has changed. With the new words, these tests run to their end, and so clean up for the next test of their file. */
+export const REWORDINGS: Readonly<Record<string, readonly Rewording[]>> = {
+  f474347d: [
+    // The JSON of `doctor` has kept these words, so only the lines that check the text are changed.
+    {
+      file: 'test/commands/containers.long.test.ts',
+      before: "Contain('out of sight')",
+      after: "Contain('not visible')",
+    },
+    { file: 'test/commands/containers.long.test.ts', before: "'out of sight',\n", after: "'not visible',\n" },
+    { file: 'test/commands/data.long.test.ts', before: 'passed over 1 without', after: 'ignored 1 without' },
+    { file: 'test/commands/full-disk.long.test.ts', ...HISTORY_WORDS },
+    { file: 'test/commands/keep-past.long.test.ts', ...HISTORY_WORDS },
+  ],
+};
 
 const PAXOS_TOUR: Difference = {
   file: 'test/commands/demo-terminal.long.test.ts',
@@ -27,38 +44,11 @@ const REMEDIES: readonly Difference[] = [
 
 const OF_0_11_0: readonly Difference[] = [
   {
-    file: 'test/commands/containers.long.test.ts',
-    title:
-      'with a home that containers share > a cluster in another container is out of sight, stays unharmed, and starts once that is killed',
-    failsWith: ['containers.long.test.ts:60:'],
-    reason: 'The text for people says "not visible" instead of "out of sight".',
-  },
-  ...['--engine raft', '--engine paxos', '--engine etcd --nodes 1', '--shards 4 --replicas 1 --nodes 2'].map(
-    (flags) => ({
-      file: 'test/commands/data.long.test.ts',
-      title: `${flags} > reset deletes nothing if the engine would refuse a line, and --skip-invalid loads the others`,
-      failsWith: ['data.long.test.ts:121:'],
-      reason: 'The text for people says "ignored" instead of "passed over".',
-    }),
-  ),
-  {
     file: 'test/commands/fault.long.test.ts',
     title: 'a schedule runs as it is written, and is checked before anything happens',
     failsWith: ['fault.long.test.ts:96:'],
     reason:
       'Since 0.12.0, no id is given out twice, so a later fault is printed with a higher one. Its earlier id still heals it.',
-  },
-  {
-    file: 'test/commands/full-disk.long.test.ts',
-    title: 'on a small disk (needs to mount one) > the past makes room for writes and for a start',
-    failsWith: ['full-disk.long.test.ts:102:'],
-    reason: HISTORY_WORDS,
-  },
-  {
-    file: 'test/commands/keep-past.long.test.ts',
-    title: 'the past outlasts restarts, and goes with a second snapshot, a full disk or the setting',
-    failsWith: ['keep-past.long.test.ts:53:'],
-    reason: HISTORY_WORDS,
   },
   {
     file: 'test/commands/sim.long.test.ts',

@@ -21,8 +21,26 @@ const REDIRECTED: Readonly<Record<string, string>> = {
   'src/cluster/library/connect-locally.ts': "export { connect as connectLocally } from 'conclave';",
 };
 
-export async function mixWithBuild(commit: string, folder: string): Promise<void> {
+export interface Rewording {
+  readonly file: string;
+  readonly before: string;
+  readonly after: string;
+}
+
+function reword(folder: string, { file, before, after }: Rewording): void {
+  const text = readFileSync(join(folder, file), 'utf8');
+  if (!text.includes(before))
+    throw new Error(`${file} does not contain "${before}". Correct differences.ts.`);
+  writeFileSync(join(folder, file), text.split(before).join(after));
+}
+
+export async function mixWithBuild(
+  commit: string,
+  folder: string,
+  rewordings: readonly Rewording[],
+): Promise<void> {
   await extractRelease(commit, folder);
+  for (const rewording of rewordings) reword(folder, rewording);
   rmSync(join(folder, HERE), { recursive: true, force: true });
   // The files stay, because the release's manual names some of them.
   for (const file of filesIn(join(folder, 'commands'))) writeFileSync(join(folder, 'commands', file), '');

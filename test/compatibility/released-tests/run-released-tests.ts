@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
-import { DIFFERENCES } from './differences.js';
+import { DIFFERENCES, REWORDINGS } from './differences.js';
 import { judge, OUTCOMES_FILE, type Outcome } from './judge.js';
-import { mixWithBuild, REPORTER } from './mixed-tree.js';
+import { mixWithBuild, REPORTER, type Rewording } from './mixed-tree.js';
 
 const FOLDERS = ['test/commands/', 'test/examples/', 'examples/'];
 
@@ -15,12 +15,12 @@ const { positionals: files, values } = parseArgs({
   options: { name: { type: 'string', short: 't' } },
 });
 
-async function outcomesOf(commit: string): Promise<readonly Outcome[]> {
+async function outcomesOf(commit: string, rewordings: readonly Rewording[]): Promise<readonly Outcome[]> {
   const folder = mkdtempSync(join(tmpdir(), 'released-tests-'));
   // Some tests run commands as another user.
   chmodSync(folder, 0o755);
   try {
-    await mixWithBuild(commit, folder);
+    await mixWithBuild(commit, folder, rewordings);
     const chosen = [...(files.length > 0 ? files : FOLDERS), ...(values.name ? ['-t', values.name] : [])];
     await execa('vitest', ['run', '--project=short', '--project=long', `--reporter=${REPORTER}`, ...chosen], {
       cwd: folder,
@@ -42,10 +42,11 @@ const summaries: string[] = [];
 for (const commit of process.env.TEST_RELEASE ? [process.env.TEST_RELEASE] : Object.keys(DIFFERENCES)) {
   console.log(`\nThe tests of ${commit} on this build`);
   // Git takes a commit with any number of digits.
-  const listed = Object.keys(DIFFERENCES).find((one) => one.startsWith(commit) || commit.startsWith(one));
+  const listed =
+    Object.keys(DIFFERENCES).find((one) => one.startsWith(commit) || commit.startsWith(one)) ?? commit;
   const { problems, summary } = judge(
-    await outcomesOf(commit),
-    DIFFERENCES[listed ?? ''] ?? [],
+    await outcomesOf(commit, REWORDINGS[listed] ?? []),
+    DIFFERENCES[listed] ?? [],
     files.length === 0,
   );
   for (const problem of problems) console.log(`\n${problem}`);
