@@ -215,8 +215,9 @@ export class Controller extends Observable {
   /** Runs the line that a tour suggests, or `otherwise` if there is none. Returns false if Enter has another meaning now. */
   continueTour(suggestion: string | null, otherwise: CaptionKey | null): boolean {
     const { commands, state } = this;
-    if (commands === null || !commands.isEmpty || !takesSuggestions(state, commands.current().isOpen))
-      return false;
+    if (commands === null || !takesSuggestions(state, commands.current().isOpen)) return false;
+    // A command may run while the prompt has made room for a picture. An early Enter must not replace that picture.
+    if (!commands.isEmpty) return otherwise !== null && !commands.current().isOpen;
     if (suggestion !== null) {
       // This very Enter may have released a waiting key, such as K, which the suggestion does not yet know of.
       if (state.busy !== null || this.queue.hasWaiting) return true;

@@ -255,13 +255,16 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
     },
     move: {
       view: 'ring',
-      caption: ({ electedMs }, state) => ({
-        happened: `The ring has a new node. Shards on the move: ${shardRows(state).filter(isMoving).length}.`,
-        next:
-          electedMs === null
-            ? 'Wait: each replica arrives as a learner.'
-            : 'Wait: some leaders hand over, so that the new node leads its share.',
-      }),
+      caption: ({ electedMs }, state) =>
+        electedMs === null
+          ? {
+              happened: `The ring has a new node. Shards on the move: ${shardRows(state).filter(isMoving).length}.`,
+              next: 'Wait: each replica arrives as a learner.',
+            }
+          : {
+              happened: 'The replicas have moved.',
+              next: 'Wait: some leaders hand over, so that the new node leads its share.',
+            },
       advance({ electedMs, holders }, state) {
         // A node that could not be added is taken back.
         if (holdersIn(state) <= holders) return { step: 'add' };
@@ -270,6 +273,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         return whileSpreading(electedMs, state) ?? { step: 'done' };
       },
       awaits: 'end of the move',
+      patienceMs: STEP_TIMEOUT_MS,
     },
     done: {
       view: 'ring',

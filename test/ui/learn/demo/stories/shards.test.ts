@@ -63,6 +63,33 @@ test('the tour begins once the leaders are spread, or have had their time for th
   }
 });
 
+test('the handovers after a move are no setback', async () => {
+  const story = { ...SHARD_STORY, start: { ...SHARD_STORY.start, step: 'move', holders: 5 } };
+  const visit = new Visit(story, new Desk({ nodes: 6, shards: 8 }));
+  await visit.see(...shardedReports({ nodes: 6, shards: 8, actual: placed(5, 8) }));
+  visit.nowMs += 15_000;
+  await visit.see(
+    ...shardedReports({ nodes: 6, shards: 8, actual: placed(6, 8).map((nodes) => nodes.toSorted()) }),
+  );
+  visit.nowMs += 25_000;
+  await visit.see();
+  expect(visit.text).toMatch(/^9 of 10: The replicas have moved\.\sWait: some leaders hand over/);
+});
+
+test('Enter opens no shard while a command runs out of sight', async () => {
+  const visit = new Visit(SHARD_STORY, new Desk({ nodes: 5, shards: 8 }));
+  const { commandLine, controller } = visit.desk;
+  await visit.see(...shardedReports({ nodes: 5, shards: 8 }));
+  await expect.poll(() => controller.commands?.isEmpty).toBe(true);
+  const run = vi.spyOn(commandLine, 'run').mockImplementation(() => new Promise(() => undefined));
+  void controller.commands?.enter('node add');
+  await expect.poll(() => run.mock.calls.length).toBe(1);
+  controller.commands?.stepAside();
+  const before = controller.current();
+  visit.press('return');
+  expect(controller.current()).toEqual(before);
+});
+
 /** The visit is one lookup before the step that speaks of the ring, with an open prompt. */
 async function beforeTheRing(): Promise<Visit> {
   const visit = new Visit(SHARD_STORY, new Desk({ nodes: 5, shards: 8 }));
