@@ -146,11 +146,11 @@ function groupsOf<T>(all: readonly T[], keyOf: (one: T) => string): readonly (re
 
 /** As in `n1,n4-n9`. */
 function namesText(ids: readonly string[]): string {
-  const numberOf = (id = ''): number => Number(id.slice(1));
+  const next = (id = ''): string => id.replace(/\d+$/, (number) => String(Number(number) + 1));
   const runs: string[][] = [];
-  for (const id of ids.toSorted((one, other) => numberOf(one) - numberOf(other))) {
+  for (const id of ids.toSorted((one, other) => one.localeCompare(other, 'en', { numeric: true }))) {
     const run = runs.at(-1);
-    if (run !== undefined && numberOf(run.at(-1)) + 1 === numberOf(id)) run.push(id);
+    if (run !== undefined && next(run.at(-1)) === id) run.push(id);
     else runs.push([id]);
   }
   return runs.map((run) => (run.length > 2 ? `${run[0]}-${run.at(-1)}` : run.join())).join();

@@ -100,6 +100,13 @@ describe.each([
     );
   });
 
+  it('a range of names has only names of one kind', () => {
+    const isCut = (from: string, to: string): boolean => from < 'n5' !== to < 'n5';
+    const { nodes, ...state } = clusterOf({ count: 9, isCut });
+    const renamed = JSON.parse(JSON.stringify(nodes).replaceAll('"n1"', '"p1"'));
+    expect(textOf({ ...state, nodes: renamed }, size)).toMatch(/\[n5 .*cut.* n2-n4,p1$/m);
+  });
+
   it.each(['raft', 'paxos'] as const)('no message of %s covers anything of a node', (engine) => {
     const ways = idsOf(3).flatMap((from) => idsOf(3).flatMap((to) => (from === to ? [] : { from, to })));
     const quiet = rowsOf(clusterOf({ count: 3, engine }), size);
