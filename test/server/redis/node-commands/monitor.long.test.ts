@@ -18,6 +18,7 @@ it('a follower that does not read stays connected, and is told how many commands
   follower.socket.pause();
   await client.ask(...Array(3000).fill(['EXISTS', 'k'.repeat(8000)]));
   follower.socket.resume();
-  await until(() => seen().at(-1)?.type === 'missed');
-  expect([accountedFor(), host.warnings]).toEqual([3000, []]);
+  // The node catches up whenever the socket's buffers take more, so the first report of missed commands need not be the last.
+  await until(() => accountedFor() >= 3000);
+  expect([accountedFor(), seen().at(-1).type, host.warnings]).toEqual([3000, 'missed', []]);
 });
