@@ -134,7 +134,14 @@ export const BARRIERS = [
   { from: ['verify/check'], to: CONSENSUS, reason: 'the checker must not share a bug with a protocol' },
   {
     from: ['cluster', 'verify'],
-    to: ['server/node', 'server/peers', 'server/etcd', 'server/past'],
+    to: ['server/node', 'server/etcd'],
+    reason: 'a node is spawned, never imported',
+  },
+  {
+    from: ['cluster', 'verify'],
+    to: ['server/peers', 'server/past'],
+    // The simulator runs the shipped code on its own hosts.
+    except: ['verify/sim'],
     reason: 'a node is spawned, never imported',
   },
   {

@@ -214,7 +214,26 @@ export interface LinkPlan {
   readonly stallChance: number;
 }
 
+/** The connections between the nodes. */
+export interface PeerPlan {
+  /** The nodes that speak the protocol of the release before, until their first restart. */
+  readonly olderNodes: readonly NodeId[];
+  /** At each of these times, a connection between two nodes is reset. */
+  readonly resetsAtMs: readonly number[];
+}
+
+/** What an operator does to the data of a running cluster: see `connections/operations/operations.ts`. */
+export interface PlannedOperation {
+  readonly name: string;
+  readonly atMs: number;
+}
+
 export interface ConnectionPlan {
+  /** Without it, as in older plan files, the messages between the nodes are not encoded. */
+  readonly peers?: PeerPlan | undefined;
+  /** What further programs do, by the names in `connections/programs/programs.ts`. */
+  readonly programs?: readonly string[] | undefined;
+  readonly operations?: readonly PlannedOperation[] | undefined;
   readonly applications: readonly ApplicationPlan[];
   readonly tools: readonly ToolPlan[];
   /** The number of clients that ask for long replies and read nothing. */

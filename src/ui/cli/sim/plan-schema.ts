@@ -5,6 +5,8 @@ import { fields } from '../../../base/input/schema.js';
 import { LOCK_TTL_MS_MAX, LOCK_TTL_MS_MIN } from '../../../base/resp/lock-limits.js';
 import { canShard, OWN_ENGINE_NAMES } from '../../../contracts/report/engines.js';
 import { SHARDS_MAX } from '../../../contracts/shards/slots.js';
+import { OPERATION_NAMES } from '../../../verify/sim/connections/operations/operations.js';
+import { PROGRAM_NAMES } from '../../../verify/sim/connections/programs/programs.js';
 import { DRAWN_NAMES } from '../../../verify/sim/faults/variants.js';
 import { HABITS, PLAN_NODES_MAX, type Plan } from '../../../verify/sim/plan.js';
 import { OPERATION_KINDS } from '../../../verify/workload/workload.js';
@@ -38,6 +40,9 @@ const scheduledFault = fields({ name: word, ...faultFields, words: v.array(word)
 const few = <Item>(item: v.GenericSchema<unknown, Item>): v.GenericSchema<unknown, Item[]> =>
   v.pipe(v.array(item), v.maxLength(100));
 const connections = fields({
+  peers: v.optional(fields({ olderNodes: names, resetsAtMs: few(moment) })),
+  programs: v.optional(few(v.picklist(PROGRAM_NAMES))),
+  operations: v.optional(few(fields({ name: v.picklist(OPERATION_NAMES), atMs: moment }))),
   applications: few(fields({ habit: v.picklist(HABITS), usesEndpoint: v.boolean() })),
   tools: few(fields({ clockAheadMs: number(-MS_MAX, MS_MAX), hasLongReplies: v.boolean() })),
   deafClients: whole(0, 1000),

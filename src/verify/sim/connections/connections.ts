@@ -21,6 +21,8 @@ import { checkLimits, leftoverOf } from './limits.js';
 import { Loopback } from './links/loopback.js';
 import type { Machine } from './machine.js';
 import { NodeServer } from './node-server.js';
+import { startOperations } from './operations/operations.js';
+import { startPrograms } from './programs/programs.js';
 import { promisesOf } from './promises.js';
 
 const START_MS = 100;
@@ -73,6 +75,8 @@ export class Connections {
       ...connections.applications.map((each, at) => startApplication(world, `a${at + 1}`, each)),
       ...connections.tools.map((each, at) => new Tool(world, `t${at + 1}`, each)),
       ...(connections.deafClients > 0 ? startDeafClients(world, connections.deafClients) : []),
+      ...startPrograms(world),
+      ...startOperations(world),
     ];
   }
 
@@ -93,6 +97,13 @@ export class Connections {
     await this.expect(runUntil, 'liveness', () => {
       const waiting = clients.find(({ isIdle }) => !isIdle);
       return waiting === undefined ? null : `${waiting.name} still waited for a reply`;
+    });
+    const judging = new Set(clients);
+    for (const client of clients)
+      void Promise.resolve(client.judge?.()).finally(() => judging.delete(client));
+    await this.expect(runUntil, 'liveness', () => {
+      const [first] = judging;
+      return first === undefined ? null : `${first.name} did not finish its last checks`;
     });
     for (const client of clients) client.end();
     await this.expect(runUntil, 'limits hold', () => this.endpoint.leftover);

@@ -13,6 +13,9 @@ import {
   type PlanChoices,
   type PlannedFault,
 } from '../plan.js';
+import { withOperations } from './draw-operations.js';
+import { withPeers } from './draw-peers.js';
+import { withPrograms } from './draw-programs.js';
 
 const MEBIBYTE = 1024 * 1024;
 const DAY_MS = 86_400_000;
@@ -49,7 +52,7 @@ export function withConnections(drawn: Plan, { faults, nodeCount, schedule }: Pl
   const drawFaults = isGentle ? drawGentleFaults : drawOthers;
   const plan = isFree ? { ...own, faults: drawFaults(random.stream('faults'), own) } : drawn;
   const connections = drawConnections(random.stream('clients'), plan, isGentle);
-  return {
+  const withClients = {
     ...withRealTimes(plan),
     snapshotLogBytes: random.pick([20_000, 64 * MEBIBYTE]),
     snapshotChunkBytesMax: 100_000,
@@ -57,6 +60,7 @@ export function withConnections(drawn: Plan, { faults, nodeCount, schedule }: Pl
     workload: { ...plan.workload, sessions: 1, readers: 0, pauseMsMax: 2000 },
     connections: isFree ? connections : { ...connections, endpointStops: [] },
   };
+  return withOperations(withPrograms(withPeers(withClients)));
 }
 
 function drawConnections(random: Random, { durationMs, engine }: Plan, isGentle: boolean): ConnectionPlan {

@@ -130,6 +130,9 @@ class Shrinker {
       this.accept({ ...this.plan, connections: { ...(this.plan.connections ?? connections), ...change } });
     if (connections.deafClients > 0) await accept({ deafClients: 0 });
     await reduceList(connections.endpointStops, (endpointStops) => accept({ endpointStops }));
+    const { operations = [], programs = [] } = connections;
+    await reduceList(operations, (operations) => accept({ operations }));
+    await reduceList(programs, (programs) => accept({ programs }));
     await reduceList(connections.tools, (tools) => accept({ tools }));
     await reduceList(connections.applications, (applications) => accept({ applications }));
   }

@@ -81,6 +81,7 @@ export class SimulatedNode {
   /** Delay of every action on this node. */
   slownessMs = 0;
   readonly faults: NodeFaults;
+  readonly disk = new SimulatedDisk();
   /** Spare nodes are not part of the cluster yet, and retired ones no longer. */
   isDeployed = false;
   /** That of the running process, or else of the last one. */
@@ -94,7 +95,6 @@ export class SimulatedNode {
   private damaged = false;
   /** The node has recovered, but a crash before this is on disk would undo the recovery. */
   private hasRecovered = false;
-  private readonly disk = new SimulatedDisk();
 
   constructor(
     readonly id: NodeId,

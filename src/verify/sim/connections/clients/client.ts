@@ -25,6 +25,8 @@ export interface Client {
   readonly name: string;
   /** Whether it waits for nothing. */
   readonly isIdle: boolean;
+  /** Its last checks, once the cluster has recovered and all clients are idle. It reports a violation itself, and never rejects. */
+  judge?(): Promise<void>;
   end(): void;
 }
 
