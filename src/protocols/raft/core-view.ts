@@ -88,6 +88,11 @@ export class CoreView {
     return this.state.commitIndex;
   }
 
+  /** The index of the last entry that the driver reported as `persisted`, or 0. */
+  get durableIndex(): LogIndex {
+    return this.state.durability.durableIndex;
+  }
+
   /** The index of the last entry that the driver reported as `applied`, or 0. */
   get appliedIndex(): LogIndex {
     return this.state.appliedIndex;

@@ -13,6 +13,7 @@ import { checkLogIsNew, logHasExisted } from './begun.js';
 import { DamagedLogError, DamagedSnapshotError, DiskFailureError } from './errors.js';
 import { readBootId } from './files/boot-id.js';
 import { attempt } from './files/disk-attempt.js';
+import type { ReadOnlyFileSystem } from './files/file-system.js';
 import { isLocked } from './files/folder-lock.js';
 import { readOnlyNodeFileSystem as fileSystem } from './files/node-file-system.js';
 import { BATCHES_START, showsPowerLoss } from './log/durable-mark.js';
@@ -151,11 +152,14 @@ async function stampOf(path: string): Promise<string> {
 }
 
 /** The last entry in the log or the snapshot of a stopped node; null if it has no log. Throws the errors of this module. */
-export async function readLogEnd(dataFolder: string): Promise<LogPosition | null> {
-  const snapshot = await snapshotIn(fileSystem, join(dataFolder, 'snapshots'));
+export async function readLogEnd(
+  dataFolder: string,
+  files: ReadOnlyFileSystem = fileSystem,
+): Promise<LogPosition | null> {
+  const snapshot = await snapshotIn(files, join(dataFolder, 'snapshots'));
   const folder = join(dataFolder, 'log');
-  const names = await fileSystem.list(folder);
-  const recovered = await recoverSegments(fileSystem, folder, names, GROUP_ID, new EntryTerms());
+  const names = await files.list(folder);
+  const recovered = await recoverSegments(files, folder, names, GROUP_ID, new EntryTerms());
   if (recovered === null) return null;
   return connectToSnapshot(recovered, snapshot) ?? recovered.image.end;
 }

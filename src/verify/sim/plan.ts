@@ -54,6 +54,10 @@ export interface Plan {
   readonly proofMsMax?: number | undefined;
   /** Turns the adaptive heartbeat on; only for Raft without shards. Default: a fixed interval. */
   readonly idleHeartbeatMs?: number | undefined;
+  /** Nodes acknowledge writes before they sync them, and lose power together; only for Raft without shards. */
+  readonly syncsInBackground?: true | undefined;
+  /** The last of `nodes`, which joins without a vote and holds the connections of the endpoint; only for Raft with connections. */
+  readonly proxy?: NodeId | undefined;
   /** The times in which the sessions of the workload send nothing, in their order. */
   readonly quietTimes?: readonly Period[] | undefined;
   /** After this time, a node gives up on a request. */
@@ -137,6 +141,12 @@ export interface PlanChoices {
   readonly leaseReads?: boolean;
   /** Only for Raft without shards. */
   readonly adaptiveHeartbeat?: boolean;
+  /** Only for Raft without shards. */
+  readonly noSync?: boolean;
+  /** Only for Raft. It implies the workload `connections`. */
+  readonly keepsConnections?: boolean;
+  /** Whether some nodes are lost for good, and `recover` continues without them. Default: in some runs. */
+  readonly recovers?: boolean;
   /** Only for Paxos: proposers do not take turns as those of real nodes do, so their rounds overlap more often. */
   readonly hasDuels?: boolean;
   readonly durationMs?: number;
@@ -251,4 +261,9 @@ export interface ConnectionPlan {
 
 export function hasWrongClocks({ faults }: Plan): boolean {
   return faults.some(({ name }) => findKind(name)?.name === 'clock');
+}
+
+/** Whether a fault may lose acknowledged writes: see `checkers/outages.ts`. */
+export function hasOutages({ faults, syncsInBackground }: Plan): boolean {
+  return syncsInBackground === true || faults.some(({ name }) => name === 'recover');
 }

@@ -12,7 +12,7 @@ import { shardingOf } from '../../../cluster/api/sharding.js';
 import { FAULT_KINDS, findKind, requireKind } from '../../../contracts/faults/catalogue.js';
 import type { FaultKind } from '../../../contracts/faults/fault-kind.js';
 import { OWN_ENGINE_NAMES, type OwnEngineName } from '../../../contracts/report/engines.js';
-import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
+import { CLUSTER_SETTINGS, NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import { DEFAULT_REPLICAS, SHARDS_MAX } from '../../../contracts/shards/slots.js';
 import { choicesOf, engineOf } from '../../../verify/sim/bugs/bugs.js';
 import type { PlantedBug } from '../../../verify/sim/bugs/planted-bug.js';
@@ -71,6 +71,14 @@ export const planFlags = {
     description:
       'Let idle leaders send fewer heartbeats, and give the clients long quiet times; only under raft, and without shards.',
   }),
+  'no-sync': boolean({
+    description:
+      'Let nodes sync in the background, so that a power loss strikes all of them and may lose the last writes; only under raft, and without shards.',
+  }),
+  'keep-connections': boolean({
+    description:
+      'Add the proxy, whose clients must see no error and no closed connection while a majority lives; only under raft. It implies --workload connections.',
+  }),
   workload: option({
     options: SIMULATED_WORKLOADS,
     description:
@@ -107,6 +115,8 @@ export interface PlanFlags {
   readonly replicas?: number | undefined;
   readonly 'lease-reads'?: boolean | undefined;
   readonly 'adaptive-heartbeat'?: boolean | undefined;
+  readonly 'no-sync'?: boolean | undefined;
+  readonly 'keep-connections'?: boolean | undefined;
   readonly workload?: SimulatedWorkload | undefined;
   readonly schedule?: string | undefined;
   readonly faults?: readonly string[] | undefined;
@@ -136,9 +146,15 @@ export function parsePlanFlags(flags: PlanFlags): PlanRequest {
   const planted = bug === undefined ? null : findBug(bug);
   const chosen = engineChoice(engine, planted);
   const sharding = shardingOf(flags, { ...chosen, nodes });
-  const { 'adaptive-heartbeat': adaptiveHeartbeat, 'lease-reads': leaseReads } = flags;
+  const {
+    'adaptive-heartbeat': adaptiveHeartbeat,
+    'keep-connections': keepsConnections,
+    'lease-reads': leaseReads,
+    'no-sync': noSync,
+  } = flags;
+  if (keepsConnections) requireProxy(chosen.engine ?? 'raft', workload);
   requireSettings(
-    { 'adaptive-heartbeat': adaptiveHeartbeat, 'lease-reads': leaseReads },
+    { 'adaptive-heartbeat': adaptiveHeartbeat, 'lease-reads': leaseReads, sync: !noSync },
     chosen.engine ?? 'raft',
     (sharding ?? planted?.shardRules) !== undefined,
   );
@@ -147,6 +163,8 @@ export function parsePlanFlags(flags: PlanFlags): PlanRequest {
       ...chosen,
       ...(leaseReads && { leaseReads }),
       ...(adaptiveHeartbeat && { adaptiveHeartbeat }),
+      ...(noSync && { noSync }),
+      ...(keepsConnections && { keepsConnections }),
       ...(sharding && { sharding: { shards: sharding.shards, replicas: sharding.replicas } }),
       ...(time === undefined ? {} : { durationMs: time }),
       ...(nodes === undefined ? {} : { nodeCount: nodes }),
@@ -155,6 +173,21 @@ export function parsePlanFlags(flags: PlanFlags): PlanRequest {
     },
     bug: planted?.name ?? null,
   };
+}
+
+function requireProxy(engine: OwnEngineName, workload: SimulatedWorkload = 'connections'): void {
+  if (engine !== 'raft')
+    throw usageError(
+      'WRONG_ENGINE',
+      CLUSTER_SETTINGS['keep-connections'].refusedBy[engine],
+      'Leave out --keep-connections.',
+    );
+  if (workload !== 'connections')
+    throw usageError(
+      'USAGE',
+      `The clients of the workload "${workload}" have no connections to keep.`,
+      'Leave out --workload or --keep-connections.',
+    );
 }
 
 /** Empty for Raft, the default. */
@@ -196,6 +229,8 @@ export function flagWords({ choices, bug, scheduleFile }: PlanRequest): string {
     words.push(`--replicas ${sharding.replicas}`);
   if (leaseReads) words.push('--lease-reads');
   if (choices.adaptiveHeartbeat) words.push('--adaptive-heartbeat');
+  if (choices.noSync) words.push('--no-sync');
+  if (choices.keepsConnections) words.push('--keep-connections');
   if (workload !== undefined) words.push(`--workload ${workload}`);
   if (faults !== undefined) words.push(`--faults ${faults.length === 0 ? NO_FAULTS : faults.join(',')}`);
   if (scheduleFile !== undefined) words.push(`--schedule ${shellWord(scheduleFile)}`);

@@ -87,6 +87,8 @@ const anyPlan: v.GenericSchema<unknown, Plan> = fields({
   leaseMs: v.optional(period),
   proofMsMax: v.optional(moment),
   idleHeartbeatMs: v.optional(period),
+  syncsInBackground: v.optional(v.literal(true)),
+  proxy: v.optional(v.string()),
   quietTimes: v.optional(v.array(fields({ atMs: moment, untilMs: moment }))),
   requestTimeoutMs: period,
   heartbeatTicks: count,
@@ -137,6 +139,17 @@ export const planSchema: v.GenericSchema<unknown, Plan> = v.pipe(
     ({ engine, idleHeartbeatMs, sharding }) =>
       idleHeartbeatMs === undefined || (engine === 'raft' && sharding === undefined),
     'only Raft without shards can have an adaptive heartbeat',
+  ),
+  v.check(
+    ({ engine, sharding, syncsInBackground }) =>
+      !syncsInBackground || (engine === 'raft' && sharding === undefined),
+    'only Raft without shards can sync in the background',
+  ),
+  v.check(
+    ({ connections, engine, founders, nodes, proxy }) =>
+      proxy === undefined ||
+      (engine === 'raft' && connections !== undefined && nodes.indexOf(proxy) >= founders),
+    'a proxy needs Raft and connections, and must be one of the nodes that join later',
   ),
   v.check(
     ({ engine, lasting }) => engine === 'raft' || lasting === undefined,

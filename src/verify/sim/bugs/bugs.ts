@@ -167,6 +167,8 @@ export function choicesOf(bug: PlantedBug): PlanChoices {
   const { makePaxosCore, needsLeases, shardRules, workload = 'strings' } = bug;
   return {
     workload,
+    // A seed that shows a bug keeps its plan.
+    recovers: false,
     ...(makePaxosCore && { hasDuels: true }),
     ...(bug.needsAdaptiveHeartbeat && { adaptiveHeartbeat: true }),
     ...(needsLeases && { leaseReads: true }),

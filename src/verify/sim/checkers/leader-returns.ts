@@ -4,7 +4,7 @@
  */
 
 import { isQuorum } from '../../../protocols/consensus/quorum.js';
-import type { Plan } from '../plan.js';
+import type { Plan, PlannedFault } from '../plan.js';
 import { ViolationError } from '../violation.js';
 import type { EventQueue } from '../world/event-queue.js';
 import { leaderAmong } from '../world/replicas.js';
@@ -16,6 +16,7 @@ const LOOK_AGAIN_MS = 50;
 
 export class LeaderReturns {
   private faults = 0;
+  private healedMs = 0;
   /** Null while a fault lasts, and once there has been a leader after it. */
   private deadlineMs: number | null = null;
   private readonly allowedMs: number;
@@ -35,9 +36,12 @@ export class LeaderReturns {
     return this.deadlineMs !== null;
   }
 
-  faultChanged(phase: 'begins' | 'ends'): void {
+  faultChanged(phase: 'begins' | 'ends', { amount, name }: PlannedFault): void {
+    const { nowMs } = this.queue;
     this.faults += phase === 'begins' ? 1 : -1;
-    this.deadlineMs = this.faults === 0 ? this.queue.nowMs + this.allowedMs : null;
+    // An operation that has begun on a slow disk stays slow, and a vote may have to wait for it.
+    this.healedMs = Math.max(this.healedMs, nowMs + (name === 'slow-disk' ? amount : 0));
+    this.deadlineMs = this.faults === 0 ? this.healedMs + this.allowedMs : null;
   }
 
   private look(): void {

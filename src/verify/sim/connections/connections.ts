@@ -6,7 +6,7 @@
 import { ErrorReply } from '../../../base/resp/reply.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import { plainReply } from '../../workload/plain-reply.js';
-import type { ConnectionPlan, Plan } from '../plan.js';
+import type { ConnectionPlan, Plan, PlannedFault } from '../plan.js';
 import { ViolationError } from '../violation.js';
 import type { ClientPorts } from '../workload/clients.js';
 import { keyPrefixesOf } from '../workload/key-prefixes.js';
@@ -16,6 +16,7 @@ import type { Client, ClientWorld } from './clients/client.js';
 import { startDeafClients } from './clients/deaf-clients.js';
 import { Tool } from './clients/tools.js';
 import { EndpointProcess } from './endpoint-process.js';
+import { KeptConnections } from './kept-connections.js';
 import { Ledger } from './ledger.js';
 import { checkLimits, leftoverOf } from './limits.js';
 import { Loopback } from './links/loopback.js';
@@ -37,6 +38,8 @@ export class Connections {
   private readonly servers = new Map<NodeId, NodeServer>();
   private readonly ledgers: Ledger[] = [];
   private readonly endpoint: EndpointProcess;
+  private readonly kept: KeptConnections | null;
+  private hasLostPower = false;
   private clients: readonly Client[] = [];
   private isEnding = false;
   /** When a node or the endpoint was last seen not to serve. */
@@ -52,6 +55,7 @@ export class Connections {
     const loopback = new Loopback(queue, random.of('links'), connections.links);
     this.machine = { ...ports, plan, connections, loopback, generations: new Map(), allowManyListeners };
     const promises = promisesOf(plan);
+    this.kept = plan.proxy === undefined ? null : new KeptConnections(this.machine);
     this.endpoint = new EndpointProcess(this.machine, () => promises.losesNoReply && !this.areNodesServing);
     const world: ClientWorld = {
       ...this.machine,
@@ -70,9 +74,19 @@ export class Connections {
   }
 
   private startClients(world: ClientWorld): void {
-    const { connections } = world;
+    const { connections, queue } = world;
+    if (this.hasLostPower) return;
+    // `up` returns only once the proxy has caught up.
+    if (this.kept?.hasProxyJoined() === false && !this.isEnding) {
+      queue.after(LOOK_MS, () => this.startClients(world));
+      return;
+    }
+    this.endpoint.refresh();
+    const behindEndpoint = this.kept?.promise(world) ?? world;
     this.clients = [
-      ...connections.applications.map((each, at) => startApplication(world, `a${at + 1}`, each)),
+      ...connections.applications.map((each, at) =>
+        startApplication(each.usesEndpoint ? behindEndpoint : world, `a${at + 1}`, each),
+      ),
       ...connections.tools.map((each, at) => new Tool(world, `t${at + 1}`, each)),
       ...(connections.deafClients > 0 ? startDeafClients(world, connections.deafClients) : []),
       ...startPrograms(world),
@@ -84,6 +98,19 @@ export class Connections {
     const server = new NodeServer(this.machine, this.servers, node, process, host);
     this.servers.set(node.id, server);
     return server;
+  }
+
+  faultChanged(phase: 'begins' | 'ends', fault: PlannedFault, struck: readonly NodeId[]): void {
+    this.kept?.faultChanged(phase, fault, struck);
+  }
+
+  /** The clients are on the same machine, so they end too. */
+  losePower(): void {
+    this.isEnding = true;
+    this.hasLostPower = true;
+    for (const client of this.clients) client.end();
+    this.clients = [];
+    this.endpoint.retire();
   }
 
   /** The clients finish what they have begun. */
@@ -115,7 +142,7 @@ export class Connections {
     await this.expect(runUntil, 'liveness', () =>
       values.size < ledgers.length ? 'a key could not be read' : null,
     );
-    for (const [ledger, value] of values) ledger.judge(value);
+    for (const [ledger, value] of values) ledger.judge(value, this.hasLostPower);
   }
 
   private get areNodesServing(): boolean {

@@ -31,6 +31,11 @@ export class EndpointProcess {
     return links > this.machine.nodes.length ? `the endpoint still had ${links} connections` : null;
   }
 
+  /** As when the manager has changed the files of the cluster. */
+  refresh(): void {
+    this.running?.endpoint.update(this.cluster);
+  }
+
   retire(): void {
     this.isRetired = true;
     this.stop(true);
@@ -75,6 +80,8 @@ export class EndpointProcess {
       engine: plan.engine,
       sharding: plan.sharding && { ...plan.sharding, redirects: false },
       nodes: deployedAddressesOf(this.machine),
+      proxy: plan.proxy,
+      adaptiveHeartbeat: plan.idleHeartbeatMs !== undefined,
       password: null,
       electionTimeoutMs: plan.electionTimeoutTicks * plan.tickMs,
       requestTimeoutMs: plan.requestTimeoutMs,

@@ -59,8 +59,9 @@ export class Ledger {
     this.knownLength = Math.max(this.knownLength, length);
   }
 
-  /** Throws `ViolationError` unless the final value of the key agrees with all that the client was told. */
-  judge(value: string): void {
+  /** Throws `ViolationError` unless the final value of the key agrees with all that the client was told. `mayLackEnd`: a power failure has ended the client, and perhaps undone its last writes. */
+  judge(value: string, mayLackEnd = false): void {
+    if (mayLackEnd) this.forgetRepliesBeyond(value.length);
     /** For each write that took effect, the length of the value after it. */
     const lengths = new Map<Write, number>();
     for (let length = TOKEN_BYTES; length - TOKEN_BYTES < value.length; length += TOKEN_BYTES) {
@@ -74,6 +75,12 @@ export class Ledger {
     for (const write of this.writes) judgeOutcome(write, lengths);
     this.judgeOrder([...lengths.keys()]);
     for (const read of this.reads) this.judgeRead(read, lengths);
+  }
+
+  private forgetRepliesBeyond(length: number): void {
+    for (const write of this.writes)
+      if (typeof write.outcome === 'number' && write.outcome > length) write.outcome = 'unknown';
+    for (const read of this.reads) if ((read.length ?? 0) > length) read.length = null;
   }
 
   /** Tokens rise with the time of sending. A client has only one way at a time, so a higher token of another way is one of a later way. */

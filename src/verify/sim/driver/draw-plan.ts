@@ -25,6 +25,8 @@ import {
   type PlannedSharding,
 } from '../plan.js';
 import { withConnections } from './draw-connections.js';
+import { withoutSyncs, withRecovery } from './draw-outages.js';
+import { withProxy } from './draw-proxy.js';
 
 const FOUNDERS: readonly number[] = [1, 2, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];
 /** The share of runs in which the members of the cluster change. */
@@ -64,15 +66,18 @@ const LONG_ELEMENTS_CHUNK_BYTES_MIN = 1_000;
 /** How long a run continues after its schedule. */
 const AFTER_SCHEDULE_MS = 5_000;
 
-export function drawPlan(seed: number, choices: PlanChoices = {}): Plan {
+export function drawPlan(seed: number, chosen: PlanChoices = {}): Plan {
+  const choices: PlanChoices = chosen.keepsConnections ? { ...chosen, workload: 'connections' } : chosen;
   const ofRaft = drawRaftPlan(seed, choices);
   const drawn = choices.sharding === undefined ? ofRaft : withShards(ofRaft, choices.sharding);
   const ofEngine =
     choices.engine === 'paxos'
       ? withSlowness(asPaxosPlan(drawn, choices), choices.faults)
       : asRaftPlan(withSlowness(drawn, choices.faults), choices);
-  const plan = withBursts(withWorkload(ofEngine, choices), choices);
-  if (choices.schedule !== undefined) return withSchedule(plan, choices.schedule, choices.durationMs);
+  const ofClients = withoutSyncs(withBursts(withWorkload(ofEngine, choices), choices), choices);
+  if (choices.schedule !== undefined)
+    return withProxy(withSchedule(ofClients, choices.schedule, choices.durationMs), choices);
+  const plan = withProxy(withRecovery(ofClients, choices), choices);
   const lasting = drawLastingFaults(new Random(seed, 'lasting faults'), choices.faults);
   return lasting === undefined || plan.keepsMajority || plan.connections || !ENGINES[plan.engine].hasLeader
     ? plan

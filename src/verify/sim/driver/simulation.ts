@@ -19,12 +19,13 @@ import type { EndingRun } from '../checkers/final/ending-run.js';
 import { runFinalChecks } from '../checkers/final/final-checks.js';
 import { LeaderReturns } from '../checkers/leader-returns.js';
 import { NoRequestFails } from '../checkers/no-request-fails.js';
+import { Outages } from '../checkers/outages.js';
 import type { ShardCounts } from '../checkers/shard-counts.js';
 import { Connections } from '../connections/connections.js';
 import { Nemesis } from '../faults/nemesis.js';
 import { Operator } from '../faults/operator.js';
 import { hasRecoveredShards } from '../faults/survival.js';
-import { foundersOf, type Plan } from '../plan.js';
+import { foundersOf, hasOutages, type Plan, type PlannedFault } from '../plan.js';
 import type { Violation, ViolationError } from '../violation.js';
 import { CacheClients } from '../workload/cache-clients.js';
 import { type ClientObserver, type ClientPorts, Clients } from '../workload/clients.js';
@@ -118,6 +119,7 @@ export class Simulation {
   private readonly nemesis: Nemesis;
   private readonly leaderReturns: LeaderReturns | null;
   private readonly noRequestFails: NoRequestFails;
+  private readonly outages: Outages;
   private readonly subscriptions: Subscription[] = [];
   private violation: Violation | null = null;
   private steps = 0;
@@ -130,7 +132,7 @@ export class Simulation {
   ) {
     const streams = (name: string): RandomStreams => new RandomStreams(plan, name);
     this.engine = plan.sharding === undefined ? ENGINES[plan.engine] : shardedEngine(plan.sharding);
-    this.checker = this.engine.checker(plan);
+    this.checker = this.engine.checker(plan, hasOutages(plan) ? () => this.nowMs : undefined);
     this.network = new Network(this.queue, streams('network'), plan.latency, {
       sent: (transmission) => {
         this.step({ type: 'sent', timeMs: this.nowMs, transmission });
@@ -144,6 +146,7 @@ export class Simulation {
     });
     this.nodes = plan.nodes.map((id) => this.createNode(id, streams(`node ${id}`)));
     this.byId = new Map(this.nodes.map((node) => [node.id, node]));
+    this.outages = new Outages(this.checker, this.nodes, this.queue);
     this.clients = this.createClients(streams('clients'));
     const { caches, locks, watchers } = plan;
     const ports = (name: string): ClientPorts => this.clientPorts(streams(name));
@@ -242,7 +245,7 @@ export class Simulation {
     const { sabotage = {} } = this.options;
     const founders = newConfiguration(foundersOf(plan));
     const open = this.engine.openReplica(plan, id, sabotage);
-    const openOlder: OpenReplica = (host, clock) => open(withoutReceipts(host), clock);
+    const openOlder: OpenReplica = (host, ...rest) => open(withoutReceipts(host), ...rest);
     return new SimulatedNode(id, founders, plan.lacksReceipts ? openOlder : open, ports, sabotage);
   }
 
@@ -266,7 +269,7 @@ export class Simulation {
     this.watchClients?.opened(node, engine, host);
     this.cacheClients?.opened(node, engine, host);
     this.pipeliningClients.opened(node, frontEnd, host);
-    if (!publishes(this.plan.workload)) return frontEnd;
+    if (!publishes(this.plan.workload) || this.nowMs >= this.outages.firstMs) return frontEnd;
     frontEnd.subscribe(() => {
       const messages: string[] = [];
       this.subscriptions.push({ node, messages });
@@ -312,22 +315,49 @@ export class Simulation {
       random: new RandomStreams(plan, 'operator'),
       durationMs: plan.durationMs,
       observer: this.clientObserver,
+      proxy: plan.proxy,
     });
+    if (plan.proxy !== undefined) operator.addProxy();
     return new Nemesis(plan.faults, {
       engine: plan.engine,
+      proxy: plan.proxy,
+      sharesPower: plan.syncsInBackground === true,
       nodes,
       network,
       operator,
       queue,
       random,
       durationMs: plan.durationMs,
-      notify: (phase, fault, struck) => {
-        this.step({ type: 'fault', timeMs: this.nowMs, phase, fault, struck });
-        if (phase === 'begins') this.clients.hurry();
-        if (phase === 'begins') this.noRequestFails.faultBegan(fault, struck);
-        if (fault.refusal === undefined) this.leaderReturns?.faultChanged(phase);
+      notify: (phase, fault, struck) => this.faultChanged(phase, fault, struck),
+      recoveryBegins: (intact) => {
+        this.outages.recoveryBegins(intact);
+        this.lockClients?.abandon();
+        this.stopAtOutage();
       },
     });
+  }
+
+  private faultChanged(phase: 'begins' | 'ends', fault: PlannedFault, struck: readonly NodeId[]): void {
+    this.step({ type: 'fault', timeMs: this.nowMs, phase, fault, struck });
+    if (phase === 'begins') this.clients.hurry();
+    if (phase === 'begins') this.noRequestFails.faultBegan(fault, struck);
+    if (fault.refusal !== undefined) return;
+    this.leaderReturns?.faultChanged(phase, fault);
+    this.connections?.faultChanged(phase, fault, struck);
+    this.outages.faultChanged(phase, fault);
+    if (phase === 'ends' || fault.name !== 'power-loss' || !this.plan.syncsInBackground) return;
+    this.outages.powerFails();
+    this.lockClients?.lostPower();
+    this.connections?.losePower();
+    this.stopAtOutage();
+  }
+
+  /** These clients judge each reply by earlier ones, which an outage may have undone. */
+  private stopAtOutage(): void {
+    this.watchClients?.stop();
+    this.cacheClients?.stop();
+    this.expiryClients.stop();
+    this.inquiringClients.stop();
   }
 
   private send(from: NodeId, to: NodeId, message: ReplicaMessage): boolean {
@@ -382,11 +412,8 @@ export class Simulation {
   private calmDown(): void {
     this.clients.stop();
     this.lockClients?.stop();
-    this.watchClients?.stop();
-    this.cacheClients?.stop();
     this.pipeliningClients.stop();
-    this.expiryClients.stop();
-    this.inquiringClients.stop();
+    this.stopAtOutage();
     this.connections?.stop();
     for (const node of this.nodes) {
       node.resume();
@@ -411,6 +438,7 @@ export class Simulation {
       lockClients,
       network: this.network,
       nodes,
+      outages: this.outages,
       plan,
       queue,
       subscriptions,

@@ -175,7 +175,7 @@ function drawUsual(
   return chosen.flatMap((name) => drawTimes(random.stream(name), name, nodes, durationMs));
 }
 
-function inOrder(faults: readonly PlannedFault[]): readonly PlannedFault[] {
+export function inOrder(faults: readonly PlannedFault[]): readonly PlannedFault[] {
   return [...faults].sort((left, right) => left.atMs - right.atMs);
 }
 

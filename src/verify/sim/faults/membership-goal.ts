@@ -17,14 +17,18 @@ export interface MembershipGoal {
   readonly leaving: Leaving;
 }
 
-/** First, new nodes join as learners; then all voters change in one step. Null if there is nothing to do now. */
+/** First, the proxy and new nodes join as learners; then all voters change in one step. Null if there is nothing to do now. */
 export function nextChange(
   configuration: Configuration,
   { voters, leaving }: MembershipGoal,
+  proxy?: NodeId,
 ): MemberChange | null {
+  if (isJoint(configuration)) return null;
+  if (proxy !== undefined && !configuration.learners.includes(proxy))
+    return { ...NO_CHANGE, add: [addressOf(proxy)] };
   const wanted = voters.filter((id) => !configuration.removed.includes(id));
-  if (wanted.length === 0 || isJoint(configuration)) return null;
-  const members = membersOf(configuration);
+  if (wanted.length === 0) return null;
+  const members = membersOf(configuration).filter((id) => id !== proxy);
   const joining = wanted.filter((id) => !members.includes(id));
   if (joining.length > 0) return { ...NO_CHANGE, add: joining.map(addressOf) };
   const promote = wanted.filter((id) => !configuration.voters.includes(id));

@@ -3,7 +3,7 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import { normalSelector, resolveSelector, type SelectorContext } from '../../../cluster/api/selectors.js';
 import { planStep, type StepPlan } from '../../../contracts/faults/plan-fault.js';
-import { ENGINES, type OwnEngineName } from '../../../contracts/report/engines.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
 import { shardIds } from '../../../contracts/shards/slots.js';
 import { votersOf } from '../../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
@@ -14,7 +14,7 @@ import type { RandomStreams } from '../world/random-streams.js';
 import { leaderAmong, newestLogOf, replicaOf } from '../world/replicas.js';
 import type { SimulatedNode } from '../world/simulated-node.js';
 import type { Operator } from './operator.js';
-import { beginRules, EXECUTORS, type Executor } from './simulated-executor.js';
+import { beginRules, EXECUTORS, type Executor, type FaultContext } from './simulated-executor.js';
 import { executorOf } from './variants.js';
 
 /**
@@ -26,9 +26,10 @@ const AFTER_ELECTION_MS_MAX = 30;
 const RESTART_MS = 1;
 const POLL_MS = 1;
 
-export interface NemesisPorts {
+export interface NemesisPorts extends Pick<FaultContext, 'engine' | 'proxy' | 'recoveryBegins'> {
   readonly nodes: readonly SimulatedNode[];
-  readonly engine: OwnEngineName;
+  /** Whether a power failure strikes all nodes, whichever the plan names. */
+  readonly sharesPower: boolean;
   readonly network: Network;
   readonly operator: Operator;
   readonly queue: EventQueue;
@@ -39,7 +40,7 @@ export interface NemesisPorts {
 }
 
 export class Nemesis {
-  /** A step of the schedule is being planned. Virtual time must stand still until this resolves. */
+  /** A fault is being prepared. Virtual time must stand still until this resolves. */
   planning: Promise<void> | null = null;
   /** The planned faults that have begun, with at least one node of the cluster to strike. */
   readonly struck = new Set<PlannedFault>();
@@ -79,11 +80,15 @@ export class Nemesis {
     }
     const lateMs = Math.max(0, queue.nowMs - (this.schedule[0]?.atMs ?? 0));
     for (const fault of this.schedule) {
-      queue.at(Math.max(queue.nowMs, fault.atMs + lateMs), () => {
-        this.planning = this.takeStep(fault);
-      });
+      queue.at(Math.max(queue.nowMs, fault.atMs + lateMs), () => this.standStill(() => this.takeStep(fault)));
     }
   }
+
+  private readonly standStill = (work: () => Promise<void>): void => {
+    this.planning = work().then(() => {
+      this.planning = null;
+    });
+  };
 
   private due(fault: PlannedFault): void {
     const { nodes } = this.ports;
@@ -108,7 +113,8 @@ export class Nemesis {
 
   /** As on a real cluster, a step that is not possible is reported and skipped. */
   private async takeStep(fault: PlannedFault): Promise<void> {
-    const { engine, nodes, notify, queue, random } = this.ports;
+    const { engine, notify, proxy, queue, random } = this.ports;
+    const nodes = this.ports.nodes.filter(({ id }) => id !== proxy);
     const members = nodes.filter(({ isDeployed }) => isDeployed).map(({ id }) => id);
     const running = nodes
       .filter(({ isPaused, replica }) => replica !== null && !isPaused)
@@ -133,7 +139,6 @@ export class Nemesis {
       notify('begins', { ...fault, untilMs: queue.nowMs, refusal: error.message }, []);
     });
     if (step !== undefined) this.beginStep(fault, step);
-    this.planning = null;
   }
 
   /** For selectors. */
@@ -167,8 +172,9 @@ export class Nemesis {
   }
 
   /** Returns a function that ends the fault before its time. */
-  private begin(planned: PlannedFault, struck: readonly SimulatedNode[], execute: Executor): () => void {
-    const { queue, durationMs, notify } = this.ports;
+  private begin(planned: PlannedFault, named: readonly SimulatedNode[], execute: Executor): () => void {
+    const { queue, durationMs, nodes, notify, sharesPower } = this.ports;
+    const struck = sharesPower && planned.name === 'power-loss' ? nodes : named;
     const atMs = queue.nowMs;
     const untilMs = Math.min(durationMs, atMs + planned.untilMs - planned.atMs);
     if (atMs >= durationMs) return () => {};
@@ -176,7 +182,13 @@ export class Nemesis {
     const names = struck.map((node) => node.id);
     notify('begins', fault, names);
     const undo = execute(
-      { ...this.ports, struck, lengthMs: untilMs - atMs, heal: () => this.heal() },
+      {
+        ...this.ports,
+        struck,
+        lengthMs: untilMs - atMs,
+        heal: () => this.heal(),
+        standStill: this.standStill,
+      },
       fault.amount,
     );
     let isOver = false;

@@ -31,19 +31,33 @@ export interface OperatorPorts {
   /** No change begins after this time. */
   readonly durationMs: number;
   readonly observer: ClientObserver;
+  /** It stays a learner, whatever the goal. */
+  readonly proxy: NodeId | undefined;
 }
 
 export class Operator {
   /** The nodes that were members, or have been chosen to join. */
   private readonly used = new Set<SimulatedNode>();
+  private readonly removed = new Set<SimulatedNode>();
   private wanted: readonly SimulatedNode[] | null = null;
   private giveUp = (): void => {};
 
   constructor(private readonly ports: OperatorPorts) {}
 
+  /** As `up` does under `keep-connections`. */
+  addProxy(): void {
+    this.ports.queue.at(this.ports.durationMs, this.pursue({ voters: [], leaving: 'kept' }));
+  }
+
+  /** Whether the removal of the node was confirmed. It may still be running. */
+  hasRemoved(node: SimulatedNode): boolean {
+    return this.removed.has(node);
+  }
+
   /** Removes members and adds spare nodes, on top of earlier calls. Returns the new nodes. */
   exchange(leaving: readonly SimulatedNode[], joiningCount: number): readonly SimulatedNode[] {
-    const { durationMs, nodes, queue } = this.ports;
+    const { durationMs, proxy, queue } = this.ports;
+    const nodes = this.ports.nodes.filter(({ id }) => id !== proxy);
     const members = this.wanted ?? nodes.filter(({ isDeployed }) => isDeployed);
     for (const node of members) this.used.add(node);
     const joining = nodes.filter((node) => !this.used.has(node)).slice(0, joiningCount);
@@ -91,7 +105,9 @@ export class Operator {
     const { observer } = this.ports;
     const engine = node.replica?.engine;
     const change =
-      engine === undefined ? null : this.withWeights(nextChange(engine.configuration, goal), node);
+      engine === undefined
+        ? null
+        : this.withWeights(nextChange(engine.configuration, goal, this.ports.proxy), node);
     if (
       engine === undefined ||
       change === null ||
@@ -144,6 +160,7 @@ export class Operator {
       throw new ViolationError('confirmed changes are done', message);
     }
     for (const each of this.named(remove)) {
+      this.removed.add(each);
       if (leaving === 'removed and stopped') each.retire();
       else this.ports.queue.after(this.ports.random.between(0, FORMER_MS_MAX), () => each.retire());
     }

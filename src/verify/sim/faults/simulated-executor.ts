@@ -2,6 +2,7 @@
 
 import type { ActionName, Rules } from '../../../contracts/faults/fault-kind.js';
 import { concerns, type NodeFault } from '../../../contracts/faults/node-fault.js';
+import type { OwnEngineName } from '../../../contracts/report/engines.js';
 import { isQuorum } from '../../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Loss } from '../../../server/wal/loss.js';
@@ -17,6 +18,9 @@ import { shardsSurviveLossOf } from './survival.js';
 export interface FaultContext {
   readonly struck: readonly SimulatedNode[];
   readonly nodes: readonly SimulatedNode[];
+  readonly engine: OwnEngineName;
+  /** Partitions leave it connected to all nodes. */
+  readonly proxy: NodeId | undefined;
   readonly network: Network;
   readonly operator: Operator;
   readonly queue: EventQueue;
@@ -25,6 +29,10 @@ export interface FaultContext {
   readonly random: RandomStreams;
   /** Ends the rules that a schedule has set. */
   readonly heal: () => void;
+  /** Virtual time stands still until `work` is done. */
+  standStill(work: () => Promise<void>): void;
+  /** Must be called while the intact nodes still run. */
+  recoveryBegins(intact: readonly SimulatedNode[]): void;
 }
 
 type EndFault = () => void;
@@ -136,6 +144,7 @@ export function once(act: (context: FaultContext, amount: number) => void): Exec
 function damage(of: Loss['of']): Executor {
   return ({ struck: [node], nodes, random }) => {
     if (node === undefined || !node.isDeployed || !node.recoversFrom.includes(of)) return () => {};
+    if (node.survivesWith !== null) return () => {};
     const others = nodes.filter((other) => other.isDeployed && other !== node);
     const areOthersEnough = [node, ...others].every(({ configuration }) =>
       isQuorum(configuration, (id) => id !== node.id),

@@ -8,6 +8,7 @@ import type { DrawnFault, FaultTarget } from '../plan.js';
 import type { LinkFault } from '../world/network.js';
 import { DISK_LATENCY_MS_MAX } from '../world/node-faults.js';
 import { drawMembers, leavingOf } from './draw-member-changes.js';
+import { lengthenLog, recover } from './recover.js';
 import { EXECUTORS, type Executor, once, onEach, setting } from './simulated-executor.js';
 
 interface Variant {
@@ -114,11 +115,18 @@ const stopIfAllServe: Executor = (context, amount) => {
   return isCalm ? EXECUTORS.stop(context, amount) : () => {};
 };
 
+/** Plans draw these by themselves, and `--faults` does not offer them. */
+const UNLISTED: Readonly<Record<string, Executor>> = {
+  stop: stopIfAllServe,
+  recover,
+  'long-log': lengthenLog,
+};
+
 /** The names that a drawn fault of a plan may have. */
-export const DRAWN_NAMES: readonly string[] = [...VARIANT_NAMES, 'stop'];
+export const DRAWN_NAMES: readonly string[] = [...VARIANT_NAMES, ...Object.keys(UNLISTED)];
 
 export function executorOf(name: string): Executor | undefined {
-  return name === 'stop' ? stopIfAllServe : VARIANTS[name]?.begin;
+  return UNLISTED[name] ?? VARIANTS[name]?.begin;
 }
 
 function drawing(target: typeof drawTarget, amounts?: readonly number[]): Variant['draw'] {
@@ -145,11 +153,13 @@ function onLinks(
   effect: (amount: number) => Partial<LinkFault>,
   concerns: (isSenderStruck: boolean, isReceiverStruck: boolean, amount: number) => boolean = () => true,
 ): Executor {
-  return ({ network, struck }, amount) => {
+  return ({ network, proxy, struck }, amount) => {
     const part = new Set(struck.map(({ id }) => id));
+    const spared = effect === CUT ? proxy : undefined;
     return network.add({
       ...effect(amount),
-      concerns: (from, to) => concerns(part.has(from), part.has(to), amount),
+      concerns: (from, to) =>
+        from !== spared && to !== spared && concerns(part.has(from), part.has(to), amount),
     });
   };
 }

@@ -50,6 +50,8 @@ const clauses: Readonly<Record<string, Clause>> = {
   'read-error': ({ name }, amount) => `disk read errors at ${name}${amount === 1 ? ', with a restart' : ''}`,
   'damaged-tail': ({ name }) => `damaged end of the log of ${name}`,
   'lost-disk': ({ name }) => `lost disk of ${name}`,
+  recover: ({ name }) => `recovery from the data of ${name}`,
+  'long-log': ({ name }, amount) => `${name} gets ${amount} more writes`,
   members: ({ name, isOne }, amount) =>
     `an operator makes ${name} the ${isOne ? 'only voter' : 'voters'}; other members are ${leavingOf(amount)}`,
   transfer: ({ name, nodes }, amount) =>

@@ -18,6 +18,7 @@ const RETRY_MS = 50;
 export class LockClients {
   private readonly judges: readonly LockJudge[];
   private isStopped = false;
+  private isAbandoned = false;
 
   constructor(
     plan: Plan,
@@ -59,9 +60,20 @@ export class LockClients {
     this.isStopped = true;
   }
 
+  lostPower(): void {
+    for (const judge of this.judges) judge.lostPower();
+  }
+
+  /** `recover` may lose locks and their queues, so nothing is demanded of them afterwards. */
+  abandon(): void {
+    this.isStopped = true;
+    this.isAbandoned = true;
+  }
+
   /** Lets one more client wait for each lock. The returned set has the locks that it has not got yet. */
   takeAll(members: readonly SimulatedNode[]): ReadonlySet<string> {
     const { queue, random } = this.ports;
+    if (this.isAbandoned) return new Set();
     const missing = new Set(this.judges.map(({ name }) => name));
     const acquire = (judge: LockJudge): void => {
       const words = [
@@ -100,7 +112,7 @@ export class LockClients {
       isOver = true;
       observer.completed(client, command, reply ?? null);
       try {
-        done(reply);
+        if (!this.isAbandoned) done(reply);
       } catch (error) {
         if (!(error instanceof ViolationError)) throw error;
         this.ports.violated(error);

@@ -30,6 +30,9 @@ export class LockJudge {
   /** The token of each fenced write, by its place in their order. */
   private readonly writes = new Map<number, number>();
 
+  /** A fenced write from before this time may be lost, so that another gets its place. */
+  private lostBeforeMs = 0;
+
   constructor(
     readonly name: string,
     /** How long a lease certainly lasts. */
@@ -39,6 +42,12 @@ export class LockJudge {
 
   get grantCount(): number {
     return this.grants.first.size;
+  }
+
+  /** Without syncs, locks survive a power failure, but the last writes under them need not. */
+  lostPower(): void {
+    this.writes.clear();
+    this.lostBeforeMs = this.nowMs();
   }
 
   /** The owner is about to send its first call. */
@@ -89,7 +98,7 @@ export class LockJudge {
   /** A fence has held. `place`: that of the write behind it among all fenced writes; null if there was none. */
   passedFence(owner: string, token: number, sentMs: number, place: number | null): void {
     this.requireNewest('former holders are fenced', owner, token, sentMs);
-    if (place === null) return;
+    if (place === null || sentMs < this.lostBeforeMs) return;
     for (const [otherPlace, other] of this.writes) {
       if ((place - otherPlace) * (token - other) >= 0) continue;
       const [older, newer] = [Math.min(token, other), Math.max(token, other)];

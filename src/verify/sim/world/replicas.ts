@@ -9,6 +9,7 @@ import type { RaftNodeEngine } from '../../../server/replica/contract/engine.js'
 import type { ChangeHistory } from '../../../server/replica/contract/history.js';
 import type { Host } from '../../../server/replica/contract/host.js';
 import type { Locks } from '../../../server/replica/contract/lock-request.js';
+import type { CommonSettings } from '../../../server/replica/contract/node-replica.js';
 import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
 import type { MakePaxosCore, PaxosReplica } from '../../../server/replica/engines/paxos/paxos-replica.js';
 import { type MakeRaftCore, RaftReplica } from '../../../server/replica/engines/raft/raft-replica.js';
@@ -23,7 +24,11 @@ export const SEGMENT_BYTES = 32_768;
 /** Invariants inspect the state of these replicas. */
 export type SimulatedReplica = RaftReplica | ShardedReplica | PaxosReplica;
 
-export type OpenReplica = (host: Host, clock: NodeClock) => Promise<SimulatedReplica>;
+export type OpenReplica = (
+  host: Host,
+  clock: NodeClock,
+  survivor?: Pick<CommonSettings, 'intactFolders' | 'isSoleSurvivor'>,
+) => Promise<SimulatedReplica>;
 
 /** The parts that a planted bug can replace. */
 export interface Sabotage {

@@ -21,9 +21,10 @@ import { ViolationError } from '../violation.js';
 import { NodeClock } from './clock.js';
 import { damageLastBatch } from './disk/damage.js';
 import { SimulatedDisk } from './disk/simulated-disk.js';
-import type { DiskOperation } from './disk/simulated-file.js';
+import type { DiskOperation, DiskPorts } from './disk/simulated-file.js';
 import type { EventQueue } from './event-queue.js';
 import type { FrontEnd } from './front-end.js';
+import { withMounts } from './mounts.js';
 import { NodeFaults } from './node-faults.js';
 import type { NodeProcess, Server } from './node-process.js';
 import type { RandomStreams } from './random-streams.js';
@@ -88,6 +89,8 @@ export class SimulatedNode {
   lastReplica: SimulatedReplica | null = null;
   /** The last term that the running process, or else the last one, has led; 0 if none. */
   ledTerm: Term = 0;
+  /** As the note of a survivor: the other intact nodes. Null once it has made itself the only voter. */
+  survivesWith: readonly SimulatedNode[] | null = null;
   private incarnation: Incarnation | null = null;
   /** The actions that slowness has delayed may be due after it has ended. */
   private delayedUntilMs = 0;
@@ -175,6 +178,12 @@ export class SimulatedNode {
     this.kill();
   }
 
+  /** At its next start, the node takes what is newer from the disks of the others, and becomes the only voter. */
+  continueAlone(others: readonly SimulatedNode[]): void {
+    this.isDeployed = true;
+    this.survivesWith = others;
+  }
+
   /** Does nothing if the process is running, or if the node is not deployed. A process that is leaving ends first. */
   start(): void {
     if (this.incarnation?.afterExit) this.incarnation.afterExit = 'starts again';
@@ -190,18 +199,15 @@ export class SimulatedNode {
     this.ledTerm = 0;
     this.ports.changed(this, 'started', '');
     const { wrapDisk } = this.sabotage;
-    const disk = this.disk.mount({
-      isAlive: () => this.incarnation === incarnation,
-      hasFault: (type) => this.faults.has(type),
-      perform: (operation, path) => this.perform(incarnation, operation, path),
-      broken: (error) => this.failed(incarnation, error),
-    });
+    const disk = this.mount(incarnation);
     const plain = this.host(incarnation, wrapDisk?.(disk) ?? disk);
     incarnation.server = this.ports.openServer?.(this, this.processOf(incarnation), plain);
     const host = incarnation.server?.host ?? plain;
-    this.openReplica(host, this.clock)
+    const intactFolders = this.survivesWith?.map(({ id }) => `/${id}`);
+    this.openReplica(host, this.clock, intactFolders && { isSoleSurvivor: true, intactFolders })
       .then((replica) => {
         if (this.incarnation !== incarnation) return;
+        this.survivesWith = null;
         incarnation.replica = replica;
         this.lastReplica = replica;
         this.run(incarnation, () => {
@@ -402,6 +408,18 @@ export class SimulatedNode {
         new ViolationError('no internal errors', `${this.id} failed with an internal error: ${message}`),
       );
     }
+  }
+
+  private mount(incarnation: Incarnation): FileSystem {
+    const ports: DiskPorts = {
+      isAlive: () => this.incarnation === incarnation,
+      hasFault: (type) => this.faults.has(type),
+      perform: (operation, path) => this.perform(incarnation, operation, path),
+      broken: (error) => this.failed(incarnation, error),
+    };
+    const own = this.disk.mount(ports);
+    const others = this.survivesWith?.map(({ disk, id }) => [`/${id}`, disk.mount(ports)] as const);
+    return others === undefined ? own : withMounts(own, new Map(others));
   }
 
   private perform(incarnation: Incarnation, operation: DiskOperation, path: string): Promise<void> {

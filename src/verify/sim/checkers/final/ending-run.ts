@@ -9,6 +9,7 @@ import type { LockClients } from '../../workload/lock-clients.js';
 import type { EventQueue } from '../../world/event-queue.js';
 import type { Network } from '../../world/network.js';
 import type { SimulatedNode } from '../../world/simulated-node.js';
+import type { Outages } from '../outages.js';
 
 /** What it means under an engine that the cluster has recovered. */
 export interface RecoveryRules {
@@ -32,6 +33,7 @@ export interface EndingRun {
   readonly clientObserver: ClientObserver;
   readonly connections: Connections | null;
   readonly lockClients: LockClients | null;
+  readonly outages: Outages;
   readonly subscriptions: readonly Subscription[];
   readonly hasViolation: () => boolean;
   /** Also ends at a violation. */

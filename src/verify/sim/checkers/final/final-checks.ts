@@ -1,6 +1,7 @@
 /** What is checked once the faults and clients of a run have stopped. The first violation ends the checks. */
 
 import { checkHistory } from '../../../check/check-history.js';
+import type { Operation } from '../../../check/history.js';
 import type { CheckResult } from '../../../check/verdict.js';
 import { judgeMessages } from '../../../workload/judge-messages.js';
 import { hasWrongClocks } from '../../plan.js';
@@ -28,8 +29,20 @@ export async function runFinalChecks(run: EndingRun): Promise<CheckResult['verdi
   return verdict;
 }
 
-function checkReplies({ clients, plan, subscriptions, violated }: EndingRun): CheckResult['verdict'] {
-  const result = checkHistory(clients.history, { ...BOUNDS, elapsedMs: () => 0 });
+function checkReplies(run: EndingRun): CheckResult['verdict'] {
+  const { clients, outages, plan, subscriptions, violated } = run;
+  const verdicts = outages.historiesOf(clients.history).map((history) => checkOrder(history, violated));
+  const problem = judgeMessages(
+    outages.beforeFirst(clients.history),
+    subscriptions,
+    plan.sharding === undefined,
+  );
+  if (problem !== null) violated(new ViolationError('messages are right', problem));
+  return verdicts.includes('Illegal') ? 'Illegal' : verdicts.includes('Unknown') ? 'Unknown' : 'Ok';
+}
+
+function checkOrder(history: readonly Operation[], violated: EndingRun['violated']): CheckResult['verdict'] {
+  const result = checkHistory(history, { ...BOUNDS, elapsedMs: () => 0 });
   if (result.verdict === 'Illegal') {
     const { keys, unplaced } = result.violation;
     const example = unplaced[0]?.operation;
@@ -37,8 +50,6 @@ function checkReplies({ clients, plan, subscriptions, violated }: EndingRun): Ch
     const message = `no order of the operations on ${keys.join(', ')} explains ${what}`;
     violated(new ViolationError('linearizability', message));
   }
-  const problem = judgeMessages(clients.history, subscriptions, plan.sharding === undefined);
-  if (problem !== null) violated(new ViolationError('messages are right', problem));
   return result.verdict;
 }
 

@@ -21,10 +21,10 @@ export const paxosInvariants: readonly PaxosInvariant[] = [
 ];
 
 export class PaxosInvariants implements EngineChecker {
-  private readonly observed = new Observed();
-  private readonly checkers: readonly PaxosChecker[] = paxosInvariants.map((invariant) =>
-    invariant.checker(this.observed),
-  );
+  private observed = new Observed();
+  private checkers = checkersOf(this.observed);
+  /** Checks the first process after a recovery. */
+  private checkSurvivor: ((core: Core) => void) | null = null;
   /** The cores that have already taken a step. */
   private readonly known = new Map<NodeId, Core>();
   private chosen = 0;
@@ -38,6 +38,8 @@ export class PaxosInvariants implements EngineChecker {
     const { core } = replica;
     const isNew = this.known.get(node) !== core;
     this.known.set(node, core);
+    this.checkSurvivor?.(core);
+    this.checkSurvivor = null;
     this.observed.stepped(node, core);
     for (const checker of this.checkers) {
       if (isNew) checker.started?.(node, core);
@@ -63,4 +65,22 @@ export class PaxosInvariants implements EngineChecker {
   damaged(node: NodeId): void {
     for (const checker of this.checkers) checker.damaged?.(node);
   }
+
+  /** The survivor must have what each intact node has accepted, as if it were that node after a restart. The other rules start afresh. */
+  recovering(intact: readonly SimulatedReplica[]): boolean {
+    const cores = intact.flatMap((replica) => (replica instanceof PaxosReplica ? replica.core : []));
+    const ids = [...this.known].flatMap(([id, core]) => (cores.includes(core) ? id : []));
+    const acceptances = this.checkers[paxosInvariants.indexOf(acknowledgedIsDurable)];
+    this.checkSurvivor = (core) => {
+      for (const id of ids) acceptances?.started?.(id, core);
+    };
+    const isWhole = [...this.known.values()].every((core) => core.isQuorum(ids));
+    this.observed = new Observed();
+    this.checkers = checkersOf(this.observed);
+    return isWhole && this.known.size === cores[0]?.members.length;
+  }
+}
+
+function checkersOf(observed: Observed): readonly PaxosChecker[] {
+  return paxosInvariants.map((invariant) => invariant.checker(observed));
 }

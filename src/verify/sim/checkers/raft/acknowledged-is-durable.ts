@@ -51,6 +51,10 @@ class DurabilityChecker implements Checker {
     this.byNode.delete(node);
   }
 
+  lostPower(): void {
+    for (const promised of this.byNode.values()) promised.index = 0;
+  }
+
   dropped(node: NodeId): void {
     this.byNode.delete(node);
   }

@@ -41,6 +41,10 @@ class Electable implements Checker {
     }
   }
 
+  lostPower(): void {
+    this.cores.clear();
+  }
+
   dropped(node: NodeId): void {
     this.cores.delete(node);
   }

@@ -46,6 +46,10 @@ class Acknowledgements implements Checker {
     this.leaders.delete(node);
   }
 
+  lostPower(): void {
+    this.leaders.clear();
+  }
+
   dropped(node: NodeId): void {
     this.leaders.delete(node);
   }

@@ -29,6 +29,8 @@ export interface Checker {
   sent?(message: RaftMessage, core: RaftCore): void;
   /** Called when the node may have lost acknowledged data. */
   damaged?(node: NodeId): void;
+  /** Called when all nodes may have lost the entries that they had not synced. */
+  lostPower?(): void;
   /** Called when the node no longer has a replica of the shard. It forgets all that it has promised. */
   dropped?(node: NodeId): void;
 }

@@ -1,13 +1,14 @@
 /** All invariants of Raft that hold after every step, and the classes that check them. */
 
 import { newConfiguration } from '../../../../protocols/consensus/configuration.js';
+import { membersOf } from '../../../../protocols/consensus/quorum.js';
 import type { LogIndex, NodeId } from '../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../protocols/raft/core.js';
 import type { RaftMessage } from '../../../../protocols/raft/messages.js';
 import type { ReplicaMessage } from '../../../../server/replica/contract/replica-message.js';
 import { RaftReplica } from '../../../../server/replica/engines/raft/raft-replica.js';
-import type { SimulatedReplica } from '../../world/replicas.js';
-import type { EngineChecker } from '../engine-checker.js';
+import { replicaOf, type SimulatedReplica } from '../../world/replicas.js';
+import type { EngineChecker, LostStretch } from '../engine-checker.js';
 import { acknowledgedIsDurable } from './acknowledged-is-durable.js';
 import { committedIsKept } from './committed-is-kept.js';
 import { committedOnAQuorum } from './committed-on-a-quorum.js';
@@ -21,6 +22,7 @@ import { LoggedConfigurations } from './logged-configurations.js';
 import { nothingGoesBack } from './nothing-goes-back.js';
 import { NodeObserver, type Observation } from './observation.js';
 import { oneVotePerTerm } from './one-vote-per-term.js';
+import { GroupOutages } from './outages.js';
 import { removedForGood } from './removed-for-good.js';
 import { stateMachineSafety } from './state-machine-safety.js';
 
@@ -42,16 +44,26 @@ export const invariants: readonly Invariant[] = [
 export class InvariantChecker {
   private readonly committed = new Map<LogIndex, Committed>();
   private readonly configurations: LoggedConfigurations;
-  private readonly checkers: readonly Checker[];
+  private readonly outages: GroupOutages | null;
+  private checkers: readonly Checker[] = [];
   /** The few that look at every message. */
-  private readonly messageCheckers: readonly Checker[];
+  private messageCheckers: readonly Checker[] = [];
+  /** The nodes that may have made themselves the only voter, against the rules. */
+  private survivors: readonly NodeId[] = [];
 
-  /** `founders`: the voters at the start. */
-  constructor(founders: readonly NodeId[], checked: readonly Invariant[] = invariants) {
+  /** `founders`: the voters at the start. `nowMs` is only for runs with outages. */
+  constructor(
+    founders: readonly NodeId[],
+    private readonly checked: readonly Invariant[] = invariants,
+    nowMs?: () => number,
+  ) {
     this.configurations = new LoggedConfigurations(newConfiguration(founders));
-    const { committed, configurations } = this;
-    this.checkers = checked.map((invariant) => invariant.checker({ configurations, committed }));
-    this.messageCheckers = this.checkers.filter((checker) => checker.sent !== undefined);
+    this.outages = nowMs === undefined ? null : new GroupOutages(this.committed, nowMs);
+    this.startCheckers();
+  }
+
+  get lostStretches(): readonly LostStretch[] {
+    return this.outages?.lost ?? [];
   }
 
   /** The number of committed entries. */
@@ -62,8 +74,10 @@ export class InvariantChecker {
   /** Throws `ViolationError`. */
   stepped(observation: Observation): void {
     for (const change of this.configurations.note(observation)) {
+      if (this.survivors.includes(membersOf(change.after).join())) continue;
       for (const checker of this.checkers) checker.reconfigured?.(change);
     }
+    this.outages?.stepped(observation);
     for (const checker of this.checkers) checker.stepped?.(observation);
     this.noteCommitted(observation);
   }
@@ -82,11 +96,30 @@ export class InvariantChecker {
     for (const checker of this.checkers) checker.dropped?.(node);
   }
 
+  lostPower(syncedMs: number): void {
+    this.outages?.lostPower(syncedMs);
+    for (const checker of this.checkers) checker.lostPower?.();
+  }
+
+  /** See `EngineChecker`. The survivor may use the terms of the lost nodes again, so all that was known of those is forgotten. */
+  recovering(intact: readonly RaftCore[], survivors: readonly NodeId[]): boolean {
+    this.survivors = survivors;
+    this.startCheckers();
+    return this.outages?.recovering(intact) ?? false;
+  }
+
+  private startCheckers(): void {
+    const { committed, configurations } = this;
+    this.checkers = this.checked.map((invariant) => invariant.checker({ configurations, committed }));
+    this.messageCheckers = this.checkers.filter((checker) => checker.sent !== undefined);
+  }
+
   private noteCommitted({ core, before, now }: Observation): void {
     for (let index = (before?.commitIndex ?? 0) + 1; index <= now.commitIndex; index += 1) {
       const term = core.termAt(index);
-      if (term !== null && !this.committed.has(index))
-        this.committed.set(index, { term, committedIn: now.term });
+      if (term === null || this.committed.has(index)) continue;
+      this.committed.set(index, { term, committedIn: now.term });
+      this.outages?.noteCommitted(index, term, core);
     }
   }
 }
@@ -95,9 +128,13 @@ export class RaftChecker implements EngineChecker {
   private readonly observers: ReadonlyMap<NodeId, NodeObserver>;
   private readonly invariants: InvariantChecker;
 
-  constructor(nodes: readonly NodeId[], founders: readonly NodeId[]) {
+  constructor(nodes: readonly NodeId[], founders: readonly NodeId[], nowMs?: () => number) {
     this.observers = new Map(nodes.map((id) => [id, new NodeObserver(id)]));
-    this.invariants = new InvariantChecker(founders);
+    this.invariants = new InvariantChecker(founders, invariants, nowMs);
+  }
+
+  get lostStretches(): readonly LostStretch[] {
+    return this.invariants.lostStretches;
   }
 
   get committedCount(): number {
@@ -122,5 +159,17 @@ export class RaftChecker implements EngineChecker {
 
   damaged(node: NodeId): void {
     this.invariants.damaged(node);
+  }
+
+  lostPower(syncedMs: number): void {
+    this.invariants.lostPower(syncedMs);
+  }
+
+  recovering(intact: readonly SimulatedReplica[]): boolean {
+    const cores = intact.flatMap((replica) => replicaOf(replica, null)?.core ?? []);
+    return this.invariants.recovering(
+      cores,
+      cores.map(({ id }) => id),
+    );
   }
 }

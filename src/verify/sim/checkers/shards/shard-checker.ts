@@ -50,9 +50,10 @@ export class ShardChecker implements EngineChecker {
   private readonly checkpoints = new Map<NodeId, number>();
 
   constructor(
-    founders: readonly NodeId[],
+    private readonly founders: readonly NodeId[],
     private readonly sharding: PlannedSharding,
     algorithm: number,
+    nowMs?: () => number,
   ) {
     const placement = placeShards(
       founders.map((name) => ({ name, weight: 1 })),
@@ -61,7 +62,7 @@ export class ShardChecker implements EngineChecker {
     );
     this.groups = groupsOf(sharding.shards).map((shard) => {
       const voters = shard === null ? founders : (placement[shard] ?? []);
-      const checker = new InvariantChecker(voters, shard === null ? invariants : shardInvariants);
+      const checker = new InvariantChecker(voters, shard === null ? invariants : shardInvariants, nowMs);
       return { shard, checker, held: new Map(), former: new Set(), voters: voters.join(), commitIndex: 0 };
     });
   }
@@ -110,6 +111,18 @@ export class ShardChecker implements EngineChecker {
       const own = held.get(node);
       if (own !== undefined) own.isDamaged = true;
     }
+  }
+
+  recovering(intact: readonly SimulatedReplica[]): boolean {
+    const survivors = intact.flatMap((replica) => replicaOf(replica, null)?.core.id ?? []);
+    const areWhole = this.groups.map(({ checker, former, held, shard }) => {
+      const cores = intact.flatMap((replica) => replicaOf(replica, shard)?.core ?? []);
+      const isWhole = checker.recovering(cores, survivors);
+      // Until the survivor has committed an entry, the newest committed one still names the former voters.
+      for (const node of [...this.founders, ...former, ...held.keys()]) checker.damaged(node);
+      return isWhole;
+    });
+    return areWhole.every(Boolean);
   }
 
   private observe(group: Group, node: NodeId, replica: RaftReplica | null): void {

@@ -168,6 +168,7 @@ export class RedisClient implements Client {
   private watchReplies(): void {
     this.program.host.after(LOOK_MS, () => {
       const { connection, pending, world } = this;
+      if (!world.failsNoRequest) return;
       const mayWait =
         world.hasStoppedSince(this.waitingSinceMs) || world.connections.deafClients > FEW_DEAF_CLIENTS;
       const allowedMs = REPLY_MS_MAX + (mayWait ? DELAY_MS_MAX : 0) + (pending[0]?.commands[0]?.waitMs ?? 0);

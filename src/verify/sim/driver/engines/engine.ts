@@ -13,5 +13,6 @@ export interface SimulatedEngine extends RecoveryRules {
   /** The kinds of data loss that a node can recover from. */
   readonly recoversFrom: readonly Loss['of'][];
   openReplica(plan: Plan, id: NodeId, sabotage: Sabotage): OpenReplica;
-  checker(plan: Plan): EngineChecker;
+  /** `nowMs` is only for runs with outages. */
+  checker(plan: Plan, nowMs?: () => number): EngineChecker;
 }

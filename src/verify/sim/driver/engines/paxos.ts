@@ -20,7 +20,8 @@ const REQUESTS_MAX = 8;
 export const paxosEngine: SimulatedEngine = {
   recoversFrom: ['tail'],
   openReplica: (plan, id, { makePaxosCore }) => {
-    return (host) => PaxosReplica.open(settingsOf(plan, id), host, makePaxosCore);
+    return (host, _clock, survivor) =>
+      PaxosReplica.open({ ...settingsOf(plan, id), ...survivor }, host, makePaxosCore);
   },
   checker: () => new PaxosInvariants(),
   recoveryMs: ({ paxos, requestTimeoutMs, tickMs }) => {

@@ -21,9 +21,10 @@ const CATCH_UP_MS = 30_000;
 export const raftEngine: SimulatedEngine = {
   recoversFrom: ['tail', 'disk'],
   openReplica: (plan, id, { makeCore }) => {
-    return (host, clock) => RaftReplica.open(raftSettingsOf(plan, id), host, makeCore?.(clock));
+    return (host, clock, survivor) =>
+      RaftReplica.open({ ...raftSettingsOf(plan, id), ...survivor }, host, makeCore?.(clock));
   },
-  checker: (plan) => new RaftChecker(plan.nodes, foundersOf(plan)),
+  checker: (plan, nowMs) => new RaftChecker(plan.nodes, foundersOf(plan), nowMs),
   recoveryMs: (plan) => CATCH_UP_MS + ELECTIONS_MAX * 2 * plan.electionTimeoutTicks * plan.tickMs,
   membersAmong: (nodes) => {
     const cores = nodes.flatMap(({ raft }) => raft?.core ?? []);
@@ -59,6 +60,7 @@ export function raftSettingsOf(plan: Plan, id: NodeId): RaftReplicaSettings {
     tickMs: plan.tickMs,
     leaseMs: plan.leaseMs,
     idleHeartbeatMs: plan.idleHeartbeatMs,
+    syncsInBackground: plan.syncsInBackground === true,
     requestTimeoutMs: plan.requestTimeoutMs,
     snapshotLogBytes: plan.snapshotLogBytes,
     segmentBytes: SEGMENT_BYTES,

@@ -30,9 +30,9 @@ export function shardedEngine(sharding: PlannedSharding): SimulatedEngine {
         sharding: { ...sharding, redirects: false },
         firstPlacementAlgorithm: firstAlgorithmOf(plan),
       };
-      return (host, clock) =>
+      return (host, clock, survivor) =>
         ShardedReplica.open(
-          settings,
+          { ...settings, ...survivor },
           plan.lacksEvenPlacement ? atMostVersion(host, EVEN_PLACEMENT_VERSION - 1) : host,
           {
             ...shardRules,
@@ -40,7 +40,7 @@ export function shardedEngine(sharding: PlannedSharding): SimulatedEngine {
           },
         );
     },
-    checker: (plan) => new ShardChecker(foundersOf(plan), sharding, firstAlgorithmOf(plan)),
+    checker: (plan, nowMs) => new ShardChecker(foundersOf(plan), sharding, firstAlgorithmOf(plan), nowMs),
     unfinishedWork: (members) => unsettledShard(members, sharding),
   };
 }
