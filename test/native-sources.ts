@@ -4,11 +4,11 @@
  */
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { build } from 'rolldown';
 import type { Plugin } from 'vitest/config';
 
-const ROOT = fileURLToPath(new URL('..', import.meta.url));
+/** `npm run reach` bundles this file into another folder. */
+const ROOT = process.cwd();
 const OUTPUT = join(ROOT, 'dist', 'modules');
 const TYPESCRIPT = /\.tsx?$/;
 
@@ -26,8 +26,8 @@ function isLeftOut(id: string, importer = ''): boolean {
   return PACKAGE.test(id) && !INK_AND_REACT.test(id);
 }
 
-/** Compiles the sources, and returns the plugin that leads the imports of tests to the result. */
-export async function nativeSources(): Promise<Plugin> {
+/** Compiles the sources and these further files into `dist/modules`. Returns the paths of all, relative to the project. */
+export async function compileSources(further: readonly string[]): Promise<readonly string[]> {
   const sources = ['src', 'commands']
     .flatMap((folder) =>
       readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((file) =>
@@ -35,7 +35,7 @@ export async function nativeSources(): Promise<Plugin> {
       ),
     )
     .filter((file) => TYPESCRIPT.test(file))
-    .concat(INK_FOR_TESTS);
+    .concat(further);
   await build({
     cwd: ROOT,
     input: sources,
@@ -53,6 +53,12 @@ export async function nativeSources(): Promise<Plugin> {
       sourcemapExcludeSources: true,
     },
   });
+  return sources;
+}
+
+/** Compiles the sources, and returns the plugin that leads the imports of tests to the result. */
+export async function nativeSources(): Promise<Plugin> {
+  const sources = await compileSources([INK_FOR_TESTS]);
   const compiled = new Map(
     sources.map((file) => [join(ROOT, file), join(OUTPUT, file.replace(TYPESCRIPT, '.js'))]),
   );
