@@ -25,7 +25,7 @@ const MODULES = [
 const REAL = [
   'cluster/endpoint/process/**',
   'server/past/main.js',
-  'server/wal/clock.js',
+  'server/wal/{clock,examine-data,newer-data}.js',
   'server/wal/wipe-last-batch.js',
   'server/wal/files/{boot-id,counted-syncs,folder-lock,node-file-system}.js',
 ];

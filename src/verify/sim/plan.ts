@@ -56,6 +56,8 @@ export interface Plan {
   readonly idleHeartbeatMs?: number | undefined;
   /** Nodes acknowledge writes before they sync them, and lose power together; only for Raft without shards. */
   readonly syncsInBackground?: true | undefined;
+  /** Nodes sleep over the ticks that have no work, as real ones do. Default: they wake for every tick. */
+  readonly sleeps?: true | undefined;
   /** The last of `nodes`, which joins without a vote and holds the connections of the endpoint; only for Raft with connections. */
   readonly proxy?: NodeId | undefined;
   /** The times in which the sessions of the workload send nothing, in their order. */
@@ -145,8 +147,8 @@ export interface PlanChoices {
   readonly noSync?: boolean;
   /** Only for Raft. It implies the workload `connections`. */
   readonly keepsConnections?: boolean;
-  /** Whether some nodes are lost for good, and `recover` continues without them. Default: in some runs. */
-  readonly recovers?: boolean;
+  /** A fault that few runs have, and that `faults` cannot name. Default: drawn from the seed. */
+  readonly rareFault?: 'recover' | 'bit-rot' | 'none';
   /** Only for Paxos: proposers do not take turns as those of real nodes do, so their rounds overlap more often. */
   readonly hasDuels?: boolean;
   readonly durationMs?: number;

@@ -8,7 +8,8 @@ import { shellWord } from '../../../base/text/shell-word.js';
 import { REMOVED_CODE } from '../../../contracts/configuration/configuration.js';
 import { damageRemedy, hasToStayDown, repairOf } from '../../../server/wal/damage-remedy.js';
 import { DamagedLogError, DiskFailureError, LostWritesError } from '../../../server/wal/errors.js';
-import { type DataFault, examineData } from '../../../server/wal/examine-data.js';
+import { examineData } from '../../../server/wal/examine-data.js';
+import type { DataFault } from '../../../server/wal/find-fault.js';
 import { LOSS_FILE, type Loss } from '../../../server/wal/loss.js';
 import { clusterOption, type FindingKind } from '../../api/clusters.js';
 import {

@@ -1,6 +1,7 @@
 /** Compares the data of nodes, running or not, to find the one that loses least if it continues alone. */
 import { ENGINES } from '../../../contracts/report/engines.js';
-import { readLogEnd } from '../../../server/wal/examine-data.js';
+import { readOnlyNodeFileSystem } from '../../../server/wal/files/node-file-system.js';
+import { readLogEnd } from '../../../server/wal/find-fault.js';
 import type { LogPosition } from '../../../server/wal/log/log-checks.js';
 import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, nodeDataFolder, votingMembersOf } from '../registry/cluster-record.js';
@@ -28,7 +29,7 @@ export async function rankCopies(
     if (report?.engine === 'raft') return { index: report.lastLogIndex, term: report.lastLogTerm };
     if (report !== null && report.commitIndex > 0) return { index: report.commitIndex, term: report.term };
     const folder = nodeDataFolder(home, record, id);
-    return hasOwnData ? readLogEnd(folder) : readEtcdCommit(home, etcdFolder(folder));
+    return hasOwnData ? readLogEnd(readOnlyNodeFileSystem, folder) : readEtcdCommit(home, etcdFolder(folder));
   };
   const copies: DataCopy[] = [];
   for (const id of new Set([...votingMembersOf(record).filter((one) => ids.includes(one)), ...ids])) {

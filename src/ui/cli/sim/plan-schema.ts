@@ -88,6 +88,7 @@ const anyPlan: v.GenericSchema<unknown, Plan> = fields({
   proofMsMax: v.optional(moment),
   idleHeartbeatMs: v.optional(period),
   syncsInBackground: v.optional(v.literal(true)),
+  sleeps: v.optional(v.literal(true)),
   proxy: v.optional(v.string()),
   quietTimes: v.optional(v.array(fields({ atMs: moment, untilMs: moment }))),
   requestTimeoutMs: period,

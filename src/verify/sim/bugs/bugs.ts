@@ -168,7 +168,7 @@ export function choicesOf(bug: PlantedBug): PlanChoices {
   return {
     workload,
     // A seed that shows a bug keeps its plan.
-    recovers: false,
+    rareFault: 'none',
     ...(makePaxosCore && { hasDuels: true }),
     ...(bug.needsAdaptiveHeartbeat && { adaptiveHeartbeat: true }),
     ...(needsLeases && { leaseReads: true }),

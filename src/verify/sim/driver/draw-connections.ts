@@ -39,6 +39,9 @@ const HARSH_KINDS = [
 /** Shorter than an election, long enough for the endpoint to give a node up, and longer than a request may take. */
 const HARSH_MS = [30, 400, 1500, 2200, 4000];
 const CALM_MS = 1000;
+/** Those of real nodes. With the drawn ones, a failover may take longer than a request. */
+const REAL_LEASES = { leaseMs: 225, proofMsMax: 10 };
+const IDLE_HEARTBEAT_MS = 1000;
 /** A node may need this long to stop, and then to catch up. */
 const STOP_MS = 5000;
 
@@ -54,6 +57,9 @@ export function withConnections(drawn: Plan, { faults, nodeCount, schedule }: Pl
   const connections = drawConnections(random.stream('clients'), plan, isGentle);
   const withClients = {
     ...withRealTimes(plan),
+    sleeps: true as const,
+    ...(plan.leaseMs !== undefined && REAL_LEASES),
+    ...(plan.idleHeartbeatMs !== undefined && { idleHeartbeatMs: IDLE_HEARTBEAT_MS }),
     snapshotLogBytes: random.pick([20_000, 64 * MEBIBYTE]),
     snapshotChunkBytesMax: 100_000,
     // The sessions of the other runs only show that the cluster stays linearizable meanwhile.

@@ -1,4 +1,4 @@
-/** Draws the faults that may lose acknowledged writes: power failures without syncs, and `recover`. */
+/** Draws the faults that may lose acknowledged writes: power failures without syncs, `recover`, and damage anywhere in a node's files. */
 
 import { Random } from '../../../base/random/random.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
@@ -13,7 +13,9 @@ const CALM_CHANCE = 0.5;
 const CALM_MS = 5_000;
 /** The chance that the power fails again while the nodes start. */
 const AGAIN_CHANCE = 0.3;
-const RECOVERING_RUNS = 0.1;
+/** The share of the runs with each of the rare faults. */
+const RARE_RUNS = 0.1;
+const ROT_GAP_MS_MAX = 3_000;
 /** The chance that a leader is cut off shortly before, so that the logs differ. */
 const DIFFERING_CHANCE = 0.7;
 
@@ -38,15 +40,31 @@ export function withoutSyncs(plan: Plan, { faults: allowed, noSync }: PlanChoice
     if (random.chance(AGAIN_CHANCE))
       faults.push(failure(first.untilMs + random.pick([2, 20, 400]) * random.next()));
   }
-  return { ...plan, syncsInBackground: true, faults: inOrder(faults) };
+  return { ...plan, sleeps: true, syncsInBackground: true, faults: inOrder(faults) };
+}
+
+export function withRareFault(plan: Plan, { faults, rareFault }: PlanChoices): Plan {
+  const random = new Random(plan.seed, 'rare faults');
+  const drawn = random.chance(2 * RARE_RUNS) ? random.pick(['recover', 'bit-rot']) : 'none';
+  const name = rareFault ?? drawn;
+  if (faults !== undefined || plan.connections || plan.keepsMajority || plan.founders < 2) return plan;
+  if (name === 'recover') return withRecovery(random, plan);
+  return name === 'bit-rot' && plan.engine === 'raft' ? withBitRot(random, plan) : plan;
+}
+
+function withBitRot(random: Random, plan: Plan): Plan {
+  const faults = [...plan.faults];
+  for (let atMs = ROT_GAP_MS_MAX / 2; atMs < plan.durationMs; atMs += random.between(0, ROT_GAP_MS_MAX)) {
+    const isLive = random.chance(0.1);
+    const target = isLive ? 'leader' : [random.pick(plan.nodes)];
+    faults.push({ name: 'bit-rot', atMs, untilMs: atMs + 1, target, amount: Number(isLive) });
+  }
+  return { ...plan, faults: inOrder(faults) };
 }
 
 /** Afterwards, new nodes join the survivor. The former members are gone, so their planned changes are left out. */
-export function withRecovery(plan: Plan, choices: PlanChoices): Plan {
-  const random = new Random(plan.seed, 'recovery');
-  const { connections, durationMs, electionTimeoutTicks, engine, keepsMajority, nodes, tickMs } = plan;
-  const isFree = choices.faults === undefined && !connections && !keepsMajority;
-  if (!(choices.recovers ?? random.chance(RECOVERING_RUNS)) || !isFree || plan.founders < 2) return plan;
+function withRecovery(random: Random, plan: Plan): Plan {
+  const { durationMs, electionTimeoutTicks, engine, nodes, tickMs } = plan;
   const atMs = random.between(0.3, 0.8) * durationMs;
   const untilMs = atMs + 1;
   const all = numberedNodes(nodes.length + random.integer(0, 2));

@@ -25,7 +25,7 @@ import {
   type PlannedSharding,
 } from '../plan.js';
 import { withConnections } from './draw-connections.js';
-import { withoutSyncs, withRecovery } from './draw-outages.js';
+import { withoutSyncs, withRareFault } from './draw-outages.js';
 import { withProxy } from './draw-proxy.js';
 
 const FOUNDERS: readonly number[] = [1, 2, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];
@@ -77,7 +77,7 @@ export function drawPlan(seed: number, chosen: PlanChoices = {}): Plan {
   const ofClients = withoutSyncs(withBursts(withWorkload(ofEngine, choices), choices), choices);
   if (choices.schedule !== undefined)
     return withProxy(withSchedule(ofClients, choices.schedule, choices.durationMs), choices);
-  const plan = withProxy(withRecovery(ofClients, choices), choices);
+  const plan = withProxy(withRareFault(ofClients, choices), choices);
   const lasting = drawLastingFaults(new Random(seed, 'lasting faults'), choices.faults);
   return lasting === undefined || plan.keepsMajority || plan.connections || !ENGINES[plan.engine].hasLeader
     ? plan

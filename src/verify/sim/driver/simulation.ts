@@ -220,6 +220,7 @@ export class Simulation {
       random,
       interpreter: this.runtime.interpreterOf(random.of('Lua').next),
       witness: this.witnessOf(id),
+      sleeps: plan.sleeps,
       recoversFrom: this.engine.recoversFrom,
       openFrontEnd: (engine: Engine, host: Host) => this.openFrontEnd(id, engine, host),
       openServer: (...given) => this.connections?.openServer(...given),

@@ -2,7 +2,7 @@
 
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { isVoter } from '../../../protocols/consensus/quorum.js';
-import { readLogEnd } from '../../../server/wal/examine-data.js';
+import { readLogEnd } from '../../../server/wal/find-fault.js';
 import { EMPTY_LOG, type LogPosition } from '../../../server/wal/log/log-checks.js';
 import { compareEnds } from '../../../server/wal/shared/group-copies.js';
 import { replicaOf } from '../world/replicas.js';
@@ -54,9 +54,7 @@ function isIntact(node: SimulatedNode, { engine, operator }: FaultContext): bool
 
 async function withNewestLog(intact: readonly SimulatedNode[]): Promise<SimulatedNode> {
   const copies: { readonly node: SimulatedNode; readonly end: LogPosition }[] = [];
-  for (const node of intact) {
-    const files = node.disk.mount({ isAlive: () => true, perform: async () => {}, broken: () => {} });
-    copies.push({ node, end: (await readLogEnd(`/${node.id}`, files)) ?? EMPTY_LOG });
-  }
+  for (const node of intact)
+    copies.push({ node, end: (await readLogEnd(node.files, `/${node.id}`)) ?? EMPTY_LOG });
   return copies.reduce((best, copy) => (compareEnds(copy.end, best.end) > 0 ? copy : best)).node;
 }

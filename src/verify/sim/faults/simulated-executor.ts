@@ -3,7 +3,6 @@
 import type { ActionName, Rules } from '../../../contracts/faults/fault-kind.js';
 import { concerns, type NodeFault } from '../../../contracts/faults/node-fault.js';
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
-import { isQuorum } from '../../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Loss } from '../../../server/wal/loss.js';
 import type { EventQueue } from '../world/event-queue.js';
@@ -12,7 +11,7 @@ import type { RandomStreams } from '../world/random-streams.js';
 import { leaderAmong } from '../world/replicas.js';
 import type { SimulatedNode } from '../world/simulated-node.js';
 import type { Operator } from './operator.js';
-import { shardsSurviveLossOf } from './survival.js';
+import { mayLoseData } from './survival.js';
 
 /** The parts of the simulation that a fault may change. */
 export interface FaultContext {
@@ -137,20 +136,10 @@ export function once(act: (context: FaultContext, amount: number) => void): Exec
   };
 }
 
-/**
- * Destroys acknowledged data of a node. Consensus survives this only while other nodes still have the data, so only one
- * node at a time is damaged, and only if the others are a majority.
- */
+/** Destroys acknowledged data of a node. */
 function damage(of: Loss['of']): Executor {
   return ({ struck: [node], nodes, random }) => {
-    if (node === undefined || !node.isDeployed || !node.recoversFrom.includes(of)) return () => {};
-    if (node.survivesWith !== null) return () => {};
-    const others = nodes.filter((other) => other.isDeployed && other !== node);
-    const areOthersEnough = [node, ...others].every(({ configuration }) =>
-      isQuorum(configuration, (id) => id !== node.id),
-    );
-    if (!areOthersEnough || others.some(({ isDamaged }) => isDamaged)) return () => {};
-    if (node.sharding !== undefined && !shardsSurviveLossOf(node, nodes, node.sharding)) return () => {};
+    if (node === undefined || !node.recoversFrom.includes(of) || !mayLoseData(node, nodes)) return () => {};
     node.kill();
     node.damage(of, random.of(`damage of ${node.id}`).next);
     return () => node.start();

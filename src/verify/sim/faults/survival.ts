@@ -1,4 +1,4 @@
-/** Keeps the loss of acknowledged data within what every shard can survive. */
+/** Keeps the loss of acknowledged data within what the cluster and each shard can survive. */
 import { type ShardId, shardIds } from '../../../contracts/shards/slots.js';
 import { isQuorum, membersOf } from '../../../protocols/consensus/quorum.js';
 import type { Configuration } from '../../../protocols/consensus/types.js';
@@ -18,7 +18,18 @@ export function hasSpareVoter({ voters }: Configuration, { replicas }: PlannedSh
   return Math.min(voters.length, replicas) >= VOTERS_MIN;
 }
 
-export function shardsSurviveLossOf(
+/** Consensus survives only while other nodes still have the data. So only one node at a time may lose it, and only if the others are a majority. */
+export function mayLoseData(node: SimulatedNode, nodes: readonly SimulatedNode[]): boolean {
+  if (!node.isDeployed || node.survivesWith !== null) return false;
+  const others = nodes.filter((other) => other.isDeployed && other !== node);
+  const areOthersEnough = [node, ...others].every(({ configuration }) =>
+    isQuorum(configuration, (id) => id !== node.id),
+  );
+  if (!areOthersEnough || others.some(({ isDamaged }) => isDamaged)) return false;
+  return node.sharding === undefined || shardsSurviveLossOf(node, nodes, node.sharding);
+}
+
+function shardsSurviveLossOf(
   { id }: SimulatedNode,
   nodes: readonly SimulatedNode[],
   sharding: PlannedSharding,

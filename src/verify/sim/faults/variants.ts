@@ -7,6 +7,7 @@ import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { DrawnFault, FaultTarget } from '../plan.js';
 import type { LinkFault } from '../world/network.js';
 import { DISK_LATENCY_MS_MAX } from '../world/node-faults.js';
+import { bitRot } from './bit-rot.js';
 import { drawMembers, leavingOf } from './draw-member-changes.js';
 import { lengthenLog, recover } from './recover.js';
 import { EXECUTORS, type Executor, once, onEach, setting } from './simulated-executor.js';
@@ -120,6 +121,7 @@ const UNLISTED: Readonly<Record<string, Executor>> = {
   stop: stopIfAllServe,
   recover,
   'long-log': lengthenLog,
+  'bit-rot': bitRot,
 };
 
 /** The names that a drawn fault of a plan may have. */

@@ -52,6 +52,8 @@ const clauses: Readonly<Record<string, Clause>> = {
   'lost-disk': ({ name }) => `lost disk of ${name}`,
   recover: ({ name }) => `recovery from the data of ${name}`,
   'long-log': ({ name }, amount) => `${name} gets ${amount} more writes`,
+  'bit-rot': ({ name }, amount) =>
+    `damaged ${amount === 0 ? 'file, with a restart,' : 'snapshot'} at ${name}`,
   members: ({ name, isOne }, amount) =>
     `an operator makes ${name} the ${isOne ? 'only voter' : 'voters'}; other members are ${leavingOf(amount)}`,
   transfer: ({ name, nodes }, amount) =>

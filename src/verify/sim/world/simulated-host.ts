@@ -32,6 +32,7 @@ interface SimulatedProcess extends Pick<Host, 'failed' | 'fileSystem' | 'record'
   readonly plan: PlanAction;
   /** Without one, all time counts against timeouts. */
   readonly witness: Witness | undefined;
+  readonly sleeps?: boolean | undefined;
 }
 
 /** The same host in the last cluster version without receipts, in which what older releases saved takes the same steps as then. */
@@ -49,6 +50,7 @@ export function simulatedHost({
   interpreter,
   plan,
   random,
+  sleeps,
   witness,
   ...ports
 }: SimulatedProcess): Host & { readonly timeouts: Timeouts | undefined } {
@@ -70,6 +72,7 @@ export function simulatedHost({
     randomBytes: (count) => Uint8Array.from({ length: count }, () => random.of('salts').integer(0, 255)),
     defer: (action) => plan(TURN_MS, action),
     every: (intervalMs, action) => every(plan, intervalMs, action, timeouts),
+    alarm: sleeps ? (delayMs, action) => alarm(plan, delayMs, action, timeouts) : undefined,
     flush: () => {},
     steps: new StepFeed(id, clock.nowMs),
   };
@@ -82,6 +85,21 @@ export function after(plan: PlanAction, delayMs: number, action: () => void): ()
   });
   return () => {
     isCancelled = true;
+  };
+}
+
+/** As on a real node, the timer counts as due until it is cancelled, which the next alarm does. */
+function alarm(
+  plan: PlanAction,
+  delayMs: number,
+  action: () => void,
+  timeouts: Timeouts | undefined,
+): () => void {
+  const fired = timeouts?.expectTimer(delayMs);
+  const cancel = after(plan, Math.max(0, delayMs), action);
+  return () => {
+    fired?.();
+    cancel();
   };
 }
 

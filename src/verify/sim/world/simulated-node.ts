@@ -12,8 +12,13 @@ import type { Host } from '../../../server/replica/contract/host.js';
 import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
 import type { RaftReplica } from '../../../server/replica/engines/raft/raft-replica.js';
 import type { Interpreter } from '../../../server/store/commands/scripts/interpreter.js';
-import { DiskFailureError, LostWritesError } from '../../../server/wal/errors.js';
-import type { FileSystem } from '../../../server/wal/files/file-system.js';
+import {
+  DamagedLogError,
+  DamagedSnapshotError,
+  DiskFailureError,
+  LostWritesError,
+} from '../../../server/wal/errors.js';
+import type { FileSystem, ReadOnlyFileSystem } from '../../../server/wal/files/file-system.js';
 import { decodeLoss, encodeLoss, LOSS_FILE, type Loss } from '../../../server/wal/loss.js';
 import { groupFolder } from '../../../server/wal/shared/group-folders.js';
 import type { PlannedSharding } from '../plan.js';
@@ -42,6 +47,8 @@ export interface NodePorts {
   readonly random: RandomStreams;
   readonly interpreter?: Interpreter;
   readonly witness?: Witness;
+  /** See `Plan`. */
+  readonly sleeps?: boolean | undefined;
   /** See `SimulatedEngine`. */
   readonly recoversFrom: readonly Loss['of'][];
   readonly sharding?: PlannedSharding | undefined;
@@ -91,6 +98,8 @@ export class SimulatedNode {
   ledTerm: Term = 0;
   /** As the note of a survivor: the other intact nodes. Null once it has made itself the only voter. */
   survivesWith: readonly SimulatedNode[] | null = null;
+  /** Whether a fault has left a file for which the node may or must refuse to start. An operator then rebuilds it. */
+  refusal: 'never' | 'allowed' | 'required' = 'never';
   private incarnation: Incarnation | null = null;
   /** The actions that slowness has delayed may be due after it has ended. */
   private delayedUntilMs = 0;
@@ -141,6 +150,11 @@ export class SimulatedNode {
     // Replicas that the node gets after its recovery are new, not damaged.
     this.damaged &&= !this.hasForgottenLoss;
     return this.damaged;
+  }
+
+  /** The disk as the manager reads it: at once, and without faults. */
+  get files(): ReadOnlyFileSystem {
+    return this.disk.mount({ isAlive: () => true, perform: async () => {}, broken: () => {} });
   }
 
   get recoversFrom(): readonly Loss['of'][] {
@@ -207,6 +221,11 @@ export class SimulatedNode {
     this.openReplica(host, this.clock, intactFolders && { isSoleSurvivor: true, intactFolders })
       .then((replica) => {
         if (this.incarnation !== incarnation) return;
+        if (this.refusal === 'required')
+          throw new ViolationError(
+            'damage is noticed',
+            `${this.id} started, although the manager finds its data damaged`,
+          );
         this.survivesWith = null;
         incarnation.replica = replica;
         this.lastReplica = replica;
@@ -243,12 +262,18 @@ export class SimulatedNode {
     if (of === 'tail' && !damageLastBatch(this.disk, random)) return;
     if (of === 'disk') {
       this.disk.wipe();
+      this.refusal = 'never';
       const note = encodeLoss({ of, reason: 'its disk was lost' });
       this.disk.put(`/${this.id}/${LOSS_FILE}`, Buffer.from(note));
     }
+    this.noteDamage(of === 'tail' ? 'end of log' : 'entire disk');
+  }
+
+  /** The node may have lost acknowledged data. */
+  noteDamage(what: string): void {
     this.damaged = true;
     this.hasRecovered = false;
-    this.ports.changed(this, 'damaged', of === 'tail' ? 'end of log' : 'entire disk');
+    this.ports.changed(this, 'damaged', what);
   }
 
   /**
@@ -402,7 +427,14 @@ export class SimulatedNode {
     else if (error instanceof DiskFailureError) this.end('failed', error.message);
     // A single-node cluster cannot recover lost data from other nodes, so an operator has to decide.
     else if (error instanceof LostWritesError) this.acceptLoss();
-    else {
+    else if (
+      this.refusal !== 'never' &&
+      (error instanceof DamagedLogError || error instanceof DamagedSnapshotError)
+    ) {
+      this.end('failed', error.message);
+      this.damage('disk', () => 0);
+      this.start();
+    } else {
       const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
       this.ports.violated(
         new ViolationError('no internal errors', `${this.id} failed with an internal error: ${message}`),
@@ -449,6 +481,7 @@ export class SimulatedNode {
       random: ports.random,
       interpreter: ports.interpreter,
       witness: ports.witness,
+      sleeps: ports.sleeps,
       plan: (delayMs, action) => this.planIn(incarnation, delayMs, action),
       send: (to, message) => this.incarnation === incarnation && ports.send(id, to, message),
       record: (event) => {

@@ -201,7 +201,7 @@ describe('a plan file', () => {
     { workload: 'failover' },
     { workload: 'connections' },
     { keepsConnections: true, noSync: true },
-    { recovers: true },
+    { rareFault: 'recover' },
     { leaseReads: true },
     { adaptiveHeartbeat: true },
     { sharding: { shards: 4, replicas: 2 } },

@@ -1,11 +1,13 @@
-/** Runs with `recover`, and with power failures without syncs. Each takes the first seeds whose plans have its situation. */
+/** Runs with `recover`, with power failures without syncs, and with damaged files. Each takes the first seeds whose plans have its situation. */
 import { expect, test } from 'vitest';
 import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
+import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
 import type { Step } from '../../../../src/verify/sim/driver/steps.js';
+import { REAL_TIMES } from '../../../../src/verify/sim/faults/slowness.js';
 import type { Plan, PlanChoices } from '../../../../src/verify/sim/plan.js';
 import { fault, plansWith, type Trait } from '../plans-with.js';
 
-const RECOVERS = { recovers: true, durationMs: 2500, nodeCount: 3, workload: 'strings' } as const;
+const RECOVERS = { rareFault: 'recover', durationMs: 2500, nodeCount: 3, workload: 'strings' } as const;
 const NO_SYNC = { noSync: true, durationMs: 3000, nodeCount: 3, faults: ['power-loss'] } as const;
 
 /** Without other faults, the leader that is cut off is the only reason why logs differ. */
@@ -91,4 +93,28 @@ test('nodes that sync too late are caught', async () => {
     onLook: (timeMs, { clock }) => clock.setRate(timeMs < 2000 ? 0.25 : 1),
   });
   expect(violation).toMatchObject({ invariant: 'leader completeness' });
+});
+
+test.each<[title: string, choices: PlanChoices]>([
+  ['Raft', {}],
+  ['shards', { sharding: { shards: 2, replicas: 3 } }],
+])('a damaged file is noticed or harmless under %s', async (_, choices) => {
+  const plan = drawPlan(1, { ...choices, durationMs: 6000, faults: [], nodeCount: 3, workload: 'strings' });
+  const faults = Array.from({ length: 18 }, (_, at) => {
+    const atMs = 600 + 300 * at;
+    return { name: 'bit-rot', atMs, untilMs: atMs + 1, target: [plan.nodes[at % 3]!], amount: 0 };
+  });
+  let refusals = 0;
+  const { violation } = await simulate(
+    {
+      ...plan,
+      ...REAL_TIMES,
+      faults,
+      snapshotLogBytes: 1000,
+      workload: { ...plan.workload, sessions: 2, pauseMsMax: 100 },
+    },
+    { onStep: (step) => (refusals += Number(step.type === 'process' && step.change === 'failed')) },
+  );
+  expect(violation).toBeNull();
+  expect(refusals).toBeGreaterThan(2);
 });
