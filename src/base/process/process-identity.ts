@@ -5,20 +5,13 @@
 import type { ChildProcess } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { attempt, systemErrorCode, UserError } from '../errors/user-error.js';
+import type { ProcessIdentity } from '../host/identity.js';
 import { isOtherPidNamespace, ownPidNamespace } from './namespaces.js';
 import type { ProcessRow, ProcessState } from './table/process-table.js';
 import { isTableRefused, systemTable } from './table/system-table.js';
 import { admitSignal, noteChild, unlistedStateOf } from './unlisted-processes.js';
 
-export interface ProcessIdentity {
-  readonly pid: number;
-  /** Opaque: ticks since boot on Linux, the `lstart` of `ps` in UTC elsewhere. Without `ps`, it is `BEFORE` and a time at which the process existed. */
-  readonly startTime: string;
-  /** Different after each boot, so that ticks of two boots are never compared. */
-  readonly bootId: string;
-  /** Only on Linux. Containers that start together can have the same pids with the same start times. */
-  readonly pidNamespace?: number | undefined;
-}
+export { isProcessIdentity, type ProcessIdentity } from '../host/identity.js';
 
 const BEFORE = 'before ';
 const UTC = ' UTC';
@@ -129,14 +122,6 @@ function isSameStart(one: string, other: string): boolean {
 /** A process that has taken over a pid has started after the time at which the earlier one still existed. */
 function mayBeBefore(startTime: string, bound: string): boolean {
   return !startTime.endsWith(UTC) || Date.parse(startTime) <= Date.parse(bound.slice(BEFORE.length));
-}
-
-/** Checks a value that was read from a file. */
-export function isProcessIdentity(value: unknown): value is ProcessIdentity {
-  if (typeof value !== 'object' || value === null) return false;
-  const { pid, startTime, bootId: boot } = value as Partial<Record<keyof ProcessIdentity, unknown>>;
-  const isPid = typeof pid === 'number' && Number.isSafeInteger(pid) && pid > 0;
-  return isPid && typeof startTime === 'string' && typeof boot === 'string';
 }
 
 /** `hidden`: the process exists, but this user may not see it, as with `hidepid` of proc(5). */
