@@ -49,7 +49,7 @@ const LAYERS = {
     past: NODE,
     etcd: nodeWith('@grpc/grpc-js'),
     redis: pureWith('node:crypto', 'node:net'),
-    peers: NODE,
+    peers: pureWith('node:buffer', 'node:crypto', 'node:util', 'node:zlib'),
     node: nodeWith('pino', 'valibot'),
     library: PURE,
   },

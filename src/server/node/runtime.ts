@@ -82,7 +82,7 @@ export class Runtime {
     });
     this.generations = new Generations(this.clusterFolder);
     this.teardown.add(() => this.generations.close());
-    this.linkFaults = new LinkFaults(configuration.messageDelayMs);
+    this.linkFaults = new LinkFaults(Math.random, configuration.messageDelayMs);
     this.faults = new NodeFaults({
       node: self.id,
       folder: join(folder, FAULTS_FOLDER),

@@ -18,7 +18,7 @@ export interface ConnectionProblem {
 export class ConnectionLog {
   private readonly logged = new Map<string, { readonly atMs: number; repeated: number }>();
 
-  constructor(private readonly log: TransportOptions['log']) {}
+  constructor(private readonly options: Pick<TransportOptions, 'host' | 'log'>) {}
 
   /** This node closed a connection to its peer port, or did not accept it. */
   refused(problem: ConnectionProblem): void {
@@ -35,7 +35,7 @@ export class ConnectionLog {
 
   private add({ who, kind, reason }: ConnectionProblem, message: string): boolean {
     const key = `${kind} ${who}`;
-    const nowMs = performance.now();
+    const nowMs = this.options.host.scheduler.nowMs();
     const last = this.logged.get(key);
     if (last !== undefined && nowMs - last.atMs < WINDOW_MS) {
       last.repeated += 1;
@@ -44,7 +44,7 @@ export class ConnectionLog {
     if (this.logged.size >= KEYS_MAX) this.logged.clear();
     this.logged.set(key, { atMs: nowMs, repeated: 0 });
     const repeated = last === undefined || last.repeated === 0 ? {} : { repeated: last.repeated };
-    this.log.warn({ peer: who, reason, ...repeated }, message);
+    this.options.log.warn({ peer: who, reason, ...repeated }, message);
     return true;
   }
 }

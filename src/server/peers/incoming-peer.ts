@@ -1,9 +1,8 @@
 /** A connection accepted on the peer port. It is untrusted until it has proved which peer it is. */
 
-import type { Socket } from 'node:net';
-import type { ProcessIdentity } from '../../base/process/process-identity.js';
+import type { ProcessIdentity } from '../../base/host/identity.js';
+import type { Link } from '../../base/host/link.js';
 import type { Timeout } from '../../base/progress/timeouts.js';
-import { timeouts } from '../../base/system/process-timeouts.js';
 import type { PeerTraffic } from '../../contracts/report/peer-traffic.js';
 import type { MemberAddress, NodeId } from '../../protocols/consensus/types.js';
 import type { ReplicaMessage } from '../replica/contract/replica-message.js';
@@ -50,7 +49,7 @@ export class IncomingPeer {
   /** The cluster version that the peer is ready for. */
   ready = 1;
   readonly subscribers = new SubscriberCounts();
-  readonly createdAtMs = Date.now();
+  readonly createdAtMs: number;
   private readonly handshake: AcceptorHandshake;
   private readonly frames: FrameReader;
   private readonly deadline: Timeout;
@@ -66,20 +65,20 @@ export class IncomingPeer {
   private frameBytes = 0;
 
   constructor(
-    private readonly socket: Socket,
+    private readonly link: Link,
     private readonly options: TransportOptions,
     private readonly handlers: IncomingHandlers,
     private readonly traffic: PeerTraffic,
   ) {
-    const { limits } = options;
+    const { host, limits } = options;
+    this.createdAtMs = host.scheduler.wallMs();
     this.handshake = new AcceptorHandshake(options, handlers.admit);
     this.frames = new FrameReader(limits.frameBytesMax);
-    this.remoteAddress = socket.remoteAddress ?? 'unknown';
-    this.deadline = timeouts.start(limits.handshakeMs, () => this.deadlinePassed());
-    socket.setNoDelay(true);
-    socket.on('data', (chunk: Buffer) => this.take(chunk));
-    socket.on('error', () => socket.destroy());
-    socket.on('close', () => {
+    this.remoteAddress = link.remoteAddress ?? 'unknown';
+    this.deadline = host.scheduler.timeouts.start(limits.handshakeMs, () => this.deadlinePassed());
+    link.on('data', (chunk: Buffer) => this.take(chunk));
+    link.on('error', () => link.destroy());
+    link.on('close', () => {
       this.clearTimers();
       handlers.closed();
     });
@@ -90,16 +89,16 @@ export class IncomingPeer {
   }
 
   /** The sign leaves before this returns, unless the peer does not read. */
-  sendLifeSign(sign: Uint8Array): void {
+  sendLifeSign(sign: Buffer): void {
     const isUnderstood = this.hasAnnounced && this.agreed.protocol >= LIFE_SIGNS_PROTOCOL;
-    if (isUnderstood && !this.ended && this.socket.writableLength === 0) this.socket.write(sign);
+    if (isUnderstood && !this.ended && this.link.writableLength === 0) this.link.write(sign);
   }
 
   /** Closes at once. */
   close(): void {
     this.ended = true;
     this.clearTimers();
-    this.socket.destroy();
+    this.link.destroy();
   }
 
   /** Closes and logs the reason. `kind` groups similar reasons. */
@@ -127,7 +126,7 @@ export class IncomingPeer {
     try {
       const step = this.handshake.take(chunk);
       if (step === null) return;
-      this.socket.write(step.reply);
+      this.link.write(step.reply);
       this.peer = step.proven;
     } catch (error) {
       if (!(error instanceof HandshakeError)) throw error;
@@ -171,13 +170,14 @@ export class IncomingPeer {
     else this.refuse('version', `uses cluster version ${inForce}, which this node could not adopt`);
   }
 
-  /** The idle timeout of the socket does not work here: once it has fired, it is not restarted. */
+  /** The idle timeout of the link does not work here: once it has fired, it is not restarted. */
   private awaitRestOfFrame(): void {
     if (this.halfFrameTimer !== null) {
       this.halfFrameTimer.restart();
       return;
     }
-    this.halfFrameTimer = timeouts.start(this.options.limits.halfFrameMs, () => {
+    const { host, limits } = this.options;
+    this.halfFrameTimer = host.scheduler.timeouts.start(limits.halfFrameMs, () => {
       this.halfFrameTimer = null;
       if (this.frames.isHalfway) this.refuse('halfFrame', 'stopped in the middle of a frame');
     });
@@ -213,10 +213,10 @@ export class IncomingPeer {
   private refuseInHandshake({ code, reason }: HandshakeError): void {
     this.report(code ?? 'handshake', reason);
     this.ended = true;
-    if (code === null) this.socket.destroy();
+    if (code === null) this.link.destroy();
     else {
-      this.socket.write(handshakeMessage(Uint8Array.of(code)));
-      this.socket.destroySoon();
+      this.link.write(handshakeMessage(Uint8Array.of(code)));
+      this.link.end(() => this.link.destroy());
     }
   }
 

@@ -8,8 +8,8 @@
  * There is no proof if the process is only paused or cut off, runs in another namespace of pids, or may not be inspected. Outside Linux, there
  * is none until its pid is free. The lease then ends by the clock.
  */
-import type { ProcessIdentity } from '../../base/process/process-identity.js';
-import { type EndProof, watchableIdentity, watchEnd } from '../../base/process/proven-end.js';
+import type { ProcessIdentity } from '../../base/host/identity.js';
+import type { Cancel, Scheduler } from '../../base/host/scheduler.js';
 import type { Term } from '../../protocols/consensus/types.js';
 import type { ReplicaMessage } from '../replica/contract/replica-message.js';
 
@@ -18,6 +18,9 @@ export const IDENTITY_PROTOCOL = 7;
 
 /** A process closes its sockets a moment before it ends. If it outlives them for this long, the connection closed for another reason. */
 const LOOKING_MS_MAX = 2000;
+
+/** Whether it is certain by now that a process has ended. */
+type EndProof = () => boolean;
 
 /** The process at the other end of one connection. */
 export class Sender {
@@ -31,15 +34,18 @@ export class Sender {
 }
 
 export class LeaderDeaths {
-  private readonly timers = new Set<NodeJS.Timeout>();
+  private readonly timers = new Set<Cancel>();
 
   constructor(
+    private readonly scheduler: Scheduler,
     /** With null, this node neither names itself nor finds any proof. */
-    readonly own: ProcessIdentity | null = watchableIdentity(),
+    readonly own: ProcessIdentity | null,
+    /** Returns null if the end of `other` could not be proven from here. */
+    private readonly watchEnd: (other: ProcessIdentity, own: ProcessIdentity) => EndProof | null,
   ) {}
 
   identify(sender: Sender, identity: ProcessIdentity): void {
-    sender.hasEnded = this.own && watchEnd(identity, this.own);
+    sender.hasEnded = this.own && this.watchEnd(identity, this.own);
   }
 
   /** Calls `proven` with the term that `sender` led, if its process ends. Looks often at first, because a failover waits for it. */
@@ -51,14 +57,14 @@ export class LeaderDeaths {
       return;
     }
     const delayMs = 1 + Math.floor(waitedMs / 8);
-    const timer = setTimeout(() => {
-      this.timers.delete(timer);
+    const cancel = this.scheduler.after(delayMs, () => {
+      this.timers.delete(cancel);
       this.connectionClosed(sender, proven, waitedMs + delayMs);
-    }, delayMs);
-    this.timers.add(timer);
+    });
+    this.timers.add(cancel);
   }
 
   close(): void {
-    for (const timer of this.timers) clearTimeout(timer);
+    for (const cancel of this.timers) cancel();
   }
 }

@@ -23,7 +23,10 @@ export class LinkFaults {
   changed = (): void => undefined;
 
   /** `travelMs`: how long each message to a peer takes on purpose, faults apart, so that people can follow it. */
-  constructor(private readonly travelMs = 0) {
+  constructor(
+    private readonly random: () => number,
+    private readonly travelMs = 0,
+  ) {
     this.isActive = travelMs > 0;
   }
 
@@ -56,7 +59,7 @@ export class LinkFaults {
     const rules = this.rulesOf(direction, peer);
     const travelMs = direction === 'out' ? this.travelMs : 0;
     const isAffected = rules.length > 0 || travelMs > 0;
-    const link = isAffected ? new FaultyLink(rules, Math.random, () => travelMs) : null;
+    const link = isAffected ? new FaultyLink(rules, this.random, () => travelMs) : null;
     this.links[direction].set(peer, link);
     return link;
   }

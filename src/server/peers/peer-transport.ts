@@ -9,9 +9,8 @@
  * answer it. So this node connects to a guest for as long as the guest is connected.
  */
 
-import { once } from 'node:events';
-import { createServer, type Socket } from 'node:net';
-import { processScheduler } from '../../base/system/process-timeouts.js';
+import type { Link } from '../../base/host/link.js';
+import type { Scheduler } from '../../base/host/scheduler.js';
 import type { CarriedMessage } from '../../contracts/faults/faulty-link.js';
 import { LateMessages } from '../../contracts/faults/late-messages.js';
 import type { LinkDirection } from '../../contracts/faults/node-fault.js';
@@ -33,7 +32,7 @@ import { refusalOf } from './handshake/offer.js';
 import { type IncomingHandlers, IncomingPeer } from './incoming-peer.js';
 import { Sender } from './leader-deaths.js';
 import type { LinkFaults } from './link-faults.js';
-import { OutgoingPeers } from './outgoing-peer.js';
+import { OutgoingPeers } from './outgoing-peers.js';
 import type { TransportHandlers, TransportOptions } from './transport-options.js';
 
 /** How often the receiver sees that a long message is arriving on a throttled link; less than an election timeout. */
@@ -51,12 +50,15 @@ export class PeerTransport {
     for (const id of this.outgoing.ids) this.outgoing.get(id)?.sendCount(count);
   });
   /** A sighting leaves before the reply to its request, so that the client finds it on any node. */
-  readonly sightings: Sightings = new Sightings(Date.now, (sighting) => {
-    for (const id of this.outgoing.ids) this.outgoing.get(id)?.sendSighting(sighting);
-    this.flushSoon();
-  });
+  readonly sightings: Sightings = new Sightings(
+    () => this.scheduler.wallMs(),
+    (sighting) => {
+      for (const id of this.outgoing.ids) this.outgoing.get(id)?.sendSighting(sighting);
+      this.flushSoon();
+    },
+  );
   private isFlushDue = false;
-  private readonly server = createServer();
+  private readonly scheduler: Scheduler;
   /** The other members, at the addresses of their configuration. */
   private members: ReadonlyMap<NodeId, MemberAddress> = new Map();
   private formerMembers: readonly NodeId[] = [];
@@ -70,13 +72,13 @@ export class PeerTransport {
   private readonly late: LateMessages;
   private isRecovering = false;
   private closed = false;
-  private opening: Promise<unknown> | null = null;
 
   /** Has no peers until `setMembers`. Throws NameTooLongError if a name is too long to be sent. */
   constructor(private readonly options: TransportOptions) {
-    this.log = new ConnectionLog(options.log);
+    this.scheduler = options.host.scheduler;
+    this.log = new ConnectionLog(options);
     this.outgoing = new OutgoingPeers(options, this.traffic, this.log);
-    this.late = new LateMessages(processScheduler, options.limits.queueBytesMax, () => this.flush());
+    this.late = new LateMessages(this.scheduler, options.limits.queueBytesMax, () => this.flush());
     this.faults = options.faults;
     this.faults.changed = () => this.late.deliverHealed();
     checkName(options.clusterId);
@@ -110,14 +112,11 @@ export class PeerTransport {
 
   /** Opens the peer port and starts dialling. Rejects with the error of `listen`, such as EADDRINUSE. */
   async listen(handlers: TransportHandlers): Promise<void> {
-    const { host, peerPort } = this.options.self;
-    this.server.on('connection', (socket) => this.accept(socket, handlers));
-    this.opening = once(this.server.listen({ host, port: peerPort }), 'listening');
-    await this.opening;
-    // The process may be out of file descriptors for a while; peers will dial again.
-    this.server.on('error', (error) => {
-      this.log.refused({ who: 'unknown', kind: 'accept', reason: error.message });
-    });
+    await this.options.port.open(
+      (link) => this.accept(link, handlers),
+      // The process may be out of file descriptors for a while; peers will dial again.
+      (error) => this.log.refused({ who: 'unknown', kind: 'accept', reason: error.message }),
+    );
     this.outgoing.startDialling({
       ...handlers,
       lifeSign: (from, roles) => this.receiveSign(from, () => handlers.lifeSign(from, roles)),
@@ -141,7 +140,7 @@ export class PeerTransport {
   }
 
   get links(): readonly PeerLink[] {
-    const outgoing = this.outgoing.ids.flatMap((id) => this.outgoing.get(id)?.link ?? []);
+    const outgoing = this.outgoing.ids.flatMap((id) => this.outgoing.get(id)?.report ?? []);
     const incoming = [...this.incoming].map(
       ([peer, { createdAtMs }]): PeerLink => ({ peer, direction: 'from', createdAtMs, unsentBytes: 0 }),
     );
@@ -205,7 +204,8 @@ export class PeerTransport {
     const sign = encodeLifeSign(roles);
     for (const [peer, connection] of this.incoming) {
       const link = this.faults.on('out', peer);
-      const isLost = link !== null && (link.isCut || link.arrivalsOf(SIGN, performance.now()).length === 0);
+      const isLost =
+        link !== null && (link.isCut || link.arrivalsOf(SIGN, this.scheduler.nowMs()).length === 0);
       if (!isLost) connection.sendLifeSign(sign);
     }
   }
@@ -215,23 +215,19 @@ export class PeerTransport {
     this.outgoing.flush();
   }
 
-  /** Closes every socket and timer without calling a handler again. Resolves when the port is free. */
+  /** Closes every link and timer without calling a handler again. Resolves when the port is free. */
   async close(): Promise<void> {
     this.closed = true;
     this.late.close();
     this.options.leaderDeaths?.close();
     for (const connection of [...this.unproven, ...this.incoming.values()]) connection.close();
-    const outgoing = this.outgoing.close();
-    // A port cannot be closed while it is being opened.
-    await this.opening?.catch(() => {});
-    const portIsFree = new Promise<void>((resolve) => this.server.close(() => resolve()));
-    await Promise.all([portIsFree, outgoing]);
+    await Promise.all([this.outgoing.close(), this.options.port.close()]);
   }
 
   private flushSoon(): void {
     if (this.isFlushDue) return;
     this.isFlushDue = true;
-    process.nextTick(() => {
+    this.scheduler.soon(() => {
       this.isFlushDue = false;
       if (!this.closed) this.flush();
     });
@@ -261,9 +257,9 @@ export class PeerTransport {
     this.outgoing.announce({ ready, inForce });
   }
 
-  private accept(socket: Socket, handlers: TransportHandlers): void {
+  private accept(link: Link, handlers: TransportHandlers): void {
     if (this.closed) {
-      socket.destroy();
+      link.destroy();
       return;
     }
     this.makeRoom();
@@ -286,7 +282,7 @@ export class PeerTransport {
         if (!this.closed) leaderDeaths?.connectionClosed(sender, handlers.leaderEnded);
       },
     };
-    const connection = new IncomingPeer(socket, this.options, incoming, this.traffic);
+    const connection = new IncomingPeer(link, this.options, incoming, this.traffic);
     this.unproven.add(connection);
   }
 
@@ -314,7 +310,7 @@ export class PeerTransport {
     message: CarriedMessage,
     newDelivery: () => Delivery,
   ): void {
-    const nowMs = performance.now();
+    const nowMs = this.scheduler.nowMs();
     const link = this.faults.on(direction, peer);
     const isHealed = (): boolean => link !== null && this.faults.isHealed(direction, peer, link);
     for (const arrivalMs of link?.arrivalsOf(message, nowMs) ?? [nowMs]) {

@@ -1,7 +1,9 @@
 /** The settings and handlers of the transport between nodes. */
 
 import type { EventLoop } from '../../base/host/event-loop.js';
+import type { Connect, Link } from '../../base/host/link.js';
 import type { Log } from '../../base/host/log.js';
+import type { Scheduler } from '../../base/host/scheduler.js';
 import type { MemberAddress } from '../../contracts/configuration/configuration.js';
 import type { NodeId, Term } from '../../protocols/consensus/types.js';
 import type { GroupRole } from '../replica/contract/node-replica.js';
@@ -11,14 +13,34 @@ import type { Offer } from './handshake/offer.js';
 import type { LeaderDeaths } from './leader-deaths.js';
 import type { LinkFaults } from './link-faults.js';
 
+/** All that the transport uses of its process, so that the simulator can run it. */
+export interface TransportHost {
+  readonly scheduler: Scheduler;
+  readonly connect: Connect;
+  /** Uniform in [0, 1). */
+  random(): number;
+  /** For nonces, so nobody may be able to predict them. */
+  readonly randomBytes: (count: number) => Buffer;
+}
+
+/** The port on which a node accepts its peers. Its links close by themselves once the other side has. */
+export interface PeerPort {
+  /** Rejects with the error of `listen`, such as EADDRINUSE. `failed` gets the errors of accepting. */
+  open(accept: (link: Link) => void, failed: (error: Error) => void): Promise<void>;
+  /** Resolves when the port is free. */
+  close(): Promise<void>;
+}
+
 export interface TransportOptions {
+  readonly host: TransportHost;
+  readonly port: PeerPort;
   readonly self: MemberAddress;
   readonly clusterId: string;
   /** Hexadecimal. */
   readonly secret: string;
   readonly faults: LinkFaults;
   readonly offer: Offer;
-  readonly clusterVersion: Pick<ClusterVersion, 'inForce' | 'isHeld' | 'raise'>;
+  readonly clusterVersion: ClusterVersion;
   readonly log: Pick<Log, 'error' | 'warn'>;
   readonly loop: EventLoop;
   /** Only with read leases. The transport closes it. */

@@ -4,7 +4,6 @@ import type { NodeId } from '../../../src/protocols/consensus/types.js';
 import { encodedFrame } from '../../../src/server/peers/frames/frame-codec.js';
 import {
   decodeChallenge,
-  freshNonce,
   HandshakeError,
   handshakeMessage,
   proof,
@@ -14,6 +13,7 @@ import { decodeHello } from '../../../src/server/peers/handshake/hello.js';
 import {
   connectTo,
   forward,
+  freshNonce,
   helloOf,
   listenAs,
   members,

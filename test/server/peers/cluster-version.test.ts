@@ -2,7 +2,7 @@ import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { MemberAddress } from '../../../src/protocols/consensus/types.js';
-import { ClusterVersion } from '../../../src/server/peers/cluster-version.js';
+import { VersionFile } from '../../../src/server/node/cluster/version-file.js';
 import { REFUSALS } from '../../../src/server/peers/handshake/handshake.js';
 import { NO_OFFER, type Offer, OWN_OFFER } from '../../../src/server/peers/handshake/offer.js';
 import { temporaryFolder } from '../../temporary-folder.js';
@@ -21,23 +21,23 @@ import {
 const NEWEST = OWN_OFFER.clusterVersion;
 
 interface VersionedNode extends TestTransport {
-  readonly version: ClusterVersion;
+  readonly version: VersionFile;
 }
 
-function versionIn(folder: string): ClusterVersion {
-  return new ClusterVersion(folder, { warn: () => undefined });
+function versionIn(folder: string): VersionFile {
+  return new VersionFile(folder, { warn: () => undefined });
 }
 
 async function node(
   id: string,
   all: readonly MemberAddress[],
   offer: Offer = OWN_OFFER,
-  version: ClusterVersion = versionIn(temporaryFolder()),
+  version: VersionFile = versionIn(temporaryFolder()),
 ): Promise<VersionedNode> {
   return { ...(await start(id, all, { offer, clusterVersion: version })), version };
 }
 
-function raised(): ClusterVersion {
+function raised(): VersionFile {
   const version = versionIn(temporaryFolder());
   version.raise(NEWEST);
   return version;

@@ -1,15 +1,17 @@
 /** Real transports on loopback, and raw connections that tests drive byte by byte. */
 
+import { randomBytes } from 'node:crypto';
 import { createConnection, createServer, type Server, type Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
 import { EventLoop } from '../../../src/base/host/event-loop.js';
 import { processScheduler } from '../../../src/base/system/process-timeouts.js';
 import type { MemberAddress } from '../../../src/contracts/configuration/configuration.js';
 import type { NodeId } from '../../../src/protocols/consensus/types.js';
+import { peerPortAt, transportHost } from '../../../src/server/node/cluster/peer-sockets.js';
 import {
   decodeChallenge,
-  freshNonce,
   handshakeMessage,
+  NONCE_BYTES,
   proof,
   takeHandshakeMessage,
 } from '../../../src/server/peers/handshake/handshake.js';
@@ -29,6 +31,10 @@ import { freePort } from '../../cluster/local/free-ports.js';
 
 export const SECRET = 'ab'.repeat(32);
 export const CLUSTER_ID = 'cluster-a';
+
+export function freshNonce(): Buffer {
+  return randomBytes(NONCE_BYTES);
+}
 
 export async function members<Ids extends readonly NodeId[]>(
   ...ids: Ids
@@ -85,10 +91,12 @@ export function transportOf(
     log.push(`${message} ${JSON.stringify(fields)}`);
   };
   const transport = new PeerTransport({
+    host: transportHost,
+    port: peerPortAt(address),
     self: address,
     clusterId: options.clusterId ?? CLUSTER_ID,
     secret: options.secret ?? SECRET,
-    faults: new LinkFaults(options.messageDelayMs),
+    faults: new LinkFaults(Math.random, options.messageDelayMs),
     offer: options.offer ?? OWN_OFFER,
     // Raw connections make no offer, so they are only welcome at the first version.
     clusterVersion: options.clusterVersion ?? { inForce: 1, isHeld: false, raise: () => undefined },

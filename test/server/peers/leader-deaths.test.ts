@@ -1,22 +1,27 @@
 /** A follower learns over real connections which term's leader has ended. Each leader's transport names a process of the test as its own. */
 import { once } from 'node:events';
 import { expect, it } from 'vitest';
+import type { ProcessIdentity } from '../../../src/base/host/identity.js';
+import { watchableIdentity, watchEnd } from '../../../src/base/process/proven-end.js';
+import { processScheduler } from '../../../src/base/system/process-timeouts.js';
 import type { MemberAddress } from '../../../src/contracts/configuration/configuration.js';
 import { OWN_OFFER } from '../../../src/server/peers/handshake/offer.js';
 import { IDENTITY_PROTOCOL, LeaderDeaths } from '../../../src/server/peers/leader-deaths.js';
 import { sleeper } from '../../base/process/sleeper.js';
 import { members, start, type TestTransport, until } from './harness.js';
 
+const leaderDeathsOf = (own: ProcessIdentity | null) => new LeaderDeaths(processScheduler, own, watchEnd);
+
 async function follower() {
   const all = await members('n1', 'n2');
-  const n2 = await start('n2', all, { leaderDeaths: new LeaderDeaths() });
+  const n2 = await start('n2', all, { leaderDeaths: leaderDeathsOf(watchableIdentity()) });
   return { all, ended: n2.endedTerms, n2 };
 }
 
 /** A process of n1 sends n2 a heartbeat of `term`. Its connections and its life can end separately. */
 async function lead(all: readonly MemberAddress[], n2: TestTransport, term: number, offer = OWN_OFFER) {
   const { child, identity } = sleeper();
-  const { transport } = await start('n1', all, { offer, leaderDeaths: new LeaderDeaths(identity) });
+  const { transport } = await start('n1', all, { offer, leaderDeaths: leaderDeathsOf(identity) });
   await until('the connection', () => transport.connected('n2'));
   const addressed = { groupId: 1, from: 'n1', to: 'n2', term };
   const heartbeat = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, readRound: 0 };

@@ -163,7 +163,7 @@ it('a slow cluster delays every message, in order, without counting as a fault',
 });
 
 it('adds up several faults of a link, also for peers that join later', () => {
-  const faults = new LinkFaults();
+  const faults = new LinkFaults(Math.random);
   const delay = (delayMs: number): LinkRule => ({ type: 'delay', delayMs, jitterMs: 0 });
   expect(faults.on('out', 'n2')).toBeNull();
   faults.set([
@@ -175,7 +175,7 @@ it('adds up several faults of a link, also for peers that join later', () => {
 });
 
 it('a throttled link keeps its queue while other faults begin and end', () => {
-  const faults = new LinkFaults();
+  const faults = new LinkFaults(Math.random);
   const throttled = linkFault('out', 'n2', { type: 'throttle', bytesPerSecond: 1000 });
   faults.set([throttled]);
   const message = { bytes: 500, mayRepeat: false };

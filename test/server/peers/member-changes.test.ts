@@ -1,9 +1,10 @@
 /** Which nodes a transport connects to while the members of the cluster change. */
 import { describe, expect, it } from 'vitest';
 import { encodedFrame } from '../../../src/server/peers/frames/frame-codec.js';
-import { freshNonce, handshakeMessage, REFUSALS } from '../../../src/server/peers/handshake/handshake.js';
+import { handshakeMessage, REFUSALS } from '../../../src/server/peers/handshake/handshake.js';
 import {
   forward,
+  freshNonce,
   knockAs,
   listenAs,
   members,

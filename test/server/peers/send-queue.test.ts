@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createConnection, createServer, type Socket } from 'node:net';
 import { expect, it } from 'vitest';
-import { SendQueue } from '../../../src/server/peers/outgoing-peer.js';
+import { SendQueue } from '../../../src/server/peers/send-queue.js';
 import type { ReplicaMessage } from '../../../src/server/replica/contract/replica-message.js';
 
 const LIMITS = { frameBytesMax: 1024 * 1024, queueBytesMax: 64 * 1024 * 1024 };

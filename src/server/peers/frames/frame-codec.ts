@@ -8,7 +8,7 @@ import { OutputBuffer, UNCOPIED_BYTES_MIN } from '../../../base/bytes/output-buf
 import { MalformedBytesError, PayloadReader } from '../../../base/bytes/payload-reader.js';
 import { countItems } from '../../../base/bytes/runs.js';
 import { attempt } from '../../../base/errors/user-error.js';
-import { isProcessIdentity, type ProcessIdentity } from '../../../base/process/process-identity.js';
+import { isProcessIdentity, type ProcessIdentity } from '../../../base/host/identity.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import {

@@ -12,8 +12,8 @@ const WORKING = 0;
 /** Added to the id of a group, which is always smaller. */
 const LEADS = 0x80;
 
-export function encodeLifeSign(roles: readonly GroupRole[]): Uint8Array {
-  return Uint8Array.of(WORKING, ...roles.map(({ groupId, leads }) => groupId + (leads ? LEADS : 0)));
+export function encodeLifeSign(roles: readonly GroupRole[]): Buffer {
+  return Buffer.of(WORKING, ...roles.map(({ groupId, leads }) => groupId + (leads ? LEADS : 0)));
 }
 
 /** The roles in any number of signs, or in a part of one. */

@@ -56,7 +56,10 @@ export class AcceptorHandshake {
     const hello = decodeHello(message);
     this.checkNames(hello);
     this.agreed = agreeOn(this.options.offer, hello.nonce);
-    const transcript = { hello: message, acceptorNonce: nonceWith(this.options.offer) };
+    const transcript = {
+      hello: message,
+      acceptorNonce: nonceWith(this.options.offer, this.options.host.randomBytes),
+    };
     this.claim = { peer: hello.from, transcript };
     const answer = proof(this.options.secret, 'acceptor', transcript);
     return { reply: handshakeMessage(transcript.acceptorNonce, answer), proven: null };

@@ -24,8 +24,9 @@ export class DialerHandshake {
     private readonly secret: string,
     private readonly offer: Offer,
     hello: Omit<Hello, 'nonce'>,
+    randomBytes: (count: number) => Buffer,
   ) {
-    this.hello = encodeHello({ ...hello, nonce: nonceWith(offer) });
+    this.hello = encodeHello({ ...hello, nonce: nonceWith(offer, randomBytes) });
   }
 
   /** The first message to send. */

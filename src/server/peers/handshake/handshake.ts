@@ -9,7 +9,7 @@
  * Each side chooses a fresh nonce for this connection, so recorded messages cannot be replayed. The labels prevent a
  * proof from being sent back to the side that made it. Every message is short, and preceded by two bytes of length.
  */
-import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
+import { createHmac, timingSafeEqual } from 'node:crypto';
 
 /** Every connection starts with this version of the protocol. Later ones are negotiated: see `offer.ts`. */
 export const HANDSHAKE_VERSION = 2;
@@ -62,10 +62,6 @@ const REFUSAL_SENTENCES: Readonly<Record<RefusalCode, string>> = {
   [REFUSALS.removed]: 'it claims, without proof, that this node was removed from the cluster',
   [REFUSALS.tooManyGuests]: 'too many nodes that are not members are connected to it',
 };
-
-export function freshNonce(): Buffer {
-  return randomBytes(NONCE_BYTES);
-}
 
 /** Joins the pieces, preceded by their length. */
 export function handshakeMessage(...pieces: readonly Uint8Array[]): Buffer {

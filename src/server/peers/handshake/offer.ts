@@ -3,7 +3,7 @@
  * of the protocol, which rejects any further field, takes it for random bytes.
  */
 import { FORMATS } from '../../../contracts/versions/formats.js';
-import { freshNonce, HANDSHAKE_VERSION, HandshakeError, REFUSALS } from './handshake.js';
+import { HANDSHAKE_VERSION, HandshakeError, NONCE_BYTES, REFUSALS } from './handshake.js';
 
 /** Too long to occur by chance, and short enough to leave 22 random bytes. */
 const MARK = Buffer.from('versions', 'latin1');
@@ -22,8 +22,11 @@ export const OWN_OFFER: Offer = {
 /** What a node supports that makes no offer. */
 export const NO_OFFER: Offer = { protocol: HANDSHAKE_VERSION, clusterVersion: 1 };
 
-export function nonceWith({ clusterVersion, protocol }: Offer): Buffer {
-  const nonce = freshNonce();
+export function nonceWith(
+  { clusterVersion, protocol }: Offer,
+  randomBytes: (count: number) => Buffer,
+): Buffer {
+  const nonce = randomBytes(NONCE_BYTES);
   nonce.set([...MARK, protocol, clusterVersion]);
   return nonce;
 }
