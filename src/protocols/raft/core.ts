@@ -65,8 +65,10 @@ export class RaftCore extends CoreView {
    * however long the message takes.
    */
   noteActivity(peer: NodeId): void {
-    if (this.state.role === 'leader') expectLongWork(this.state);
-    this.noteAlive(peer);
+    const { abandonedTerm, currentTerm, role } = this.state;
+    if (role === 'leader') expectLongWork(this.state);
+    // A former leader still sends other messages, such as those of other groups. They must not hold off the election.
+    if (abandonedTerm !== currentTerm) this.noteAlive(peer);
   }
 
   /** `peer` makes progress with work that keeps it from sending messages. This restarts the timeouts for it, and extends none. */

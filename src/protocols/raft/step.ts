@@ -25,6 +25,8 @@ export function step(state: RaftState, message: RaftMessage): void {
     return;
   }
   if (message.type === 'requestVote') wake(state);
+  if (message.type === 'requestVote' && message.from === state.leader && message.term > state.currentTerm)
+    state.abandonedTerm = state.currentTerm;
   // A promise also holds after this node has learned of a later term.
   if (message.type === 'requestVote' && withholdsAnswer(state, message)) return;
   if (message.term > state.currentTerm && !handleLaterTerm(state, message)) return;

@@ -340,6 +340,19 @@ describe('a large message', () => {
     expect(core.role).toBe('follower');
   });
 
+  it('does not hold off an election once its sender has shown that it no longer leads', () => {
+    const core = start({ term: 1 });
+    ask(core, append('n2', 1));
+    ask(core, preVote('n2', 2));
+    core.tick();
+    core.noteActivity('n2');
+    expect(core.electionElapsedTicks).toBe(1);
+    ask(core, append('n2', 2));
+    core.tick();
+    core.noteActivity('n2');
+    expect(core.electionElapsedTicks).toBe(0);
+  });
+
   it('counts as activity for CheckQuorum while it arrives', () => {
     const core = start();
     makeLeader(core);
