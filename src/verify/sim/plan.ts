@@ -8,6 +8,7 @@ import type { StepPlan } from '../../contracts/faults/plan-fault.js';
 import type { OwnEngineName } from '../../contracts/report/engines.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
+import type { Offer } from '../../server/peers/handshake/offer.js';
 import type { PaxosReplicaSettings } from '../../server/replica/engines/paxos/paxos-parts.js';
 import { WORKLOAD_NAMES, type Workload } from '../workload/workload.js';
 
@@ -216,10 +217,16 @@ export interface LinkPlan {
 
 /** The connections between the nodes. */
 export interface PeerPlan {
-  /** The nodes that speak the protocol of the release before, until their first restart. */
+  /** The nodes that speak the protocol of an earlier release, until their first restart. */
   readonly olderNodes: readonly NodeId[];
+  readonly olderOffer: Offer;
   /** At each of these times, a connection between two nodes is reset. */
   readonly resetsAtMs: readonly number[];
+  /** At each of these times, a program that is no member connects to the peer port of a node. */
+  readonly strangersAtMs: readonly number[];
+  readonly links: LinkPlan;
+  /** How much may wait for one peer. */
+  readonly queueBytesMax: number;
 }
 
 /** What an operator does to the data of a running cluster: see `connections/operations/operations.ts`. */

@@ -5,6 +5,7 @@ import { fields } from '../../../base/input/schema.js';
 import { LOCK_TTL_MS_MAX, LOCK_TTL_MS_MIN } from '../../../base/resp/lock-limits.js';
 import { canShard, OWN_ENGINE_NAMES } from '../../../contracts/report/engines.js';
 import { SHARDS_MAX } from '../../../contracts/shards/slots.js';
+import { FORMATS } from '../../../contracts/versions/formats.js';
 import { OPERATION_NAMES } from '../../../verify/sim/connections/operations/operations.js';
 import { PROGRAM_NAMES } from '../../../verify/sim/connections/programs/programs.js';
 import { DRAWN_NAMES } from '../../../verify/sim/faults/variants.js';
@@ -39,19 +40,31 @@ const scheduledFault = fields({ name: word, ...faultFields, words: v.array(word)
 
 const few = <Item>(item: v.GenericSchema<unknown, Item>): v.GenericSchema<unknown, Item[]> =>
   v.pipe(v.array(item), v.maxLength(100));
+const links = fields({
+  bufferBytes: whole(1024, COUNT_MAX),
+  splitChance: number(0, 1),
+  stallChance: number(0, 1),
+});
+const peers = fields({
+  olderNodes: names,
+  olderOffer: fields({
+    protocol: whole(2, FORMATS.peerProtocol.version),
+    clusterVersion: whole(1, FORMATS.clusterVersion.version),
+  }),
+  resetsAtMs: few(moment),
+  strangersAtMs: few(moment),
+  links,
+  queueBytesMax: count,
+});
 const connections = fields({
-  peers: v.optional(fields({ olderNodes: names, resetsAtMs: few(moment) })),
+  peers: v.optional(peers),
   programs: v.optional(few(v.picklist(PROGRAM_NAMES))),
   operations: v.optional(few(fields({ name: v.picklist(OPERATION_NAMES), atMs: moment }))),
   applications: few(fields({ habit: v.picklist(HABITS), usesEndpoint: v.boolean() })),
   tools: few(fields({ clockAheadMs: number(-MS_MAX, MS_MAX), hasLongReplies: v.boolean() })),
   deafClients: whole(0, 1000),
   endpointStops: few(fields({ atMs: moment, isKill: v.boolean() })),
-  links: fields({
-    bufferBytes: whole(1024, COUNT_MAX),
-    splitChance: number(0, 1),
-    stallChance: number(0, 1),
-  }),
+  links,
   workMs: number(0, 10),
   pipelineDepthMax: count,
   memoryBytesMax: count,

@@ -10,6 +10,7 @@ import type { ConnectionPlan, Plan } from '../plan.js';
 import { ViolationError } from '../violation.js';
 import type { ClientPorts } from '../workload/clients.js';
 import { keyPrefixesOf } from '../workload/key-prefixes.js';
+import type { Network } from '../world/network.js';
 import type { NodePorts } from '../world/simulated-node.js';
 import { startApplication } from './clients/applications.js';
 import type { Client, ClientWorld } from './clients/client.js';
@@ -22,6 +23,7 @@ import { Loopback } from './links/loopback.js';
 import type { Machine } from './machine.js';
 import { NodeServer } from './node-server.js';
 import { startOperations } from './operations/operations.js';
+import { PeerNetwork } from './peers/peer-network.js';
 import { startPrograms } from './programs/programs.js';
 import { promisesOf } from './promises.js';
 
@@ -37,6 +39,7 @@ export class Connections {
   private readonly servers = new Map<NodeId, NodeServer>();
   private readonly ledgers: Ledger[] = [];
   private readonly endpoint: EndpointProcess;
+  private readonly peers: PeerNetwork | undefined;
   private clients: readonly Client[] = [];
   private isEnding = false;
   /** When a node or the endpoint was last seen not to serve. */
@@ -46,11 +49,13 @@ export class Connections {
     plan: Plan,
     connections: ConnectionPlan,
     ports: ClientPorts,
+    network: Network,
     allowManyListeners: Machine['allowManyListeners'],
   ) {
     const { queue, random } = ports;
     const loopback = new Loopback(queue, random.of('links'), connections.links);
     this.machine = { ...ports, plan, connections, loopback, generations: new Map(), allowManyListeners };
+    this.peers = connections.peers && new PeerNetwork(this.machine, connections.peers, network);
     const promises = promisesOf(plan);
     this.endpoint = new EndpointProcess(this.machine, () => promises.losesNoReply && !this.areNodesServing);
     const world: ClientWorld = {
@@ -81,7 +86,7 @@ export class Connections {
   }
 
   openServer(...[node, process, host]: Parameters<NonNullable<NodePorts['openServer']>>): NodeServer {
-    const server = new NodeServer(this.machine, this.servers, node, process, host);
+    const server = new NodeServer(this.machine, this.servers, node, process, host, this.peers);
     this.servers.set(node.id, server);
     return server;
   }

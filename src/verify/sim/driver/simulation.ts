@@ -139,7 +139,9 @@ export class Simulation {
       dropped: (transmission, why) => this.step({ type: 'dropped', timeMs: this.nowMs, transmission, why }),
       arrived: (transmission) => {
         this.step({ type: 'arrived', timeMs: this.nowMs, transmission });
-        this.byId.get(transmission.to)?.receive(transmission.from, transmission.message);
+        // A transport delivers its messages itself.
+        if (plan.connections?.peers === undefined)
+          this.byId.get(transmission.to)?.receive(transmission.from, transmission.message);
       },
     });
     this.nodes = plan.nodes.map((id) => this.createNode(id, streams(`node ${id}`)));
@@ -154,7 +156,13 @@ export class Simulation {
     this.expiryClients = new ExpiryClients(plan, ports('expiry clients'));
     this.inquiringClients = new InquiringClients(plan, ports('inquiring clients'));
     this.connections = plan.connections
-      ? new Connections(plan, plan.connections, ports('connections'), runtime.allowManyListeners)
+      ? new Connections(
+          plan,
+          plan.connections,
+          ports('connections'),
+          this.network,
+          runtime.allowManyListeners,
+        )
       : null;
     this.nemesis = this.createNemesis(streams('faults'));
     this.noRequestFails = new NoRequestFails(plan, this.queue, (error) => this.violated(error));
@@ -341,7 +349,8 @@ export class Simulation {
     const isUp = change === 'started';
     if (!isUp && !['stopped', 'killed', 'lost power', 'failed'].includes(change)) return;
     if (!isUp) this.checker.forget(node.id);
-    const { proofMsMax } = this.plan;
+    const { connections, proofMsMax } = this.plan;
+    if (connections?.peers !== undefined) return;
     for (const peer of this.nodes) {
       if (peer === node) continue;
       if (isUp) peer.regainConnection(node.id);

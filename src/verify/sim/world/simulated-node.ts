@@ -299,10 +299,13 @@ export class SimulatedNode {
   }
 
   loseConnection(peer: NodeId): void {
-    this.plan(0, () => {
-      this.replica?.peerDown(peer);
-      this.raft?.peerDisconnected(peer);
-    });
+    const peers = this.incarnation?.server?.peers;
+    if (peers) peers.reset(peer);
+    else
+      this.plan(0, () => {
+        this.replica?.peerDown(peer);
+        this.raft?.peerDisconnected(peer);
+      });
   }
 
   /** The process that led `term` has ended. Like a real node, this one may learn of that late, or not at all. */
