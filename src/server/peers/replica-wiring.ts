@@ -86,3 +86,19 @@ export class ReplicaWiring {
     if (this.mayElect) this.node?.replica.startFirstElection?.((peer) => this.transport.isLinked(peer));
   }
 }
+
+/** What the front end reports about the peers. */
+export function peerInformation(transport: PeerTransport): Pick<
+  PeerTransport,
+  'subscribersOf' | 'traffic'
+> & {
+  peers(): PeerTransport['peers'];
+  links(): PeerTransport['links'];
+} {
+  return {
+    peers: () => transport.peers,
+    links: () => transport.links,
+    subscribersOf: (node) => transport.subscribersOf(node),
+    traffic: transport.traffic,
+  };
+}

@@ -7,7 +7,7 @@ import type { NodeId } from '../../../protocols/consensus/types.js';
 import { OWN_OFFER } from '../../peers/handshake/offer.js';
 import { LeaderDeaths } from '../../peers/leader-deaths.js';
 import { PeerTransport } from '../../peers/peer-transport.js';
-import { ReplicaWiring } from '../../peers/replica-wiring.js';
+import { peerInformation, ReplicaWiring } from '../../peers/replica-wiring.js';
 import { DEFAULT_TRANSPORT_LIMITS } from '../../peers/transport-options.js';
 import type { NodeReplica } from '../../replica/contract/node-replica.js';
 import type { Sightings } from '../../replica/contract/sightings.js';
@@ -66,13 +66,7 @@ class PeerMember implements ClusterMember {
   ) {
     const { transport } = wiring;
     this.sightings = transport.sightings;
-    this.information = {
-      clusterVersion: () => version.inForce,
-      peers: () => transport.peers,
-      links: () => transport.links,
-      subscribersOf: (node) => transport.subscribersOf(node),
-      traffic: transport.traffic,
-    };
+    this.information = { clusterVersion: () => version.inForce, ...peerInformation(transport) };
   }
 
   listen(removed: () => void): Promise<void> {

@@ -8,6 +8,7 @@ import type { NodeConfiguration } from '../../../contracts/configuration/configu
 import { PeerTraffic } from '../../../contracts/report/peer-traffic.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
+import { peerInformation } from '../../../server/peers/replica-wiring.js';
 import { ClientServer } from '../../../server/redis/connections/client-server.js';
 import type { ClientServerOptions, NodeInformation } from '../../../server/redis/context/server-context.js';
 import type { SystemFacts } from '../../../server/redis/host.js';
@@ -23,6 +24,8 @@ import type { NodeProcess, Server } from '../world/node-process.js';
 import type { SimulatedReplica } from '../world/replicas.js';
 import type { SimulatedNode } from '../world/simulated-node.js';
 import { addressesOf, CLUSTER_ID, type Machine, SimulatedProcess } from './machine.js';
+import { NodePeers } from './peers/node-peers.js';
+import type { PeerNetwork } from './peers/peer-network.js';
 
 const HALF_REQUEST_MS = 30_000;
 const CONNECTIONS_MAX = 4096;
@@ -47,6 +50,7 @@ const lacksFiles = (): never => missing('files');
 export class NodeServer implements Server {
   readonly host: Host;
   readonly process: SimulatedProcess;
+  readonly peers: NodePeers | undefined;
   /** Null until the replica has started. */
   clients: ClientServer | null = null;
   stage: 'starting' | 'serving' | 'draining' | 'drained' | 'ended' = 'starting';
@@ -60,17 +64,23 @@ export class NodeServer implements Server {
     readonly node: SimulatedNode,
     private readonly own: NodeProcess,
     host: Host & { readonly timeouts: Timeouts | undefined },
+    network: PeerNetwork | undefined,
   ) {
     const { connections, generations, plan, queue } = machine;
     this.address = addressesOf(plan)[plan.nodes.indexOf(node.id)] ?? missing('address');
-    this.process = new SimulatedProcess(own, node.clock, host.timeouts ?? missing('witness'));
+    const newProcess = (): SimulatedProcess =>
+      new SimulatedProcess(own, node.clock, host.timeouts ?? missing('witness'));
+    this.process = newProcess();
     // Virtual time otherwise stands still during a turn, so no turn would ever be used up.
     this.loop = new EventLoop(this.process.scheduler.defer, () => {
       queue.standStill(connections.workMs);
       return node.clock.nowMs();
     });
+    // The links to peers have an owner of their own, since the limits for clients do not count them.
+    this.peers = network && new NodePeers(network, node, this.address, newProcess(), this.loop, host);
     this.host = {
       ...host,
+      ...this.peers?.host,
       soon: this.loop.soon,
       isFenced: (id, generation) => (generations.get(id) ?? 0) > generation,
     };
@@ -78,6 +88,7 @@ export class NodeServer implements Server {
 
   serve(replica: SimulatedReplica): void {
     const { address, machine, process } = this;
+    this.peers?.listen(replica);
     const clients = new ClientServer(this.optionsFor(replica));
     const open = (): void =>
       machine.loopback.listen(address.clientPort, process, (link) => clients.accept(link));
@@ -97,12 +108,12 @@ export class NodeServer implements Server {
       replica,
       scheduler: this.process.scheduler,
       electionTimeoutMs: machine.plan.electionTimeoutTicks * machine.plan.tickMs,
-      isConnected: (peer) => this.isUp(peer),
+      isConnected: (peer) => this.peers?.transport.connected(peer) ?? this.isUp(peer),
       awaitOtherDrains: (limit) => this.awaitOtherDrains(limit),
       close: () => {
         replica.stop();
         own.leave();
-        return replica.close();
+        return this.peers?.transport.close().then(() => replica.close()) ?? replica.close();
       },
     }).then(own.exit, this.host.failed);
   }
@@ -111,6 +122,7 @@ export class NodeServer implements Server {
     this.stage = 'ended';
     this.machine.loopback.close(this.address.clientPort, this.process);
     this.process.closeLinks();
+    this.peers?.ended();
   }
 
   private async awaitOtherDrains(limit: TimeLimit): Promise<readonly NodeId[]> {
@@ -136,7 +148,7 @@ export class NodeServer implements Server {
       events: new EventFeed(node.id, scheduler),
       steps: host.steps,
       messages: new MessageFeed(node.id, scheduler.wallMs),
-      sightings: new Sightings(scheduler.wallMs, () => {}),
+      sightings: this.peers?.transport.sightings ?? new Sightings(scheduler.wallMs, () => {}),
       unsupported: new UnsupportedCommands(scheduler, () => {}),
       scheduler,
       log: host.log,
@@ -203,6 +215,7 @@ export class NodeServer implements Server {
       links: () => [],
       subscribersOf: () => subscribers,
       traffic: new PeerTraffic(),
+      ...(this.peers && peerInformation(this.peers.transport)),
       disk: { syncs: 0 },
       clockAheadMs: () => 0,
       longestPauseMs: () => 0,

@@ -1,6 +1,7 @@
 /**
  * The simulated network. Every message has its own latency, so messages can overtake each other. Faults can
- * drop, duplicate, delay or cut the messages of a link in one direction.
+ * drop, duplicate, delay or cut the messages of a link in one direction. Where nodes have real transports, those carry the
+ * messages, and the network only keeps the faults and numbers the messages.
  */
 
 import { FaultyLink, type LinkCondition } from '../../../contracts/faults/faulty-link.js';
@@ -42,6 +43,8 @@ export interface NetworkObserver {
 }
 
 export class Network {
+  /** Called when a fault has begun or ended. */
+  changed = (): void => undefined;
   private readonly faults = new Set<LinkFault>();
   /** The links under the current faults, by sender and receiver. */
   private readonly links = new Map<NodeId, Map<NodeId, FaultyLink>>();
@@ -52,7 +55,7 @@ export class Network {
     private readonly queue: EventQueue,
     private readonly random: RandomStreams,
     private readonly latency: Latency,
-    private readonly observer: NetworkObserver,
+    readonly observer: NetworkObserver,
   ) {}
 
   send(from: NodeId, to: NodeId, message: ReplicaMessage): void {
@@ -74,14 +77,30 @@ export class Network {
     if (second !== undefined) this.carry({ ...transmission, message: copyOf(message) }, second);
   }
 
+  /** Reports a message that a real transport carries. `travelMs` is null if it is lost at once. Returns its number. */
+  noteSent(from: NodeId, to: NodeId, message: ReplicaMessage, travelMs: number | null): number {
+    this.count += 1;
+    const arrivesMs = travelMs === null ? null : this.queue.nowMs + travelMs;
+    const transmission = { number: this.count, from, to, message, arrivesMs };
+    this.observer.sent(transmission);
+    if (travelMs === null) this.observer.dropped(transmission, 'the link is cut');
+    return transmission.number;
+  }
+
+  rulesOf(from: NodeId, to: NodeId): readonly LinkRule[] {
+    return [...this.faults].flatMap((fault) => (fault.concerns(from, to) ? (fault.rules ?? []) : []));
+  }
+
   /** Returns a function that ends the fault. */
   add(fault: LinkFault): () => void {
     this.faults.add(fault);
     this.links.clear();
+    this.changed();
     return () => {
       this.faults.delete(fault);
       this.links.clear();
       this.releaseClogged();
+      this.changed();
     };
   }
 
@@ -96,8 +115,7 @@ export class Network {
     if (known !== undefined) return known;
     const { latency } = this;
     const random = this.random.of(`${from} to ${to}`);
-    const rules = [...this.faults].flatMap((fault) => (fault.concerns(from, to) ? (fault.rules ?? []) : []));
-    const link = new FaultyLink(rules, random.of('faults').next, () =>
+    const link = new FaultyLink(this.rulesOf(from, to), random.of('faults').next, () =>
       random.between(latency.minMs, latency.maxMs),
     );
     this.links.set(from, outgoing.set(to, link));
@@ -123,7 +141,7 @@ export class Network {
     }
   }
 
-  private isClogged(from: NodeId, to: NodeId): boolean {
+  isClogged(from: NodeId, to: NodeId): boolean {
     for (const fault of this.faults) if (fault.clogged === true && fault.concerns(from, to)) return true;
     return false;
   }

@@ -1,5 +1,6 @@
 /** What a simulated node and the front end in its process need of each other. */
 
+import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Host } from '../../../server/replica/contract/host.js';
 import type { SimulatedReplica } from './replicas.js';
 import type { PlanAction } from './simulated-host.js';
@@ -19,6 +20,8 @@ export interface NodeProcess extends ProcessTurns {
 export interface Server {
   /** The host for the replica. */
   readonly host: Host;
+  /** Only if the node has a real transport. */
+  readonly peers: { reset(peer: NodeId): void } | undefined;
   serve(replica: SimulatedReplica): void;
   /** Drains, and then lets the process exit. */
   stop(): void;

@@ -10,6 +10,7 @@ const FIRST_FREE_PORT = 32_768;
 
 interface Listener {
   readonly owner: LinkOwner;
+  readonly allowsHalfOpen: boolean;
   accept(link: Link): void;
 }
 
@@ -23,8 +24,8 @@ export class Loopback {
     private readonly plan: LinkPlan,
   ) {}
 
-  listen(port: number, owner: LinkOwner, accept: (link: Link) => void): void {
-    this.listeners.set(port, { owner, accept });
+  listen(port: number, owner: LinkOwner, accept: (link: Link) => void, allowsHalfOpen = true): void {
+    this.listeners.set(port, { owner, accept, allowsHalfOpen });
   }
 
   /** Does nothing unless `owner` listens there. */
@@ -39,7 +40,8 @@ export class Loopback {
     const medium = { plan, queue, random: this.random.of(`port ${port}`) };
     const link = new SimulatedLink(medium, owner, this.freePort, port, false, onread);
     const listener = this.listeners.get(port);
-    const accepted = listener && new SimulatedLink(medium, listener.owner, port, this.freePort, true);
+    const accepted =
+      listener && new SimulatedLink(medium, listener.owner, port, this.freePort, listener.allowsHalfOpen);
     link.connectTo(accepted ?? null);
     if (listener === undefined || accepted === undefined) return link;
     listener.owner.plan(0, () => {

@@ -60,6 +60,7 @@ export class SimulatedLink implements Link {
   private isFlowing: boolean | null;
   private isReadPlanned = false;
   private isReset = false;
+  private isClogged = false;
   private hasSentEnd = false;
   private afterEnd: (() => void) | undefined;
   private idle: { readonly timeoutMs: number } | null = null;
@@ -80,6 +81,10 @@ export class SimulatedLink implements Link {
 
   get readable(): boolean {
     return !this.readableEnded && !this.destroyed;
+  }
+
+  get hasEndedAtBothSides(): boolean {
+    return this.destroyed && this.peer?.destroyed !== false;
   }
 
   /** Null: nothing listens at the other side. */
@@ -195,6 +200,23 @@ export class SimulatedLink implements Link {
     return this;
   }
 
+  /** Nothing arrives in a clogged direction, so the buffers fill up, until a later call frees it. */
+  clog(output: boolean, input: boolean): void {
+    this.clogInput(input);
+    this.peer?.clogInput(output);
+  }
+
+  /** The network resets the connection, so both sides get an error. */
+  breakOff(): void {
+    this.takeReset();
+    this.peer?.takeReset();
+  }
+
+  private clogInput(isClogged: boolean): void {
+    this.isClogged = isClogged;
+    this.planRead();
+  }
+
   private emit<Event extends keyof LinkEvents>(event: Event, value?: Parameters<LinkEvents[Event]>[0]): void {
     const listeners = this.listeners.get(event) ?? [];
     if (event === 'error' && listeners.length === 0) throw value;
@@ -276,7 +298,7 @@ export class SimulatedLink implements Link {
   /** Even a paused link notices an end or a reset, unless bytes are unread before it. */
   private get mayRead(): boolean {
     const [first] = this.unread;
-    if (!this.readable) return false;
+    if (!this.readable || this.isClogged) return false;
     return first === undefined ? this.isReset : first.bytes === null || this.isFlowing === true;
   }
 
