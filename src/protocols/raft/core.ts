@@ -65,10 +65,10 @@ export class RaftCore extends CoreView {
    * however long the message takes.
    */
   noteActivity(peer: NodeId): void {
-    const { abandonedTerm, currentTerm, role } = this.state;
+    const { doubtsLeader, role } = this.state;
     if (role === 'leader') expectLongWork(this.state);
     // A former leader still sends other messages, such as those of other groups. They must not hold off the election.
-    if (abandonedTerm !== currentTerm) this.noteAlive(peer);
+    if (!doubtsLeader) this.noteAlive(peer);
   }
 
   /** `peer` makes progress with work that keeps it from sending messages. This restarts the timeouts for it, and extends none. */
@@ -211,6 +211,7 @@ export class RaftCore extends CoreView {
   peerUnreachable(id: NodeId): void {
     const progress = this.state.progress.get(id);
     if (progress !== undefined) handleUnreachable(progress);
+    if (id === this.state.leader) this.state.doubtsLeader = true;
     this.state.sendsDue = true;
   }
 

@@ -28,6 +28,7 @@ export function changeRole(state: RaftState, to: Role, reason: string): void {
 }
 
 export function setLeader(state: RaftState, leader: NodeId | null): void {
+  state.doubtsLeader = false;
   if (state.leader === leader) return;
   state.leader = leader;
   state.leaderLostTick = state.nowTick;

@@ -56,8 +56,8 @@ export class RaftState {
   votedFor: NodeId | null;
   role: Role = 'follower';
   leader: NodeId | null = null;
-  /** The last term whose leader has asked this node for a vote in a later one, and so no longer leads. */
-  abandonedTerm: Term | null = null;
+  /** The leader may no longer lead: since its last AppendEntries, it has asked for a vote or lost its connection. */
+  doubtsLeader = false;
   /** Not null: this node is recovering, see `recovery.ts`. */
   lost: RecoveredState['lost'];
   /** If every voter elected this leader: the recovering ones, with their incarnations. */

@@ -26,7 +26,7 @@ export function step(state: RaftState, message: RaftMessage): void {
   }
   if (message.type === 'requestVote') wake(state);
   if (message.type === 'requestVote' && message.from === state.leader && message.term > state.currentTerm)
-    state.abandonedTerm = state.currentTerm;
+    state.doubtsLeader = true;
   // A promise also holds after this node has learned of a later term.
   if (message.type === 'requestVote' && withholdsAnswer(state, message)) return;
   if (message.term > state.currentTerm && !handleLaterTerm(state, message)) return;

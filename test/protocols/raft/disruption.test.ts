@@ -1,5 +1,6 @@
 /** PreVote, CheckQuorum and leader stickiness (dissertation, sections 9.6, 6.2 and 4.2.3). */
 import { describe, expect, it } from 'vitest';
+import type { RaftCore } from '../../../src/protocols/raft/core.js';
 import { Network } from './network.js';
 import {
   append,
@@ -340,14 +341,17 @@ describe('a large message', () => {
     expect(core.role).toBe('follower');
   });
 
-  it('does not hold off an election once its sender has shown that it no longer leads', () => {
+  it.each<[string, (core: RaftCore) => unknown]>([
+    ['has asked for a vote', (core) => ask(core, preVote('n2', 2))],
+    ['may have restarted', (core) => core.peerUnreachable('n2')],
+  ])('does not hold off an election if the leader %s, until it acts as the leader again', (_, doubt) => {
     const core = start({ term: 1 });
     ask(core, append('n2', 1));
-    ask(core, preVote('n2', 2));
+    doubt(core);
     core.tick();
     core.noteActivity('n2');
     expect(core.electionElapsedTicks).toBe(1);
-    ask(core, append('n2', 2));
+    ask(core, append('n2', 1));
     core.tick();
     core.noteActivity('n2');
     expect(core.electionElapsedTicks).toBe(0);
