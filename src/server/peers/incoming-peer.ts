@@ -26,6 +26,9 @@ import { HandshakeError, handshakeMessage } from './handshake/handshake.js';
 import type { Offer } from './handshake/offer.js';
 import type { TransportOptions } from './transport-options.js';
 
+/** A chunk of this size shows a backlog, behind which a heartbeat may wait. */
+const LONG_CHUNK_BYTES_MIN = 4096;
+
 export interface IncomingHandlers {
   /** `peer` has proved its identity. Throws HandshakeError if this node refuses it all the same. */
   admit(peer: NodeId): void;
@@ -38,7 +41,7 @@ export interface IncomingHandlers {
   identified(identity: ProcessIdentity): void;
   /** `bytes` is its size on the wire. */
   frame(from: NodeId, frame: ReplicaMessage, bytes: number): void;
-  /** Part of a frame has arrived, and the rest is still on its way. */
+  /** Part of a long frame has arrived, and the rest is still on its way. */
   partialFrame(from: NodeId): void;
   /** The connection is about to be closed for this reason. */
   refused(problem: ConnectionProblem): void;
@@ -141,10 +144,12 @@ export class IncomingPeer {
   /** Handling a frame may end this connection; no further frame is delivered then. */
   private takeFrames(peer: NodeId, chunk: Buffer): void {
     this.traffic.bytesReceived += chunk.length;
+    let isSameFrame = this.frames.isHalfway;
     this.frames.push(chunk);
     while (!this.ended) {
       const frame = this.nextFrame(peer);
       if (frame === null) break;
+      isSameFrame = false;
       if ('inForce' in frame) this.adopt(frame);
       else if ('subscribers' in frame) this.subscribers.set(frame);
       else if ('consumer' in frame) this.handlers.sighted(frame);
@@ -155,7 +160,8 @@ export class IncomingPeer {
       }
     }
     if (!this.frames.isHalfway || this.ended) return;
-    this.handlers.partialFrame(peer);
+    // TCP may split any frame. That alone must not count as a long message, which holds off elections.
+    if (isSameFrame || chunk.length >= LONG_CHUNK_BYTES_MIN) this.handlers.partialFrame(peer);
     this.awaitRestOfFrame();
   }
 

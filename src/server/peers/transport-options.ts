@@ -51,7 +51,7 @@ export interface TransportOptions {
 /** Errors thrown by these handlers are not the peer's fault, and are not caught. */
 export interface TransportHandlers {
   frame(from: NodeId, frame: ReplicaMessage): void;
-  /** Part of a frame has arrived, and the rest is still on its way. */
+  /** Part of a long frame has arrived, and the rest is still on its way. */
   partialFrame(from: NodeId): void;
   /** The peer makes progress with long work. That keeps it from sending the messages of these groups. */
   lifeSign(from: NodeId, roles: readonly GroupRole[]): void;

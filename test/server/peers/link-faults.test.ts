@@ -1,9 +1,10 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { LinkRule } from '../../../src/contracts/faults/link-rule.js';
 import type { LinkDirection } from '../../../src/contracts/faults/node-fault.js';
+import { encodedFrame } from '../../../src/server/peers/frames/frame-codec.js';
 import { LinkFaults } from '../../../src/server/peers/link-faults.js';
 import type { ReplicaMessage } from '../../../src/server/replica/contract/replica-message.js';
-import { forward, members, start, type TestTransport, until } from './harness.js';
+import { forward, members, proveAs, start, type TestTransport, until } from './harness.js';
 import { ISOLATED, linkFault } from './link-fault.js';
 
 async function pair(): Promise<readonly [TestTransport, TestTransport]> {
@@ -120,6 +121,24 @@ it('drops a message that is on its way when the link is cut', async () => {
   a.transport.flush();
   await until('a message after the cut', () => b.frames.length > 0);
   expect(requestsOf(b)).toEqual([2]);
+});
+
+it('a short frame that arrives in two parts is no sign of life, unlike one that takes longer', async () => {
+  const all = await members('n1', 'n2');
+  const a = await start('n1', all);
+  const { socket } = await proveAs('n2', a.address);
+  const frame = encodedFrame(forward(1));
+  const sendInParts = async (...starts: number[]): Promise<void> => {
+    for (const [at, from] of starts.entries()) {
+      const before = a.transport.traffic.bytesReceived;
+      socket.write(frame.subarray(from, starts[at + 1]));
+      await until('the part', () => a.transport.traffic.bytesReceived > before);
+    }
+  };
+  await sendInParts(0, 10);
+  expect([a.frames.length, a.partialFrames]).toEqual([1, []]);
+  await sendInParts(0, 5, 10);
+  expect([a.frames.length, a.partialFrames]).toEqual([2, ['n2']]);
 });
 
 it('an incomplete frame is not a sign of life on a link that drops everything', async () => {
