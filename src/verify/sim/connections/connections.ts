@@ -160,7 +160,7 @@ export class Connections {
     const { nodes, queue, random } = this.machine;
     const node = random.of('final reads').pick(nodes);
     const again = (): void => queue.after(LOOK_MS, () => this.readFinal(ledger, found));
-    if (node.frontEnd === null) again();
+    if (node.frontEnd === null || !node.isDeployed) again();
     else
       node.plan(0, () =>
         node.frontEnd?.run({ kind: 'single', words: ['GET', ledger.key] }, (reply) => {
