@@ -20,12 +20,14 @@ export interface Promises {
   readonly knowsOutcomes: boolean;
 }
 
-export function promisesOf({ connections, engine, faults, founders, sharding }: Plan): Promises {
+export function promisesOf({ connections, engine, faults, founders, leaseMs = 0, sharding }: Plan): Promises {
   const hasSpare = Math.min(founders, sharding?.replicas ?? founders) >= 3;
   const losesNoReply =
     hasSpare && faults.every(isGentle) && !connections?.endpointStops.some(({ isKill }) => isKill);
   const stopsAll = faults.some(({ amount, name }) => name === 'stop' && amount === TOGETHER);
-  const knowsOutcomes = hasSpare && engine === 'raft' && faults.every(isSingleFailure);
+  // Without proof of its leader's end, a long lease holds off the election until requests time out.
+  const knowsOutcomes =
+    hasSpare && engine === 'raft' && leaseMs <= RECOVERY_MS && faults.every(isSingleFailure);
   return { losesNoReply, failsNoRequest: losesNoReply && !stopsAll, knowsOutcomes };
 }
 
