@@ -1,5 +1,6 @@
 /** Peers with a false identity, unknown programs at the peer port, and proven peers that misbehave. */
 import { describe, expect, it } from 'vitest';
+import { every } from '../../../src/base/host/waiting.js';
 import type { NodeId } from '../../../src/protocols/consensus/types.js';
 import { encodedFrame } from '../../../src/server/peers/frames/frame-codec.js';
 import {
@@ -25,6 +26,9 @@ import {
   until,
   welcome,
 } from './harness.js';
+import { medium, runOnSimulatedLinks, sleep } from './medium.js';
+
+runOnSimulatedLinks();
 
 describe('a peer with a false identity', () => {
   it.each<[string, TestTransportOptions, RegExp]>([
@@ -104,9 +108,9 @@ describe('a peer with a false identity', () => {
 
   it('sends data on a send-only connection: closed', async () => {
     const all = await members('n1', 'n2');
-    await listenAs(all[1], (socket) => welcome(socket, () => setImmediate(() => socket.write('x'))));
+    await listenAs(all[1], (socket) => welcome(socket, () => void sleep(1).then(() => socket.write('x'))));
     const a = await start('n1', all);
-    await until('the close', () => a.hasLogged(/send-only/) || a.hasLogged(/out of turn/));
+    await until('the close', () => a.hasLogged(/send-only/));
   });
 
   it('has the name of a connected peer: the newer proven connection replaces the old one', async () => {
@@ -268,19 +272,18 @@ describe('an unknown program at the peer port', () => {
     const { socket, closed } = await connectTo(a.address);
     const hello = handshakeMessage(helloOf('n2', 'n1'));
     let sent = 0;
-    const drip = setInterval(() => {
+    const stop = every(medium.host.scheduler, 5, () => {
       if (sent < hello.length - 1) socket.write(hello.subarray(sent, sent + 1));
       sent += 1;
-    }, 5);
+    });
     await until('the close', closed);
-    clearInterval(drip);
+    stop();
     expect(a.hasLogged(/did not prove its identity in time/)).toBe(true);
   });
 
   it('is disconnected at the deadline if it never reads the refusal', async () => {
     const all = await members('n1', 'n2');
-    // Long enough that a busy machine reads the greeting before the deadline.
-    const a = await start('n1', all, { limits: { handshakeMs: 1500 } });
+    const a = await start('n1', all, { limits: { handshakeMs: 50 } });
     const { socket, closed } = await connectTo(a.address);
     socket.pause();
     socket.write(handshakeMessage(helloOf('n2', 'n9')));
@@ -353,7 +356,7 @@ describe('a proven peer that misbehaves', () => {
     const all = await members('n1', 'n2');
     const a = await start('n1', all, { limits: { halfFrameMs: 50 } });
     const { socket, closed } = await proveAs('n2', a.address);
-    await new Promise((resolve) => setTimeout(resolve, 120));
+    await sleep(120);
     expect(closed()).toBe(false);
     socket.write(encodedFrame(forward(1)).subarray(0, 5));
     await until('the close', closed);
@@ -375,9 +378,9 @@ describe('a proven peer that misbehaves', () => {
     const { socket, closed } = await proveAs('n2', a.address);
     // A frame of an unknown kind, followed by endless bytes.
     socket.write(Buffer.from([232, 3, 0, 0]));
-    const endless = setInterval(() => socket.write(Buffer.alloc(100, 99)), 1);
+    const stop = every(medium.host.scheduler, 1, () => socket.write(Buffer.alloc(100, 99)));
     await until('the close', closed);
-    clearInterval(endless);
+    stop();
     expect(a.hasLogged(/unknown frame kind/)).toBe(true);
   });
 
@@ -389,11 +392,11 @@ describe('a proven peer that misbehaves', () => {
     const c = await start('n3', all);
     await until('both to be up', () => a.transport.connected('n2') && a.transport.connected('n3'));
     let accepted = 0;
-    // The kernel buffers some megabytes before this process has to keep any.
+    // The system buffers some bytes before this process has to keep any.
     while (a.transport.send('n2', forward(accepted, 64 * 1024))) {
       accepted += 1;
       a.transport.flush();
-      await new Promise((resolve) => setImmediate(resolve));
+      await sleep(1);
       expect(accepted).toBeLessThan(1000);
     }
     expect(accepted).toBeGreaterThan(0);

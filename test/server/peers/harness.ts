@@ -1,13 +1,10 @@
-/** Real transports on loopback, and raw connections that tests drive byte by byte. */
+/** Real transports on the medium of the test, and raw connections that tests drive byte by byte. */
 
-import { randomBytes } from 'node:crypto';
-import { createConnection, createServer, type Server, type Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
 import { EventLoop } from '../../../src/base/host/event-loop.js';
-import { processScheduler } from '../../../src/base/system/process-timeouts.js';
+import type { Link } from '../../../src/base/host/link.js';
 import type { MemberAddress } from '../../../src/contracts/configuration/configuration.js';
 import type { NodeId } from '../../../src/protocols/consensus/types.js';
-import { peerPortAt, transportHost } from '../../../src/server/node/cluster/peer-sockets.js';
 import {
   decodeChallenge,
   handshakeMessage,
@@ -27,19 +24,24 @@ import {
 } from '../../../src/server/peers/transport-options.js';
 import type { GroupRole } from '../../../src/server/replica/contract/node-replica.js';
 import type { ReplicaMessage } from '../../../src/server/replica/contract/replica-message.js';
-import { freePort } from '../../cluster/local/free-ports.js';
+import { medium, nowMs, sleep } from './medium.js';
 
 export const SECRET = 'ab'.repeat(32);
 export const CLUSTER_ID = 'cluster-a';
 
 export function freshNonce(): Buffer {
-  return randomBytes(NONCE_BYTES);
+  return medium.host.randomBytes(NONCE_BYTES);
 }
 
 export async function members<Ids extends readonly NodeId[]>(
   ...ids: Ids
 ): Promise<{ [Position in keyof Ids]: MemberAddress }> {
-  const list = ids.map(async (id) => ({ id, host: '127.0.0.1', clientPort: 1, peerPort: await freePort() }));
+  const list = ids.map(async (id) => ({
+    id,
+    host: '127.0.0.1',
+    clientPort: 1,
+    peerPort: await medium.freePort(),
+  }));
   return (await Promise.all(list)) as { [Position in keyof Ids]: MemberAddress };
 }
 
@@ -91,17 +93,17 @@ export function transportOf(
     log.push(`${message} ${JSON.stringify(fields)}`);
   };
   const transport = new PeerTransport({
-    host: transportHost,
-    port: peerPortAt(address),
+    host: medium.host,
+    port: medium.portAt(address),
     self: address,
     clusterId: options.clusterId ?? CLUSTER_ID,
     secret: options.secret ?? SECRET,
-    faults: new LinkFaults(Math.random, options.messageDelayMs),
+    faults: new LinkFaults(medium.host.random, options.messageDelayMs),
     offer: options.offer ?? OWN_OFFER,
     // Raw connections make no offer, so they are only welcome at the first version.
     clusterVersion: options.clusterVersion ?? { inForce: 1, isHeld: false, raise: () => undefined },
     log: { error: note, warn: note },
-    loop: new EventLoop(setImmediate, processScheduler.nowMs),
+    loop: new EventLoop(medium.host.scheduler.defer, nowMs),
     leaderDeaths: options.leaderDeaths,
     limits: { ...DEFAULT_TRANSPORT_LIMITS, ...options.limits },
   });
@@ -135,10 +137,10 @@ export async function start(
 
 /** Waits for `condition`. After 30 seconds, fails with an error that names `what`. */
 export async function until(what: string, condition: () => boolean): Promise<void> {
-  const deadline = performance.now() + 30_000;
+  const deadline = nowMs() + 30_000;
   while (!condition()) {
-    if (performance.now() > deadline) throw new Error(`timed out waiting for ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 2));
+    if (nowMs() > deadline) throw new Error(`timed out waiting for ${what}`);
+    await sleep(2);
   }
 }
 
@@ -148,7 +150,7 @@ export function forward(requestId: number, bytes = 1): ReplicaMessage {
 
 /** A connection to a peer port that sends only what the test sends. */
 export interface RawConnection {
-  readonly socket: Socket;
+  readonly socket: Link;
   received(): Buffer;
   closed(): boolean;
   /** Takes and returns the next handshake message. */
@@ -156,12 +158,16 @@ export interface RawConnection {
 }
 
 export async function connectTo(target: MemberAddress): Promise<RawConnection> {
-  const socket = createConnection({ host: target.host, port: target.peerPort, noDelay: true });
+  const socket = medium.host.connect({ host: target.host, port: target.peerPort });
   onTestFinished(() => {
     socket.destroy();
   });
   let received: Buffer = Buffer.alloc(0);
   let closed = false;
+  let isOpen = false;
+  socket.on('connect', () => {
+    isOpen = true;
+  });
   socket.on('data', (chunk) => {
     received = Buffer.concat([received, chunk]);
   });
@@ -169,7 +175,7 @@ export async function connectTo(target: MemberAddress): Promise<RawConnection> {
   socket.on('close', () => {
     closed = true;
   });
-  await until('a connection', () => closed || socket.readyState === 'open');
+  await until('a connection', () => closed || isOpen);
   const message = async (): Promise<Buffer> => {
     await until('a message of the handshake', () => closed || takeHandshakeMessage(received) !== null);
     const taken = takeHandshakeMessage(received);
@@ -219,24 +225,23 @@ export async function proveAs(
   return connection;
 }
 
-/** Listens at a member's peer port, and passes each socket to the test. */
-export async function listenAs(self: MemberAddress, accept: (socket: Socket) => void): Promise<Server> {
-  const sockets = new Set<Socket>();
-  const server = createServer((socket) => {
+/** Listens at a member's peer port, and passes each connection to the test. */
+export async function listenAs(self: MemberAddress, accept: (socket: Link) => void): Promise<void> {
+  const sockets = new Set<Link>();
+  const port = medium.portAt(self);
+  const take = (socket: Link): void => {
     sockets.add(socket);
-    socket.on('error', () => {});
-    accept(socket);
-  });
-  await new Promise<void>((resolve) => server.listen(self.peerPort, self.host, resolve));
-  onTestFinished(async () => {
+    accept(socket.on('error', () => {}));
+  };
+  await port.open(take, () => {});
+  onTestFinished(() => {
     for (const socket of sockets) socket.destroy();
-    await new Promise((resolve) => server.close(resolve));
+    return port.close();
   });
-  return server;
 }
 
 /** Performs the acceptor's half of the handshake. `done` is called after the verdict was sent: 0 is the welcome. */
-export function welcome(socket: Socket, done: () => void, verdict = 0): void {
+export function welcome(socket: Link, done: () => void, verdict = 0): void {
   let received: Buffer = Buffer.alloc(0);
   let messages = 0;
   const listen = (chunk: Buffer): void => {
@@ -251,7 +256,7 @@ export function welcome(socket: Socket, done: () => void, verdict = 0): void {
       socket.write(handshakeMessage(acceptorNonce, proof(SECRET, 'acceptor', transcript)));
       return;
     }
-    socket.off('data', listen);
+    socket.removeAllListeners('data');
     socket.write(handshakeMessage(Uint8Array.of(verdict)));
     done();
   };

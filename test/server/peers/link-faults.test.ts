@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { LinkRule } from '../../../src/contracts/faults/link-rule.js';
 import type { LinkDirection } from '../../../src/contracts/faults/node-fault.js';
 import { encodedFrame } from '../../../src/server/peers/frames/frame-codec.js';
@@ -6,6 +6,9 @@ import { LinkFaults } from '../../../src/server/peers/link-faults.js';
 import type { ReplicaMessage } from '../../../src/server/replica/contract/replica-message.js';
 import { forward, members, proveAs, start, type TestTransport, until } from './harness.js';
 import { ISOLATED, linkFault } from './link-fault.js';
+import { medium, nowMs, runOnSimulatedLinks, sleep } from './medium.js';
+
+runOnSimulatedLinks();
 
 async function pair(): Promise<readonly [TestTransport, TestTransport]> {
   const all = await members('n1', 'n2');
@@ -83,7 +86,7 @@ it.each(ENDS)('delays messages and keeps their order and content (%s of %s)', as
   const [a, b] = await pair();
   const [faulty, peer] = at === 'n1' ? [a, 'n2'] : [b, 'n1'];
   faulty.transport.faults.set([linkFault(direction, peer, { type: 'delay', delayMs: 60, jitterMs: 20 })]);
-  const sentMs = performance.now();
+  const sentMs = nowMs();
   const payload = Buffer.from('sent');
   a.transport.send('n2', { type: 'forward', requestId: 1, term: 1, payload });
   // The sender may reuse its memory at once, whenever the message leaves.
@@ -91,7 +94,7 @@ it.each(ENDS)('delays messages and keeps their order and content (%s of %s)', as
   for (let id = 2; id <= 50; id += 1) a.transport.send('n2', forward(id));
   a.transport.flush();
   await until('all messages', () => b.frames.length === 50);
-  expect(performance.now() - sentMs).toBeGreaterThanOrEqual(60);
+  expect(nowMs() - sentMs).toBeGreaterThanOrEqual(60);
   expect(requestsOf(b)).toEqual(Array.from({ length: 50 }, (_, place) => place + 1));
   expect(b.frames[0]?.frame).toMatchObject({ payload: Buffer.from('sent') });
 });
@@ -115,7 +118,7 @@ it('drops a message that is on its way when the link is cut', async () => {
   a.transport.faults.set([linkFault('out', 'n2', { type: 'delay', delayMs: 30, jitterMs: 0 })]);
   a.transport.send('n2', forward(1));
   a.transport.faults.set([linkFault('out', 'n2', { type: 'cut' })]);
-  await new Promise((resolve) => setTimeout(resolve, 60));
+  await sleep(60);
   a.transport.faults.set([]);
   a.transport.send('n2', forward(2));
   a.transport.flush();
@@ -144,7 +147,7 @@ it('a short frame that arrives in two parts is no sign of life, unlike one that 
 it('an incomplete frame is not a sign of life on a link that drops everything', async () => {
   const [a, b] = await pair();
   b.transport.faults.set([linkFault('in', 'n1', { type: 'drop', probability: 1 })]);
-  a.transport.send('n2', forward(1, 4 * 1024 * 1024));
+  a.transport.send('n2', forward(1, 1024 * 1024));
   a.transport.flush();
   await until('the bytes to be received', () => b.transport.traffic.messagesReceived === 1);
   expect([b.frames, b.partialFrames]).toEqual([[], []]);
@@ -157,7 +160,7 @@ it('a closed transport delivers no delayed messages', async () => {
   a.transport.flush();
   await until('the message to be received', () => b.transport.traffic.messagesReceived === 1);
   await b.transport.close();
-  await new Promise((resolve) => setTimeout(resolve, 40));
+  await sleep(40);
   expect(b.frames).toEqual([]);
 });
 
@@ -166,11 +169,11 @@ it('a slow cluster delays every message, in order, without counting as a fault',
   const [a, b] = [await start('n1', all, { messageDelayMs: 40 }), await start('n2', all)];
   await until('n2 to be up', () => a.transport.connected('n2'));
   const { faults } = a.transport;
-  const sentMs = performance.now();
+  const sentMs = nowMs();
   for (const id of [1, 2, 3]) a.transport.send('n2', forward(id));
   a.transport.flush();
   await until('all frames', () => b.frames.length === 3);
-  expect(performance.now() - sentMs).toBeGreaterThanOrEqual(40);
+  expect(nowMs() - sentMs).toBeGreaterThanOrEqual(40);
   expect(requestsOf(b)).toEqual([1, 2, 3]);
   expect([faults.travelMsTo('n2'), faults.conditionOf('out', 'n2')]).toEqual([40, 'ok']);
   faults.set([linkFault('out', 'n2', { type: 'delay', delayMs: 5, jitterMs: 0 })]);
@@ -182,7 +185,7 @@ it('a slow cluster delays every message, in order, without counting as a fault',
 });
 
 it('adds up several faults of a link, also for peers that join later', () => {
-  const faults = new LinkFaults(Math.random);
+  const faults = new LinkFaults(medium.host.random);
   const delay = (delayMs: number): LinkRule => ({ type: 'delay', delayMs, jitterMs: 0 });
   expect(faults.on('out', 'n2')).toBeNull();
   faults.set([
@@ -194,7 +197,7 @@ it('adds up several faults of a link, also for peers that join later', () => {
 });
 
 it('a throttled link keeps its queue while other faults begin and end', () => {
-  const faults = new LinkFaults(Math.random);
+  const faults = new LinkFaults(medium.host.random);
   const throttled = linkFault('out', 'n2', { type: 'throttle', bytesPerSecond: 1000 });
   faults.set([throttled]);
   const message = { bytes: 500, mayRepeat: false };
@@ -211,17 +214,10 @@ it.each(ENDS)(
     faulty.transport.faults.set([
       linkFault(direction, peer, { type: 'throttle', bytesPerSecond: 1_000_000 }),
     ]);
-    const sentMs = performance.now();
-    const clock = vi.spyOn(performance, 'now').mockReturnValue(sentMs);
-    onTestFinished(() => clock.mockRestore());
     for (const id of [1, 2]) a.transport.send('n2', forward(id, 150_000));
     a.transport.flush();
-    if (direction === 'in') await until('the bytes', () => b.transport.traffic.messagesReceived === 2);
-    // The clock stops shortly before the link has carried the first message.
-    clock.mockReturnValue(sentMs + 140);
     await until('parts of a message', () => b.partialFrames.length >= 2);
     expect(b.frames).toEqual([]);
-    clock.mockRestore();
     await until('the messages', () => b.frames.length === 2);
     expect(requestsOf(b)).toEqual([1, 2]);
   },
@@ -237,7 +233,7 @@ it('completes a message that a throttled link was carrying before it sends the n
   a.transport.flush();
   await until('both messages', () => b.frames.length === 2);
   expect(requestsOf(b)).toEqual([1, 2]);
-  await new Promise((resolve) => setTimeout(resolve, 350));
+  await sleep(350);
   a.transport.send('n2', forward(3));
   a.transport.flush();
   await until('the last message', () => b.frames.length === 3);

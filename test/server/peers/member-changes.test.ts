@@ -15,6 +15,9 @@ import {
   welcome,
 } from './harness.js';
 import { ISOLATED } from './link-fault.js';
+import { runOnSimulatedLinks, sleep } from './medium.js';
+
+runOnSimulatedLinks();
 
 /** Sends a frame to `to` and waits until it arrives there. */
 async function exchange(from: TestTransport, to: TestTransport, requestId: number): Promise<void> {
@@ -193,7 +196,7 @@ describe('a former member', () => {
       socket.once('data', async () => {
         for (const answer of answers) {
           socket.write(answer);
-          await new Promise((resolve) => setTimeout(resolve, 20));
+          await sleep(20);
         }
       }),
     );

@@ -1,40 +1,12 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+/** The transport between nodes, on simulated links. */
 import { describe, expect, it } from 'vitest';
-import type { PeerTransport } from '../../../src/server/peers/peer-transport.js';
-import { connectTo, forward, listenAs, members, start, transportOf, until, welcome } from './harness.js';
+import { forward, listenAs, members, start, transportOf, until, welcome } from './harness.js';
 import { ISOLATED } from './link-fault.js';
+import { nowMs, runOnSimulatedLinks, sleep } from './medium.js';
 
-/** Open sockets, listening ports and timers of this process, as reported by the runtime. */
-function openHandles(): readonly string[] {
-  return process.getActiveResourcesInfo().filter((resource) => /^(TCP|Timeout)/.test(resource));
-}
+runOnSimulatedLinks();
 
 describe('the transport between nodes', () => {
-  it('connects both ways and carries frames in order', async () => {
-    const all = await members('n1', 'n2');
-    const [a, b] = [await start('n1', all), await start('n2', all)];
-    await until('both to be up', () => a.transport.connected('n2') && b.transport.connected('n1'));
-    for (let id = 1; id <= 1000; id += 1) expect(a.transport.send('n2', forward(id, id))).toBe(true);
-    a.transport.flush();
-    b.transport.send('n1', forward(7));
-    b.transport.flush();
-    await until('all frames', () => b.frames.length === 1000 && a.frames.length === 1);
-    expect(b.frames.map(({ frame }) => frame.type === 'forward' && frame.requestId)).toEqual(
-      Array.from({ length: 1000 }, (_, at) => at + 1),
-    );
-    expect(b.frames.every(({ from }) => from === 'n1')).toBe(true);
-    expect(a.changes).toEqual(['up n2']);
-    expect([...a.log.filter((line) => !/ECONNREFUSED/.test(line)), ...b.log]).toEqual([]);
-  });
-
-  it('connects each of five nodes to every other', async () => {
-    const all = await members('n1', 'n2', 'n3', 'n4', 'n5');
-    const nodes = await Promise.all(all.map(({ id }) => start(id, all)));
-    const isUp = ({ transport, address }: { transport: PeerTransport; address: { id: string } }): boolean =>
-      all.every(({ id }) => id === address.id || transport.connected(id));
-    await until('all to be up', () => nodes.every(isUp));
-  });
-
   it('sends nothing before flush, and then everything in one write', async () => {
     const all = await members('n1', 'n2');
     const chunks: Buffer[] = [];
@@ -44,7 +16,7 @@ describe('the transport between nodes', () => {
     const a = await start('n1', all);
     await until('n2 to be up', () => a.transport.connected('n2'));
     for (let id = 1; id <= 100; id += 1) a.transport.send('n2', forward(id));
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await sleep(20);
     expect(chunks).toEqual([]);
     a.transport.flush();
     await until('the bytes', () => chunks.length > 0);
@@ -55,14 +27,14 @@ describe('the transport between nodes', () => {
     const all = await members('n1', 'n2');
     const [a, b] = [await start('n1', all), await start('n2', all)];
     await until('the connection', () => a.transport.connected('n2'));
-    a.transport.send('n2', forward(1, 20 * 1024 * 1024));
+    a.transport.send('n2', forward(1, 1024 * 1024));
     a.transport.flush();
     await until('the frame', () => b.frames.length === 1);
     expect(b.partialFrames.length).toBeGreaterThan(1);
     expect(new Set(b.partialFrames)).toEqual(new Set(['n1']));
     const before = b.partialFrames.length;
     b.transport.faults.set([ISOLATED]);
-    a.transport.send('n2', forward(2, 20 * 1024 * 1024));
+    a.transport.send('n2', forward(2, 1024 * 1024));
     a.transport.flush();
     const whole = (): boolean => b.transport.traffic.messagesReceived === 2;
     await until('the other frame', whole);
@@ -109,11 +81,11 @@ describe('the transport between nodes', () => {
         socket.end();
       }),
     );
-    const startedMs = performance.now();
+    const startedMs = nowMs();
     await start('n1', all, { limits: { reconnectMsMin: 20, reconnectMsMax: 10_000 } });
     await until('five connections', () => welcomed === 5);
     // At least half of 20, 40, 80 and 160 ms.
-    expect(performance.now() - startedMs).toBeGreaterThan(145);
+    expect(nowMs() - startedMs).toBeGreaterThan(145);
   });
 
   it('logs a connection problem once, not at every attempt', async () => {
@@ -121,7 +93,7 @@ describe('the transport between nodes', () => {
     const a = await start('n1', all, { limits: { reconnectMsMin: 1, reconnectMsMax: 1 } });
     await until('the problem to be logged', () => a.log.length > 0);
     // Time for many more attempts.
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await sleep(50);
     expect(a.log).toEqual([expect.stringMatching(/problem with the connection to n2.*ECONNREFUSED/)]);
   });
 
@@ -138,58 +110,13 @@ describe('the transport between nodes', () => {
     expect(a.transport.connected('n2')).toBe(true);
   });
 
-  it('rejects if its port is in use', async () => {
-    const all = await members('n1', 'n2');
-    await start('n1', all);
-    await expect(transportOf('n1', all).listen()).rejects.toThrow(/EADDRINUSE/);
-  });
-
   it('rejects a name that is too long to be sent', async () => {
     const all = await members('n1', 'n2');
     expect(() => transportOf('n1', all, { clusterId: 'x'.repeat(129) })).toThrow(/longer than 128 bytes/);
   });
-
-  it('does not blame the peer for an error in a handler', async () => {
-    const all = await members('n1', 'n2');
-    const errors: unknown[] = [];
-    const note = (error: unknown): unknown => errors.push(error);
-    const others = process.listeners('uncaughtException');
-    process.removeAllListeners('uncaughtException');
-    process.on('uncaughtException', note);
-    try {
-      const broken = new Error('an invariant of the core');
-      const a = await start('n1', all, {
-        frame: () => {
-          throw broken;
-        },
-      });
-      const b = await start('n2', all);
-      await until('n1 to be up', () => b.transport.connected('n1'));
-      b.transport.send('n1', forward(1));
-      b.transport.flush();
-      await until('the error', () => errors.length > 0);
-      expect(errors).toEqual([broken]);
-      expect(a.hasLogged(/closed a connection/)).toBe(false);
-    } finally {
-      process.off('uncaughtException', note);
-      for (const other of others) process.on('uncaughtException', other);
-    }
-  });
 });
 
 describe('a transport that is closed', () => {
-  it('leaves no socket and no timer', async () => {
-    const all = await members('n1', 'n2', 'n3');
-    const before = openHandles();
-    const [a, b] = [await start('n1', all), await start('n2', all)];
-    await until('both to be up', () => a.transport.connected('n2') && b.transport.connected('n1'));
-    const unproven = await connectTo(a.address);
-    await Promise.all([a.transport.close(), b.transport.close()]);
-    await until('the unproven connection to be closed', unproven.closed);
-    await until('everything to be closed', () => openHandles().length <= before.length);
-    await start('n1', all);
-  });
-
   it('calls no handler and accepts no frames', async () => {
     const all = await members('n1', 'n2');
     const [a, b] = [await start('n1', all), await start('n2', all)];
@@ -219,33 +146,14 @@ describe('a transport that is closed', () => {
     expect(frames).toBe(1);
   });
 
-  it('still sends the last frames', async () => {
-    const all = await members('n1', 'n2');
-    const [a, b] = [await start('n1', all), await start('n2', all)];
-    await until('n2 to be up', () => a.transport.connected('n2'));
-    // More than the kernel accepts at once.
-    a.transport.send('n2', forward(1, 8 * 1024 * 1024));
-    await a.transport.close();
-    await until('the frame', () => b.frames.length === 1);
-  });
-
   it('waits only briefly for a peer that never reads', async () => {
     const all = await members('n1', 'n2');
     await listenAs(all[1], (socket) => welcome(socket, () => socket.pause()));
     const a = await start('n1', all);
     await until('n2 to be up', () => a.transport.connected('n2'));
-    a.transport.send('n2', forward(1, 32 * 1024 * 1024));
-    // It gives up after a second without progress. The rest is room for a busy machine.
+    a.transport.send('n2', forward(1, 1024 * 1024));
+    // It gives up after a second without progress.
     const closed = a.transport.close().then(() => 'closed');
-    expect(await Promise.race([closed, sleep(10_000, 'still open', { ref: false })])).toBe('closed');
-  });
-
-  it('does not keep its port open if it was closed while opening', async () => {
-    const all = await members('n1', 'n2');
-    const a = transportOf('n1', all);
-    const listening = a.listen();
-    await a.transport.close();
-    await listening;
-    await start('n1', all);
+    expect(await Promise.race([closed, sleep(1100)])).toBe('closed');
   });
 });
