@@ -85,7 +85,7 @@ const IDENTITY = 25;
 // From version 8. A frame with forwarded writes follows the generation.
 const GENERATION = 26;
 
-const ORDER_PROTOCOL = 5;
+export const ORDER_PROTOCOL = 5;
 const GENERATION_PROTOCOL = 8;
 const ANNOUNCEMENT_BYTES = 3;
 /** The kinds of the frame and of the subscription, and the count. The name follows. */

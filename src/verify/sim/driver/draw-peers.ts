@@ -3,6 +3,7 @@
 import { Random } from '../../../base/random/random.js';
 import { EVEN_PLACEMENT_VERSION } from '../../../contracts/shards/placement.js';
 import { WRITE_IDS_VERSION } from '../../../contracts/versions/write-ids.js';
+import { ORDER_PROTOCOL } from '../../../server/peers/frames/frame-codec.js';
 import type { Offer } from '../../../server/peers/handshake/offer.js';
 import { DEFAULT_TRANSPORT_LIMITS } from '../../../server/peers/transport-options.js';
 import { promisesOf } from '../connections/promises.js';
@@ -25,7 +26,14 @@ const SMALL_QUEUE_BYTES = 20_000;
 export function withPeers(plan: Plan): Plan {
   const { connections } = plan;
   if (connections === undefined) return plan;
-  return { ...plan, connections: { ...connections, peers: drawPeers(new Random(plan.seed, 'peers'), plan) } };
+  const peers = drawPeers(new Random(plan.seed, 'peers'), plan);
+  // Earlier releases cannot fence the writes of a node that the endpoint gives up, which only harsh faults make it do.
+  const mayUseEndpoint = peers.olderNodes.length === 0 || promisesOf(plan).losesNoReply;
+  const applications = connections.applications.map((each) => ({
+    ...each,
+    usesEndpoint: each.usesEndpoint && mayUseEndpoint,
+  }));
+  return { ...plan, connections: { ...connections, applications, peers } };
 }
 
 function drawPeers(random: Random, plan: Plan): PeerPlan {
@@ -35,11 +43,10 @@ function drawPeers(random: Random, plan: Plan): PeerPlan {
     Array.from({ length: random.integer(0, most) }, () =>
       random.between(Math.min(CALM_MS, plan.durationMs), plan.durationMs),
     ).sort((one, other) => one - other);
-  const oldestVersion = plan.sharding ? EVEN_PLACEMENT_VERSION : isHarsh ? 1 : WRITE_IDS_VERSION;
   const { queueBytesMax } = DEFAULT_TRANSPORT_LIMITS;
   return {
     olderNodes: random.chance(OLDER_RUNS) ? random.sample(foundersOf(plan), random.pick([1, 1, 2])) : [],
-    olderOffer: random.pick(OLDER_OFFERS.filter(({ clusterVersion }) => clusterVersion >= oldestVersion)),
+    olderOffer: random.pick(OLDER_OFFERS.filter((offer) => suits(offer, plan, isHarsh))),
     resetsAtMs: moments(random.pick([0, 3, 20])),
     strangersAtMs: moments(random.pick([0, 4])),
     links: {
@@ -49,4 +56,11 @@ function drawPeers(random: Random, plan: Plan): PeerPlan {
     },
     queueBytesMax: isHarsh && random.chance(0.3) ? SMALL_QUEUE_BYTES : queueBytesMax,
   };
+}
+
+/** Whether a cluster of that release could have this plan, and would keep what the run checks. */
+function suits({ clusterVersion, protocol }: Offer, { faults, sharding }: Plan, isHarsh: boolean): boolean {
+  if (sharding !== undefined) return clusterVersion >= EVEN_PLACEMENT_VERSION;
+  if (!isHarsh) return clusterVersion >= WRITE_IDS_VERSION;
+  return protocol >= ORDER_PROTOCOL || faults.every(({ name }) => name !== 'reorder');
 }
