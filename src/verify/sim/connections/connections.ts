@@ -11,6 +11,7 @@ import { ViolationError } from '../violation.js';
 import type { ClientPorts } from '../workload/clients.js';
 import { keyPrefixesOf } from '../workload/key-prefixes.js';
 import type { Network } from '../world/network.js';
+import { after } from '../world/simulated-host.js';
 import type { NodePorts } from '../world/simulated-node.js';
 import { startApplication } from './clients/applications.js';
 import type { Client, ClientWorld } from './clients/client.js';
@@ -160,14 +161,19 @@ export class Connections {
     const { nodes, queue, random } = this.machine;
     const node = random.of('final reads').pick(nodes);
     const again = (): void => queue.after(LOOK_MS, () => this.readFinal(ledger, found));
-    if (node.frontEnd === null || !node.isDeployed) again();
-    else
-      node.plan(0, () =>
-        node.frontEnd?.run({ kind: 'single', words: ['GET', ledger.key] }, (reply) => {
-          const value = plainReply(reply);
-          if (value instanceof ErrorReply) again();
-          else found(typeof value === 'string' ? value : '');
-        }),
-      );
+    if (node.frontEnd === null) {
+      again();
+      return;
+    }
+    // A node that is draining may end without an answer.
+    const cancel = after((delayMs, action) => queue.after(delayMs, action), ENDING_MS_MAX / 4, again);
+    node.plan(0, () =>
+      node.frontEnd?.run({ kind: 'single', words: ['GET', ledger.key] }, (reply) => {
+        cancel();
+        const value = plainReply(reply);
+        if (value instanceof ErrorReply) again();
+        else found(typeof value === 'string' ? value : '');
+      }),
+    );
   }
 }
