@@ -56,6 +56,8 @@ export class RaftState {
   votedFor: NodeId | null;
   role: Role = 'follower';
   leader: NodeId | null = null;
+  /** The leader may no longer lead: since its last AppendEntries, it has asked for a vote or lost its connection. */
+  doubtsLeader = false;
   /** Not null: this node is recovering, see `recovery.ts`. */
   lost: RecoveredState['lost'];
   /** If every voter elected this leader: the recovering ones, with their incarnations. */

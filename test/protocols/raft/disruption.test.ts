@@ -1,5 +1,6 @@
 /** PreVote, CheckQuorum and leader stickiness (dissertation, sections 9.6, 6.2 and 4.2.3). */
 import { describe, expect, it } from 'vitest';
+import type { RaftCore } from '../../../src/protocols/raft/core.js';
 import { Network } from './network.js';
 import {
   append,
@@ -338,6 +339,22 @@ describe('a large message', () => {
     core.noteActivity('n2');
     expect(core.electionElapsedTicks).toBe(0);
     expect(core.role).toBe('follower');
+  });
+
+  it.each<[string, (core: RaftCore) => unknown]>([
+    ['has asked for a vote', (core) => ask(core, preVote('n2', 2))],
+    ['may have restarted', (core) => core.peerUnreachable('n2')],
+  ])('does not hold off an election if the leader %s, until it acts as the leader again', (_, doubt) => {
+    const core = start({ term: 1 });
+    ask(core, append('n2', 1));
+    doubt(core);
+    core.tick();
+    core.noteActivity('n2');
+    expect(core.electionElapsedTicks).toBe(1);
+    ask(core, append('n2', 1));
+    core.tick();
+    core.noteActivity('n2');
+    expect(core.electionElapsedTicks).toBe(0);
   });
 
   it('counts as activity for CheckQuorum while it arrives', () => {

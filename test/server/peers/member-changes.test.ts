@@ -1,9 +1,10 @@
 /** Which nodes a transport connects to while the members of the cluster change. */
 import { describe, expect, it } from 'vitest';
 import { encodedFrame } from '../../../src/server/peers/frames/frame-codec.js';
-import { freshNonce, handshakeMessage, REFUSALS } from '../../../src/server/peers/handshake/handshake.js';
+import { handshakeMessage, REFUSALS } from '../../../src/server/peers/handshake/handshake.js';
 import {
   forward,
+  freshNonce,
   knockAs,
   listenAs,
   members,
@@ -14,6 +15,9 @@ import {
   welcome,
 } from './harness.js';
 import { ISOLATED } from './link-fault.js';
+import { runOnSimulatedLinks, sleep } from './medium.js';
+
+runOnSimulatedLinks();
 
 /** Sends a frame to `to` and waits until it arrives there. */
 async function exchange(from: TestTransport, to: TestTransport, requestId: number): Promise<void> {
@@ -192,7 +196,7 @@ describe('a former member', () => {
       socket.once('data', async () => {
         for (const answer of answers) {
           socket.write(answer);
-          await new Promise((resolve) => setTimeout(resolve, 20));
+          await sleep(20);
         }
       }),
     );

@@ -8,7 +8,7 @@ import { OutputBuffer, UNCOPIED_BYTES_MIN } from '../../../base/bytes/output-buf
 import { MalformedBytesError, PayloadReader } from '../../../base/bytes/payload-reader.js';
 import { countItems } from '../../../base/bytes/runs.js';
 import { attempt } from '../../../base/errors/user-error.js';
-import { isProcessIdentity, type ProcessIdentity } from '../../../base/process/process-identity.js';
+import { isProcessIdentity, type ProcessIdentity } from '../../../base/host/identity.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import {
@@ -85,7 +85,7 @@ const IDENTITY = 25;
 // From version 8. A frame with forwarded writes follows the generation.
 const GENERATION = 26;
 
-const ORDER_PROTOCOL = 5;
+export const ORDER_PROTOCOL = 5;
 const GENERATION_PROTOCOL = 8;
 const ANNOUNCEMENT_BYTES = 3;
 /** The kinds of the frame and of the subscription, and the count. The name follows. */

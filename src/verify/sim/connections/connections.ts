@@ -10,6 +10,8 @@ import type { ConnectionPlan, Plan, PlannedFault } from '../plan.js';
 import { ViolationError } from '../violation.js';
 import type { ClientPorts } from '../workload/clients.js';
 import { keyPrefixesOf } from '../workload/key-prefixes.js';
+import type { Network } from '../world/network.js';
+import { after } from '../world/simulated-host.js';
 import type { NodePorts } from '../world/simulated-node.js';
 import { startApplication } from './clients/applications.js';
 import type { Client, ClientWorld } from './clients/client.js';
@@ -23,6 +25,7 @@ import { Loopback } from './links/loopback.js';
 import type { Machine } from './machine.js';
 import { NodeServer } from './node-server.js';
 import { startOperations } from './operations/operations.js';
+import { PeerNetwork } from './peers/peer-network.js';
 import { startPrograms } from './programs/programs.js';
 import { promisesOf } from './promises.js';
 
@@ -40,6 +43,7 @@ export class Connections {
   private readonly endpoint: EndpointProcess;
   private readonly kept: KeptConnections | null;
   private hasLostPower = false;
+  private readonly peers: PeerNetwork | undefined;
   private clients: readonly Client[] = [];
   private isEnding = false;
   /** When a node or the endpoint was last seen not to serve. */
@@ -49,11 +53,13 @@ export class Connections {
     plan: Plan,
     connections: ConnectionPlan,
     ports: ClientPorts,
+    network: Network,
     allowManyListeners: Machine['allowManyListeners'],
   ) {
     const { queue, random } = ports;
     const loopback = new Loopback(queue, random.of('links'), connections.links);
     this.machine = { ...ports, plan, connections, loopback, generations: new Map(), allowManyListeners };
+    this.peers = connections.peers && new PeerNetwork(this.machine, connections.peers, network);
     const promises = promisesOf(plan);
     this.kept = plan.proxy === undefined ? null : new KeptConnections(this.machine);
     this.endpoint = new EndpointProcess(this.machine, () => promises.losesNoReply && !this.areNodesServing);
@@ -95,7 +101,7 @@ export class Connections {
   }
 
   openServer(...[node, process, host]: Parameters<NonNullable<NodePorts['openServer']>>): NodeServer {
-    const server = new NodeServer(this.machine, this.servers, node, process, host);
+    const server = new NodeServer(this.machine, this.servers, node, process, host, this.peers);
     this.servers.set(node.id, server);
     return server;
   }
@@ -182,14 +188,19 @@ export class Connections {
     const { nodes, queue, random } = this.machine;
     const node = random.of('final reads').pick(nodes);
     const again = (): void => queue.after(LOOK_MS, () => this.readFinal(ledger, found));
-    if (node.frontEnd === null) again();
-    else
-      node.plan(0, () =>
-        node.frontEnd?.run({ kind: 'single', words: ['GET', ledger.key] }, (reply) => {
-          const value = plainReply(reply);
-          if (value instanceof ErrorReply) again();
-          else found(typeof value === 'string' ? value : '');
-        }),
-      );
+    if (node.frontEnd === null) {
+      again();
+      return;
+    }
+    // A node that is draining may end without an answer.
+    const cancel = after((delayMs, action) => queue.after(delayMs, action), ENDING_MS_MAX / 4, again);
+    node.plan(0, () =>
+      node.frontEnd?.run({ kind: 'single', words: ['GET', ledger.key] }, (reply) => {
+        cancel();
+        const value = plainReply(reply);
+        if (value instanceof ErrorReply) again();
+        else found(typeof value === 'string' ? value : '');
+      }),
+    );
   }
 }
