@@ -1,12 +1,12 @@
 /** `conclave dev`. */
 import { randomUUID } from 'node:crypto';
 import { string } from '@oclif/core/args';
+import { InterruptedError } from '../src/base/errors/interrupted.js';
 import { inheritedDescriptors } from '../src/base/process/inherited-descriptors.js';
 import { withMark } from '../src/base/process/marks.js';
 import type { ProgramOrder } from '../src/base/process/program-thread.js';
 import { checkCommand, type ProgramEnd, runProgram } from '../src/base/process/run-program.js';
 import { Supervisor } from '../src/base/process/supervisor.js';
-import { InterruptedError } from '../src/base/system/interruption.js';
 import { formatJson } from '../src/base/text/printable.js';
 import type { Backend } from '../src/cluster/api/backend.js';
 import { clusterOption, DAEMON_CONNECT_MS, type Daemons } from '../src/cluster/api/clusters.js';

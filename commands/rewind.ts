@@ -1,10 +1,12 @@
 /** `conclave rewind`. */
 
 import { custom } from '@oclif/core/args';
+import { processHost } from '../src/base/system/process-host.js';
+import { markStep } from '../src/base/system/step.js';
 import { toJsonField } from '../src/base/text/binary-text.js';
 import { formatCount, formatNumber, listed } from '../src/base/text/count.js';
 import { toPrintable } from '../src/base/text/printable.js';
-import { hasWork, type Rewound, runRewind } from '../src/cluster/transfer/data/run-rewind.js';
+import { hasWork, type Rewound, runRewind } from '../src/cluster/transfer/in-place/run-rewind.js';
 import { patternBytes } from '../src/contracts/faults/command-rule.js';
 import { parseKeyPrefix } from '../src/contracts/faults/kinds/command.js';
 import type { Comparison, Point, Revision } from '../src/contracts/past/past.js';
@@ -59,7 +61,7 @@ All keys change in one step, so applications can keep running. What they write b
       return runRewind(
         backend,
         { point: args.point, pattern, commandFor, onRemoval, confirm: flags.yes ? null : ask },
-        options,
+        { ...options, host: processHost, onStep: markStep },
       );
     });
     const { comparison, otherWrites, undoRevision } = rewound;

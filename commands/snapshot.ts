@@ -1,6 +1,6 @@
 /** `conclave snapshot`. */
 import { string } from '@oclif/core/args';
-import { takeSnapshots } from '../src/cluster/transfer/backup/take-snapshots.js';
+import { takeSnapshots } from '../src/cluster/transfer/in-place/take-snapshots.js';
 import { formatSnapshots } from '../src/ui/cli/backup/backup-text.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';

@@ -46,7 +46,8 @@ const LAYERS = {
     scripting: NODE,
     wal: NODE,
     replica: PURE,
-    past: NODE,
+    past: pureWith('node:path'),
+    'past/process': NODE,
     etcd: nodeWith('@grpc/grpc-js'),
     redis: pureWith('node:crypto', 'node:net'),
     peers: NODE,
@@ -58,11 +59,13 @@ const LAYERS = {
     settings: NODE,
     discovery: nodeWith('dotenv', 'jsonc-parser', 'yaml'),
     client: PURE,
+    past: PURE,
     local: nodeWith('conf', 'valibot'),
     endpoint: PURE,
     'endpoint/process': NODE,
     schedule: NODE,
     transfer: nodeWith('ioredis'),
+    'transfer/in-place': PURE,
     library: NODE,
   },
   verify: {
@@ -156,7 +159,7 @@ export const BARRIERS = [
   },
   {
     from: ['cluster/schedule', 'cluster/transfer', 'verify', 'ui', 'commands'],
-    to: ['cluster/client', 'cluster/endpoint'],
+    to: ['cluster/client', 'cluster/endpoint', 'cluster/past'],
     // The simulator runs the shipped code on its own hosts.
     except: ['verify/sim'],
     reason: 'tools reach a cluster through cluster/api',

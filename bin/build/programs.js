@@ -22,7 +22,7 @@ export const HELPERS = {
 export const SERVERS = {
   main: 'src/server/node/main.ts',
   'endpoint-main': 'src/cluster/endpoint/process/main.ts',
-  past: 'src/server/past/main.ts',
+  past: 'src/server/past/process/main.ts',
 };
 
 /** By the name of the built file, without its ending. */

@@ -10,6 +10,7 @@ import { flatReply } from '../../src/base/resp/flat-reply.js';
 import { ErrorReply, type Reply } from '../../src/base/resp/reply.js';
 import { ClientError } from '../../src/cluster/api/client-error.js';
 import { nodeDataFolder, requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
+import { nodeMachineDisk } from '../../src/server/wal/files/node-machine-disk.js';
 import { listPins } from '../../src/server/wal/pins.js';
 import { connectToNode } from '../connect-to-node.js';
 import { IS_CAMPAIGN, TEST_SEED } from '../seed.js';
@@ -249,7 +250,7 @@ test('two snapshots erase the history that an interrupted rewind has kept', asyn
   const folders = record.members.map(({ id }) => nodeDataFolder(conclave.home, record, id));
   for (const left of [1, 0]) {
     await conclave.output('snapshot');
-    expect(await listPins(folders)).toHaveLength(left);
+    expect(await listPins(nodeMachineDisk, folders)).toHaveLength(left);
   }
 });
 

@@ -40,7 +40,9 @@ const hasProjects = existsSync(join(release, 'commands/init.ts'));
 /** Trust, reservations, `--no-sync` and half-done calls came with it. */
 const hasPast = existsSync(join(release, 'commands/rewind.ts'));
 /** Clock notes, the adaptive heartbeat and version 2 of trust came with them. */
-const hasStages = existsSync(join(release, 'src/cluster/transfer/data/stage-rewind.ts'));
+const hasStages = ['data', 'in-place'].some((folder) =>
+  existsSync(join(release, 'src/cluster/transfer', folder, 'stage-rewind.ts')),
+);
 /** Pinned history came with them, which the killed rewind of `recordStages` leaves behind. */
 const hasParts = existsSync(join(release, 'src/server/etcd/parts'));
 /** Geo keys, noted consumers and the present spelling of fractions came with them. */

@@ -13,6 +13,7 @@ import { ORDER_FILE, RECORDING_FOLDER, recordingFileName } from '../../contracts
 import { millisecondsOf } from '../../contracts/trace/steps.js';
 import type { FrontEndHost, Recordings, SystemFacts } from '../redis/host.js';
 import { UnsupportedCommands } from '../redis/monitoring/unsupported-commands.js';
+import { nodeMachineDisk } from '../wal/files/node-machine-disk.js';
 import { agePins } from '../wal/pins.js';
 import { FaultJournal } from './faults/fault-journal.js';
 import { RecordingFile } from './faults/recording-file.js';
@@ -51,7 +52,7 @@ export function frontEndHost(
     random: Math.random,
     openJournal: (name, choice) => new FaultJournal(name, choice, { journalsFolder, log, maySeal }),
     killScripts: () => killScripts(clusterFolder),
-    agePins: () => agePins(dataFolder),
+    agePins: () => agePins(nodeMachineDisk, dataFolder),
   };
 }
 

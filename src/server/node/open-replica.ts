@@ -15,6 +15,7 @@ import { RaftReplica } from '../replica/engines/raft/raft-replica.js';
 import { ShardedReplica } from '../replica/engines/shards/sharded-replica.js';
 import type { FileSystem } from '../wal/files/file-system.js';
 import { nodeFileSystem } from '../wal/files/node-file-system.js';
+import { nodeMachineDisk } from '../wal/files/node-machine-disk.js';
 import { refuseNewerData } from '../wal/newer-data.js';
 import { deletePast, keepingPast } from '../wal/past-files.js';
 import { outlastEarlierPromise } from './process/lease-note.js';
@@ -88,11 +89,12 @@ async function openEngine(
 async function fileSystemWithPast(configuration: NodeConfiguration, host: Host): Promise<FileSystem> {
   const { dataFolder, ephemeral, keepsPast = true, members, nodeId } = configuration;
   if (ephemeral || !keepsPast) {
-    await deletePast(dataFolder);
+    await deletePast(nodeMachineDisk, dataFolder);
     return host.fileSystem;
   }
   const others = members.filter(({ id }) => id !== nodeId);
   return keepingPast(host.fileSystem, {
+    machine: nodeMachineDisk,
     dataFolder,
     neighbours: others.map(({ id }) => join(dataFolder, '..', '..', id, basename(dataFolder))),
     log: host.log,

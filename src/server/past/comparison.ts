@@ -1,6 +1,5 @@
 /** Compares the keys at two moments. It keeps only the names of those that differ, and looks at their content again when asked. */
 
-import { setImmediate } from 'node:timers/promises';
 import type { BinaryString } from '../../base/resp/reply.js';
 import { formatNumber } from '../../base/text/count.js';
 import type { Element } from '../../contracts/archive/elements.js';
@@ -17,6 +16,7 @@ import type { KeyName } from '../../contracts/past/service.js';
 import { hasDueFields, hasFieldTimes, ownExpiry } from '../store/commands/hashes/field-times.js';
 import { type KeyRecord, typeName } from '../store/keyspace/key-record.js';
 import { elementDifferences, elementsOf } from './elements.js';
+import type { PastHost } from './host.js';
 import type { Machine } from './machine.js';
 import type { Scope } from './scope.js';
 
@@ -44,7 +44,7 @@ export class KeyComparison {
     readonly scope: Scope,
   ) {}
 
-  async run(onProgress: (text: string) => void): Promise<void> {
+  async run(host: PastHost): Promise<void> {
     const { scope } = this;
     let count = 0;
     for (const database of scope.databases) {
@@ -54,8 +54,8 @@ export class KeyComparison {
           if (kind !== null) this.findings.push({ database, key, kind });
           count += 1;
           if (count % KEYS_BETWEEN_PAUSES !== 0) continue;
-          onProgress(`Compared ${formatNumber(count)} keys`);
-          await setImmediate();
+          host.onProgress(`Compared ${formatNumber(count)} keys`);
+          await host.nextTurn();
         }
       }
     }

@@ -35,8 +35,8 @@ export class EntryTimes {
    * a note: that of the machine, or that of a node of an earlier release. It shows as an entry that is older than one before it, or as one
    * from the future. Neither says when it was really written.
    */
-  doubtAbout(log: LogTail, found: number, newest: number, timeMs: number): Doubt | null {
-    const futureMs = Date.now() + STEP_MS_MIN;
+  doubtAbout(log: LogTail, found: number, newest: number, timeMs: number, nowMs: number): Doubt | null {
+    const futureMs = nowMs + STEP_MS_MIN;
     let latest = found;
     for (let index = found + 1; index <= newest; index += 1) {
       const entryMs = this.at(log, index);

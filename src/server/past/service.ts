@@ -20,6 +20,7 @@ import type { FrozenKeys } from '../store/codec/frozen-keys.js';
 import { singleCommand } from '../store/command.js';
 import { commandTable } from '../store/commands/command-table.js';
 import { KeyComparison, type Side } from './comparison.js';
+import type { PastHost } from './host.js';
 import type { Machine } from './machine.js';
 import { describe, type Observation, Observer } from './observer.js';
 import { Reversal } from './reversal.js';
@@ -37,8 +38,8 @@ export class LocalPastService implements PastService {
   private comparison: KeyComparison | null = null;
   private reversal: Reversal | null = null;
 
-  constructor(private readonly onProgress: (text: string) => void) {
-    this.timelines = new Timelines(onProgress);
+  constructor(private readonly host: PastHost) {
+    this.timelines = new Timelines(host);
   }
 
   async locate(source: PastSource): Promise<void> {
@@ -111,7 +112,7 @@ export class LocalPastService implements PastService {
     const isRead = commandTable.get(upperCase(name))?.kind === 'read';
     const writer = new ReplyWriter();
     const command = singleCommand(words, database);
-    writer.write(isRead ? machine.store.read(command, timeMs, Math.random) : ONLY_READS, 3);
+    writer.write(isRead ? machine.store.read(command, timeMs, this.host.random) : ONLY_READS, 3);
     const pieces: Buffer[] = [];
     for (let piece = writer.take(); piece.length > 0; piece = writer.take()) pieces.push(bytesOf(piece));
     return Buffer.concat(pieces);
@@ -136,7 +137,7 @@ export class LocalPastService implements PastService {
       { ...until, timeMs, machine: after },
       new Scope(query),
     );
-    await this.comparison.run(this.onProgress);
+    await this.comparison.run(this.host);
     return this.comparison.summary(query.separator);
   }
 
@@ -156,7 +157,7 @@ export class LocalPastService implements PastService {
 
   async planRewind(): Promise<RewindPlan> {
     invariant(this.comparison !== null, 'nothing was compared');
-    this.reversal = new Reversal(this.comparison, this.onProgress);
+    this.reversal = new Reversal(this.comparison, this.host.onProgress);
     return this.reversal.plan();
   }
 

@@ -6,12 +6,12 @@
  * that term or a later one matches the log of a leader that had all those committed entries (Log Matching and Leader Completeness,
  * dissertation, figure 3.2). Only such a log is used, and only up to the commit index.
  */
-import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { formatNumber, megabytes } from '../../base/text/count.js';
 import type { Moment, Point } from '../../contracts/past/past.js';
 import type { PastRefusal, PastSource } from '../../contracts/past/service.js';
 import type { LogEntry } from '../../protocols/consensus/types.js';
 import { EntryTimes } from './entry-times.js';
+import type { PastHost } from './host.js';
 import { Machine } from './machine.js';
 import {
   damageOf,
@@ -44,7 +44,7 @@ export class Timeline {
   /** The first damage that the search for the present answer has met. */
   private damage: string | null = null;
 
-  constructor(private readonly onProgress: (text: string) => void) {}
+  constructor(private readonly host: PastHost) {}
 
   get newest(): number {
     return this.source.commitIndex;
@@ -123,8 +123,10 @@ export class Timeline {
     for (let index = from + 1; index <= revision; index += 1) {
       apply(log.entries.get(index - log.firstIndex) as LogEntry);
       if (index % ENTRIES_BETWEEN_PAUSES !== 0) continue;
-      this.onProgress(`Replayed ${formatNumber(index - from)} of ${formatNumber(revision - from)} entries`);
-      await setImmediate();
+      this.host.onProgress(
+        `Replayed ${formatNumber(index - from)} of ${formatNumber(revision - from)} entries`,
+      );
+      await this.host.nextTurn();
     }
   }
 
@@ -166,7 +168,7 @@ export class Timeline {
     for (const { revision } of await this.snapshots()) {
       const log = await this.logAfter(revision);
       if (log === null) continue;
-      const doubt = times.doubtAbout(log, found, this.newest, timeMs);
+      const doubt = times.doubtAbout(log, found, this.newest, timeMs, this.host.wallMs());
       if (doubt === null) break;
       throw new RefusedError({ kind: 'ambiguous', ...doubt });
     }
@@ -174,7 +176,8 @@ export class Timeline {
   }
 
   private async entryTimes(): Promise<EntryTimes> {
-    return new EntryTimes((await Promise.all(this.source.folders.map(readClockNotes))).flat());
+    const notes = this.source.folders.map((folder) => readClockNotes(this.host.disk, folder));
+    return new EntryTimes((await Promise.all(notes)).flat());
   }
 
   /** Times need not rise, because a clock may have been set back. So the search goes back from the present. */
@@ -215,15 +218,17 @@ export class Timeline {
 
   /** Oldest first. Some may have been taken since the present was chosen. */
   private async snapshots(): Promise<readonly SnapshotFile[]> {
-    const files = await Promise.all(this.source.folders.map(listSnapshots));
+    const files = await Promise.all(
+      this.source.folders.map((folder) => listSnapshots(this.host.disk, folder)),
+    );
     return [EMPTY, ...files.flat()].sort((one, other) => one.revision - other.revision);
   }
 
   private async load(snapshot: SnapshotFile): Promise<Machine | null> {
     if (snapshot === EMPTY) return new Machine();
     const onProgress = (share: number): void =>
-      this.onProgress(`Loaded ${Math.floor(100 * share)} % of a snapshot`);
-    const restored = await loadSnapshot(snapshot, onProgress).catch((error: unknown) =>
+      this.host.onProgress(`Loaded ${Math.floor(100 * share)} % of a snapshot`);
+    const restored = await loadSnapshot(this.host.disk, snapshot, onProgress).catch((error: unknown) =>
       this.noteDamage(error, snapshot.path),
     );
     return restored && new Machine(restored);
@@ -236,12 +241,12 @@ export class Timeline {
     let bytes = 0;
     const onRead = (more: number): void => {
       bytes += more;
-      this.onProgress(`Read ${megabytes(bytes)} of the log`);
+      this.host.onProgress(`Read ${megabytes(bytes)} of the log`);
     };
     for (let retries = 0; retries <= BEHIND_RETRIES_MAX; retries += 1) {
       let isBehind = false;
       for (const [place, folder] of folders.entries()) {
-        const log = await readLogAfter(folder, index, onRead).catch((error: unknown) =>
+        const log = await readLogAfter(this.host.disk, folder, index, onRead).catch((error: unknown) =>
           this.noteDamage(error, folder),
         );
         if (log !== null && log.end.index >= commitIndex && log.end.term >= term) {
@@ -251,13 +256,13 @@ export class Timeline {
         isBehind ||= log !== null && place === 0;
       }
       if (!isBehind) break;
-      await sleep(BEHIND_RETRY_MS);
+      await this.host.sleep(BEHIND_RETRY_MS);
     }
     return null;
   }
 
   private noteDamage(error: unknown, path: string): null {
-    this.damage ??= damageOf(error, path);
+    this.damage ??= damageOf(this.host.disk, error, path);
     return null;
   }
 }

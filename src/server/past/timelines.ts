@@ -2,6 +2,7 @@
 import type { Point } from '../../contracts/past/past.js';
 import type { PastRefusal, PastSource } from '../../contracts/past/service.js';
 import { deletePin, listPins, type Pin, pinFolder } from '../wal/pins.js';
+import type { PastHost } from './host.js';
 import { linkFiles } from './node-files.js';
 import { RefusedError, Timeline } from './timeline.js';
 
@@ -20,8 +21,8 @@ export class Timelines {
   private opened: { readonly name: string; readonly timeline: Timeline } | null = null;
   private held: { readonly pin: Pin; readonly isOwn: boolean } | null = null;
 
-  constructor(private readonly onProgress: (text: string) => void) {
-    this.present = new Timeline(onProgress);
+  constructor(private readonly host: PastHost) {
+    this.present = new Timeline(host);
   }
 
   locate(source: PastSource): void {
@@ -50,12 +51,13 @@ export class Timelines {
   /** Keeps a revision within reach until `unpin`, also if this process is killed. Throws the errors of the file system. */
   async pin(revision: number): Promise<void> {
     const { beginning, commitIndex, folders, term } = this.source;
+    const { disk } = this.host;
     const found = await this.findPinned({ revision });
     const pin = found?.pin ?? { beginning: beginning?.revision ?? 0, commitIndex, term };
     this.held = { pin, isOwn: found === null };
     if (found !== null) return;
-    const links = await Promise.allSettled(folders.map((one) => linkFiles(one, pinFolder(one, pin))));
-    for (const old of (await listPins(folders)).slice(PINS_MAX)) await deletePin(folders, old);
+    const links = await Promise.allSettled(folders.map((one) => linkFiles(disk, one, pinFolder(one, pin))));
+    for (const old of (await listPins(disk, folders)).slice(PINS_MAX)) await deletePin(disk, folders, old);
     for (const link of links) if (link.status === 'rejected') throw link.reason;
   }
 
@@ -63,12 +65,13 @@ export class Timelines {
   async unpin(isOfAllKeys: boolean): Promise<void> {
     const { held } = this;
     this.held = null;
-    if (held !== null && (held.isOwn || isOfAllKeys)) await deletePin(this.source.folders, held.pin);
+    if (held !== null && (held.isOwn || isOfAllKeys))
+      await deletePin(this.host.disk, this.source.folders, held.pin);
   }
 
   private async pins(): Promise<readonly Pin[]> {
     const { beginning, commitIndex, folders } = this.source;
-    return (await listPins(folders)).filter(
+    return (await listPins(this.host.disk, folders)).filter(
       (pin) => pin.beginning === (beginning?.revision ?? 0) && pin.commitIndex <= commitIndex,
     );
   }
@@ -89,7 +92,7 @@ export class Timelines {
   private open(pin: Pin): Timeline {
     const name = pinFolder('', pin);
     if (this.opened?.name === name) return this.opened.timeline;
-    const timeline = new Timeline(this.onProgress);
+    const timeline = new Timeline(this.host);
     const folders = this.source.folders.map((folder) => pinFolder(folder, pin));
     timeline.locate({ ...this.source, folders, commitIndex: pin.commitIndex, term: pin.term });
     this.opened = { name, timeline };

@@ -2,7 +2,6 @@
  * Keeps a node's previous snapshot and the log since then: what the replica removes is moved to `PAST_FOLDER` instead. The replica
  * does not know of it. The past is expendable, so it goes after any error in that folder, and before the disk refuses anything.
  */
-import { rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { errorMessage, systemErrorCode } from '../../base/errors/user-error.js';
 import type { Log } from '../../base/host/log.js';
@@ -11,7 +10,7 @@ import { PAST_FOLDER } from '../../contracts/past/past.js';
 import { isRoomCode } from './errors.js';
 import type { DiskFile, Done, FileSystem } from './files/file-system.js';
 import { ForwardingFile, forwardingTo } from './files/forwarding.js';
-import { nodeFileSystem, readOnlyNodeFileSystem } from './files/node-file-system.js';
+import type { MachineDisk } from './files/machine-disk.js';
 import { SEGMENT_BYTES } from './log/open-log.js';
 import { segmentNextIndex, segmentSequence } from './log/segment-header.js';
 import { snapshotPosition } from './snapshots/snapshot-format.js';
@@ -22,6 +21,7 @@ const FREE_BYTES_MIN = 2 * SEGMENT_BYTES;
 export const GIVEN_UP = 'deleted the key history to make room on the disk';
 
 export interface PastOptions {
+  readonly machine: MachineDisk;
   readonly dataFolder: string;
   /** The data folders of the other nodes. They usually share the disk, and a node that is idle or stopped does not notice that it is full. */
   readonly neighbours: readonly string[];
@@ -29,10 +29,10 @@ export interface PastOptions {
 }
 
 /** Never throws. Returns whether there was anything to delete. */
-export async function deletePast(dataFolder: string): Promise<boolean> {
+export async function deletePast(machine: MachineDisk, dataFolder: string): Promise<boolean> {
   const folder = join(dataFolder, PAST_FOLDER);
-  const names = await readOnlyNodeFileSystem.list(folder).catch(() => []);
-  return rm(folder, { recursive: true, force: true }).then(
+  const names = await machine.list(folder).catch(() => []);
+  return machine.removeFolder(folder).then(
     () => names.length > 0,
     () => false,
   );
@@ -105,25 +105,24 @@ class PastFiles {
 
   /** Never throws. The disks of the neighbours are measured without the faults of this node. */
   giveUp(): Promise<void> {
-    const { dataFolder, log, neighbours } = this.options;
+    const { dataFolder, log, machine, neighbours } = this.options;
     return this.queue.run(async () => {
-      const folders = (await deletePast(dataFolder)) ? [dataFolder] : [];
+      const folders = (await deletePast(machine, dataFolder)) ? [dataFolder] : [];
       for (const folder of neighbours) {
-        const bytes = await nodeFileSystem.freeBytes(folder).catch(() => FREE_BYTES_MIN);
-        if (bytes < FREE_BYTES_MIN && (await deletePast(folder))) folders.push(folder);
+        const bytes = await machine.freeBytes(folder).catch(() => FREE_BYTES_MIN);
+        if (bytes < FREE_BYTES_MIN && (await deletePast(machine, folder))) folders.push(folder);
       }
       if (folders.length > 0) log.warn({ folders }, GIVEN_UP);
     });
   }
 
   private async prune(): Promise<void> {
-    const { dataFolder } = this.options;
-    const { list } = readOnlyNodeFileSystem;
-    const names = await list(this.folder);
+    const { dataFolder, machine } = this.options;
+    const names = await machine.list(this.folder);
     if (names.length === 0) return;
     const needed = neededFiles(names, [
-      ...(await list(join(dataFolder, 'log'))),
-      ...(await list(join(dataFolder, 'snapshots'))),
+      ...(await machine.list(join(dataFolder, 'log'))),
+      ...(await machine.list(join(dataFolder, 'snapshots'))),
     ]);
     // Oldest first, so that a crash leaves no gap.
     for (const name of names.filter(isPartOfPast).sort()) {
@@ -133,7 +132,7 @@ class PastFiles {
 
   private async abandon(error: unknown): Promise<void> {
     this.options.log.warn({ reason: errorMessage(error) }, 'could not keep the key history');
-    await deletePast(this.options.dataFolder);
+    await deletePast(this.options.machine, this.options.dataFolder);
   }
 }
 

@@ -6,11 +6,10 @@
  * A pin is deleted when a rewind to one of its points succeeds, by the second SNAPSHOT, with the rest of the past, or when there are too many
  * newer ones (`server/past/timelines.ts`).
  */
-import { existsSync } from 'node:fs';
-import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PAST_FOLDER } from '../../contracts/past/past.js';
 import { FORMATS } from '../../contracts/versions/formats.js';
+import type { MachineDisk } from './files/machine-disk.js';
 
 const PREFIX = `pin.${FORMATS.pin.version}`;
 /** The first snapshot that a user asks for leaves this file in a pin, and the second deletes the pin. */
@@ -29,8 +28,8 @@ export function pinFolder(dataFolder: string, { beginning, commitIndex, term }: 
 }
 
 /** The pins that any of the nodes has, newest first. */
-export async function listPins(dataFolders: readonly string[]): Promise<readonly Pin[]> {
-  const lists = dataFolders.map((folder) => readdir(join(folder, PAST_FOLDER)).catch(() => []));
+export async function listPins(disk: MachineDisk, dataFolders: readonly string[]): Promise<readonly Pin[]> {
+  const lists = dataFolders.map((folder) => disk.list(join(folder, PAST_FOLDER)).catch(() => []));
   const pins = [...new Set((await Promise.all(lists)).flat())].flatMap((name) => {
     const [, prefix, ...numbers] = /^(.+)-(\d+)-(\d+)-(\d+)$/.exec(name) ?? [];
     const [beginning = 0, term = 0, commitIndex = 0] = numbers.map(Number);
@@ -39,15 +38,15 @@ export async function listPins(dataFolders: readonly string[]): Promise<readonly
   return pins.sort((one, other) => other.term - one.term || other.commitIndex - one.commitIndex);
 }
 
-export async function deletePin(dataFolders: readonly string[], pin: Pin): Promise<void> {
-  for (const folder of dataFolders) await rm(pinFolder(folder, pin), { recursive: true, force: true });
+export async function deletePin(disk: MachineDisk, dataFolders: readonly string[], pin: Pin): Promise<void> {
+  for (const folder of dataFolders) await disk.removeFolder(pinFolder(folder, pin));
 }
 
 /** Like the rest of the history, a pin survives one snapshot that the user asks for, but not a second one. */
-export async function agePins(dataFolder: string): Promise<void> {
-  for (const pin of await listPins([dataFolder])) {
+export async function agePins(disk: MachineDisk, dataFolder: string): Promise<void> {
+  for (const pin of await listPins(disk, [dataFolder])) {
     const mark = join(pinFolder(dataFolder, pin), AGED_FILE);
-    if (existsSync(mark)) await deletePin([dataFolder], pin);
-    else await writeFile(mark, '').catch(() => deletePin([dataFolder], pin));
+    if (disk.exists(mark)) await deletePin(disk, [dataFolder], pin);
+    else await disk.createEmpty(mark).catch(() => deletePin(disk, [dataFolder], pin));
   }
 }

@@ -1,7 +1,7 @@
 /** Converts any error to what the user sees: a message, a hint and an exit code. */
 
+import { InterruptedError, isAbort } from '../../base/errors/interrupted.js';
 import { sentence, UserError } from '../../base/errors/user-error.js';
-import { InterruptedError, isAbort } from '../../base/system/interruption.js';
 import { visible } from '../../base/text/printable.js';
 import { withoutPasswords } from '../../base/text/url-passwords.js';
 import { ClientError, explainClientError } from '../../cluster/api/client-error.js';

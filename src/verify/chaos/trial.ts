@@ -2,10 +2,10 @@
 
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
+import { isAbort } from '../../base/errors/interrupted.js';
 import type { ProgramOrder } from '../../base/process/program-thread.js';
 import { type ProgramEnd, runProgram } from '../../base/process/run-program.js';
 import { Supervisor } from '../../base/process/supervisor.js';
-import { isAbort } from '../../base/system/interruption.js';
 import { makeFolder } from '../../base/system/make-folder.js';
 import { formatCount } from '../../base/text/count.js';
 import type { Paint } from '../../base/text/paint.js';

@@ -3,9 +3,10 @@
  * report. The middle three repeat in `rounds.ts`, because what one round finds decides what the next one tries. Races between different calls
  * need no faults of the cluster, so `overlap/` has rounds of its own.
  */
+
+import { isAbort } from '../../base/errors/interrupted.js';
 import { UserError } from '../../base/errors/user-error.js';
 import { ProgramError } from '../../base/process/run-program.js';
-import { isAbort } from '../../base/system/interruption.js';
 import { type Exploration, OVERLAP } from './exploration.js';
 import { overlapAdvice } from './overlap/overlap-gaps.js';
 import { type OverlapRequest, OverlapRounds } from './overlap/overlap-rounds.js';

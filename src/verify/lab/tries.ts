@@ -2,8 +2,9 @@
  * Tries a test on fresh nodes: prepares what it needs, plays it, and collects what was seen. All that a try takes from earlier ones is the
  * speed of the program's timers, which every run measures in the same way. So a test gives the same result alone as among the others.
  */
+
+import { isAbort } from '../../base/errors/interrupted.js';
 import { Random } from '../../base/random/random.js';
-import { isAbort } from '../../base/system/interruption.js';
 import { buildsOn, isOfSort, type NameOf, type TestName } from './catalog.js';
 import { failingCas, firstRequests, missingKey, zeroValue } from './contract.js';
 import type { LabRun } from './lab-run.js';

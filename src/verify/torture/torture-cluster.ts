@@ -3,7 +3,7 @@
  * nothing, so that the cluster can be gone before the long checks begin.
  */
 
-import { isAbort } from '../../base/system/interruption.js';
+import { isAbort } from '../../base/errors/interrupted.js';
 import { longSleep } from '../../base/system/long-sleep.js';
 import { pause, pollUntil } from '../../base/system/poll.js';
 import { type Backend, controlOf } from '../../cluster/api/backend.js';

@@ -8,6 +8,7 @@ import type { PastRefusal, PastSource } from '../../../src/contracts/past/servic
 import { FORMATS } from '../../../src/contracts/versions/formats.js';
 import { newConfiguration } from '../../../src/protocols/consensus/configuration.js';
 import { EntryKind, GROUP_ID, LogEntry } from '../../../src/protocols/consensus/types.js';
+import { processPastHost } from '../../../src/server/past/process/process-host.js';
 import { LocalPastService } from '../../../src/server/past/service.js';
 import { RefusedError } from '../../../src/server/past/timeline.js';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
@@ -17,6 +18,7 @@ import { Speculation } from '../../../src/server/store/commands/scripts/speculat
 import { commandFor } from '../../../src/server/store/revised-commands.js';
 import { Store } from '../../../src/server/store/store.js';
 import { unsyncedFileSystem } from '../../../src/server/wal/files/node-file-system.js';
+import { nodeMachineDisk } from '../../../src/server/wal/files/node-machine-disk.js';
 import { WriteAheadLog } from '../../../src/server/wal/log/write-ahead-log.js';
 import { keepingPast } from '../../../src/server/wal/past-files.js';
 import { SnapshotFiles } from '../../../src/server/wal/snapshots/snapshot-files.js';
@@ -89,7 +91,7 @@ export class History {
     more: Partial<PastSource> = {},
     onProgress: (text: string) => void = () => {},
   ): Promise<LocalPastService> {
-    const service = new LocalPastService(onProgress);
+    const service = new LocalPastService(processPastHost(onProgress));
     await service.locate({ ...this.source(nodes), ...more });
     return service;
   }
@@ -144,6 +146,7 @@ export class NodeFiles {
     const { folder, keepsPast } = this;
     const fileSystem = keepsPast
       ? await keepingPast(DISK, {
+          machine: nodeMachineDisk,
           dataFolder: folder,
           neighbours: [],
           log: { info() {}, warn() {}, error() {} },

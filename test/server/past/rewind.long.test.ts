@@ -17,6 +17,7 @@ import { finish } from '../../../src/server/store/long-task.js';
 import { STAGE_KEY } from '../../../src/server/store/rewind/names.js';
 import { rangeOf } from '../../../src/server/store/rewind/plan.js';
 import { Store } from '../../../src/server/store/store.js';
+import { nodeMachineDisk } from '../../../src/server/wal/files/node-machine-disk.js';
 import { agePins, listPins } from '../../../src/server/wal/pins.js';
 import { START_MS } from '../store/machine.js';
 import { History, NodeFiles, refusalOf } from './histories.js';
@@ -478,7 +479,11 @@ describe('the point of a failed rewind', () => {
     await expect(cluster.rewind({ point })).rejects.toThrow('No key was changed.');
     return cluster;
   }
-  const pinsOf = ({ nodes }: RewoundCluster) => listPins(nodes.map(({ folder }) => folder));
+  const pinsOf = ({ nodes }: RewoundCluster) =>
+    listPins(
+      nodeMachineDisk,
+      nodes.map(({ folder }) => folder),
+    );
 
   test.each([
     ['a revision', true, FIRST.point],
@@ -524,7 +529,7 @@ describe('the point of a failed rewind', () => {
     for (let attempt = 0; attempt < 4; attempt += 1)
       await fail(cluster, { revision: cluster.history.write('INCR n').revision - 1 });
     for (const left of [3, 0]) {
-      await agePins(cluster.nodes[0]!.folder);
+      await agePins(nodeMachineDisk, cluster.nodes[0]!.folder);
       expect(await pinsOf(cluster)).toHaveLength(left);
     }
   });

@@ -1,6 +1,7 @@
 /** Runs the real `runRewind` in this process, on a `History` in place of the nodes. A test can act between its requests. */
 import { UserError } from '../../../src/base/errors/user-error.js';
 import { ErrorReply, type Reply } from '../../../src/base/resp/reply.js';
+import { processHost } from '../../../src/base/system/process-host.js';
 import type { Backend } from '../../../src/cluster/api/backend.js';
 import { ClientError } from '../../../src/cluster/api/client-error.js';
 import type { Operation, OperationState } from '../../../src/cluster/api/operation.js';
@@ -9,7 +10,7 @@ import {
   type RewindRequest,
   type Rewound,
   runRewind,
-} from '../../../src/cluster/transfer/data/run-rewind.js';
+} from '../../../src/cluster/transfer/in-place/run-rewind.js';
 import { RefusedError } from '../../../src/server/past/timeline.js';
 import { stageCommand } from '../../../src/server/redis/node-commands/stage.js';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
@@ -51,7 +52,7 @@ export class RewoundCluster {
         this.requests.push(`${kind} ${state}`),
     } as unknown as Backend;
     const commandFor = (revision: number): string => `conclave rewind ${revision}`;
-    const options = { signal: this.interruption.signal, timeoutMs: this.timeoutMs };
+    const options = { host: processHost, signal: this.interruption.signal, timeoutMs: this.timeoutMs };
     return runRewind(backend, { pattern: undefined, confirm: null, commandFor, ...request }, options);
   }
 

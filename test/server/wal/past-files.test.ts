@@ -10,6 +10,7 @@ import { DiskFaults } from '../../../src/server/node/faults/disk-faults.js';
 import type { FileSystem } from '../../../src/server/wal/files/file-system.js';
 import { ForwardingFile } from '../../../src/server/wal/files/forwarding.js';
 import { nodeFileSystem, unsyncedFileSystem } from '../../../src/server/wal/files/node-file-system.js';
+import { nodeMachineDisk } from '../../../src/server/wal/files/node-machine-disk.js';
 import { WriteAheadLog } from '../../../src/server/wal/log/write-ahead-log.js';
 import { GIVEN_UP, keepingPast } from '../../../src/server/wal/past-files.js';
 import { SnapshotFiles } from '../../../src/server/wal/snapshots/snapshot-files.js';
@@ -41,7 +42,7 @@ class Node {
     const note = (_: object, message: string): void => void this.logged.push(message);
     const log = { info: note, warn: note, error: note };
     const fileSystem = this.keepsPast
-      ? await keepingPast(disk, { dataFolder: folder, neighbours, log })
+      ? await keepingPast(disk, { machine: nodeMachineDisk, dataFolder: folder, neighbours, log })
       : disk;
     this.files = await SnapshotFiles.open(join(folder, 'snapshots'), { fileSystem });
     const options = { groupId: GROUP_ID, snapshot: this.files.latest(), segmentBytes: SEGMENT_BYTES };

@@ -1,6 +1,7 @@
 /** Runs the gateway for as long as `attach --foreground` runs, so that a supervisor can start, watch and stop it. */
+
+import { isAbort } from '../../../base/errors/interrupted.js';
 import { UserError } from '../../../base/errors/user-error.js';
-import { isAbort } from '../../../base/system/interruption.js';
 import { isOperatingError } from '../../api/client-error.js';
 import {
   type AttachRequest,

@@ -1,7 +1,7 @@
 /** `node restart --rolling`. It saves no operation: a node that it leaves stopped is the first that the next one starts. */
 
+import { isAbort } from '../../../base/errors/interrupted.js';
 import { UserError } from '../../../base/errors/user-error.js';
-import { isAbort } from '../../../base/system/interruption.js';
 import { clusterOption } from '../../api/clusters.js';
 import {
   type NodeActionResult,

@@ -9,8 +9,9 @@ const LOG_BYTES_MAX = 64 * 1024;
 export async function makeRoom(home: Home, cluster: string): Promise<void> {
   if (!home.machine.isFull(home.clusterFolder(cluster))) return;
   const { deletePast, GIVEN_UP } = await import('../../../server/wal/past-files.js');
+  const { nodeMachineDisk } = await import('../../../server/wal/files/node-machine-disk.js');
   for (const node of home.machine.listFolder(home.clusterFolder(cluster))) {
-    if (!(await deletePast(join(home.nodeFolder(cluster, node), 'data')))) continue;
+    if (!(await deletePast(nodeMachineDisk, join(home.nodeFolder(cluster, node), 'data')))) continue;
     const file = home.nodeLogFile(cluster, node);
     try {
       // The last line of a node that has failed says why, and must stay the last.

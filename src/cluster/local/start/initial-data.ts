@@ -41,7 +41,7 @@ export async function withInitialData<T>(
     endpoint,
   };
   const { emptyCluster, withCheckedData } = await import('../../transfer/data/data-files.js');
-  const { syncWrites } = await import('../../transfer/backup/sync-writes.js');
+  const { syncWrites } = await import('../../transfer/in-place/sync-writes.js');
   const options = { cluster: name, timeoutMs, signal, onProgress: onData, onWarning: onDataWarning };
   return withCheckedData(files, shape, options, (load) =>
     start({

@@ -3,11 +3,11 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { crc32 } from 'node:zlib';
+import { isAbort } from '../../../base/errors/interrupted.js';
 import { hasCode, UserError, usageError } from '../../../base/errors/user-error.js';
 import { readFailure } from '../../../base/input/read-failure.js';
 import { writeFailure } from '../../../base/input/user-file.js';
 import { openUnnamedFile } from '../../../base/output/new-file.js';
-import { isAbort } from '../../../base/system/interruption.js';
 import { ArchiveError } from '../../../contracts/archive/archive-error.js';
 import { ArchiveReader } from '../../../contracts/archive/archive-reader.js';
 import type { ArchiveDescription } from '../../../contracts/archive/description.js';

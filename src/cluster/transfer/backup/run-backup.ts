@@ -5,10 +5,10 @@ import type { Progress } from '../../../base/system/progress.js';
 import { formatNumber } from '../../../base/text/count.js';
 import type { Backend } from '../../api/backend.js';
 import { requireRestored } from '../../api/operation.js';
+import { withOwnKeys } from '../in-place/own-keys.js';
 import { copyCheck } from './bare-heads.js';
 import { clusterClocks } from './clocks.js';
 import { CompressedFile } from './compressed-file.js';
-import { withOwnKeys } from './own-keys.js';
 import { type BackupSink, type EmptyCheck, type SavedKeys, saveKeys } from './save-keys.js';
 import { copiesOf } from './shard-copies.js';
 

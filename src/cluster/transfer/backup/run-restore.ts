@@ -1,8 +1,8 @@
 /** Runs `conclave restore`: checks the file, creates a cluster and loads the keys, or finishes a restore that was killed. */
 
 import { resolve } from 'node:path';
+import { InterruptedError, isAbort } from '../../../base/errors/interrupted.js';
 import { UserError } from '../../../base/errors/user-error.js';
-import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
 import { formatNumber } from '../../../base/text/count.js';
 import { sizeText } from '../../../base/text/figures.js';
@@ -20,14 +20,14 @@ import {
 import type { Patience } from '../../api/control.js';
 import { type Operation, operationOf } from '../../api/operation.js';
 import { CollectionGrowth } from '../data/collection-growth.js';
+import { WRITE_MS_MIN, withOwnKeys } from '../in-place/own-keys.js';
+import { syncWrites } from '../in-place/sync-writes.js';
 import { ArchiveFile, type CheckedArchive } from './archive-file.js';
 import { clusterClocks } from './clocks.js';
 import { KeyLoader, LoadCounts, loadTraitsOf } from './key-loader.js';
-import { WRITE_MS_MIN, withOwnKeys } from './own-keys.js';
 import { PartialKeys } from './partial-keys.js';
 import { raiseTokens } from './raise-tokens.js';
 import type { KeyName } from './refused-keys.js';
-import { syncWrites } from './sync-writes.js';
 
 /** How long the removal of a cluster waits for another command on it. */
 const REMOVAL_MS_MAX = 10_000;

@@ -1,10 +1,11 @@
 /** Saves work on the keys as an operation of the cluster, so that an interruption leaves a trace and says how to finish. */
+
+import { InterruptedError, isAbort } from '../../../base/errors/interrupted.js';
 import { UserError } from '../../../base/errors/user-error.js';
-import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Backend } from '../../api/backend.js';
 import { explainClientError, isOperatingError } from '../../api/client-error.js';
 import { finishingAdvice, type Operation, type OperationEnd } from '../../api/operation.js';
-import { syncWrites } from '../backup/sync-writes.js';
+import { syncWrites } from '../in-place/sync-writes.js';
 import type { DataOptions } from './data-files.js';
 
 interface Ending<Result> {

@@ -3,8 +3,8 @@
  * no position is saved: after an interruption, another pass continues.
  */
 
+import { InterruptedError, isAbort } from '../../../base/errors/interrupted.js';
 import { UserError } from '../../../base/errors/user-error.js';
-import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
 import { formatCount, formatNumber } from '../../../base/text/count.js';
 import { sizeText } from '../../../base/text/figures.js';
@@ -18,7 +18,7 @@ import { KeyLoader, LoadCounts } from '../backup/key-loader.js';
 import { PartialKeys } from '../backup/partial-keys.js';
 import { raiseTokens } from '../backup/raise-tokens.js';
 import { type RefusedKey, RefusedKeys } from '../backup/refused-keys.js';
-import { syncWrites } from '../backup/sync-writes.js';
+import { syncWrites } from '../in-place/sync-writes.js';
 import { claimTarget, targetNotEmpty } from './claim-target.js';
 import { type Compared, equalize, type Sides } from './equalize.js';
 import { type MoveRequest, type SideConnection, scopeOf } from './move-side.js';

@@ -2,8 +2,8 @@
 import { VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type ClockMemory, clusterClocks } from '../backup/clocks.js';
 import { loadTraitsOf } from '../backup/key-loader.js';
-import { withOwnKeys } from '../backup/own-keys.js';
 import { copiesOf } from '../backup/shard-copies.js';
+import { withOwnKeys } from '../in-place/own-keys.js';
 import { clusterSource } from './live-keys.js';
 import type { MoveRequest, MoveSide, SideConnection } from './move-side.js';
 

@@ -8,7 +8,7 @@ import type { Backend } from '../../../cluster/api/backend.js';
 import { describeBareHeads, SAVE_AGAIN } from '../../../cluster/transfer/backup/bare-heads.js';
 import type { Restored } from '../../../cluster/transfer/backup/run-restore.js';
 import type { SavedKeys } from '../../../cluster/transfer/backup/save-keys.js';
-import type { TakenSnapshots } from '../../../cluster/transfer/backup/take-snapshots.js';
+import type { TakenSnapshots } from '../../../cluster/transfer/in-place/take-snapshots.js';
 
 export function formatSaved(
   { engine, name }: Backend,

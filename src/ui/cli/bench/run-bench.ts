@@ -1,7 +1,7 @@
 /** Runs `conclave bench`: starts the rivals, measures, and removes everything that it made, also on Ctrl-C. */
 
+import { InterruptedError, isAbort } from '../../../base/errors/interrupted.js';
 import { errorMessage } from '../../../base/errors/user-error.js';
-import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
 import { measureSystems } from '../../../verify/bench/measurement/measure-systems.js';
 import type { SystemResult } from '../../../verify/bench/measurement/result.js';

@@ -1,8 +1,8 @@
 /** What `up`, `dev` and `restore` share: they read the wanted cluster, start it, and report the result. */
 
 import { relative } from 'node:path';
+import { InterruptedError, isAbort } from '../../../base/errors/interrupted.js';
 import { isBeyondLoopback } from '../../../base/system/bind-address.js';
-import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import { packageVersion } from '../../../base/system/package-version.js';
 import { formatCount, listed } from '../../../base/text/count.js';
 import type { Paint } from '../../../base/text/paint.js';

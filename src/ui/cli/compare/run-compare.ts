@@ -1,7 +1,7 @@
 /** Runs `conclave compare`: shows progress and cleans up on Ctrl-C. */
 
 import { availableParallelism } from 'node:os';
-import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
+import { InterruptedError, isAbort } from '../../../base/errors/interrupted.js';
 import type { Progress } from '../../../base/system/progress.js';
 import type { Paint } from '../../../base/text/paint.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';

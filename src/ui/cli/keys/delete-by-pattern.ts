@@ -1,7 +1,7 @@
 /** Runs `del --match` and `del --prefix`: counts the keys, asks, and deletes them with a progress line. */
 
+import { InterruptedError, isAbort } from '../../../base/errors/interrupted.js';
 import { UserError } from '../../../base/errors/user-error.js';
-import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
 import { formatCount } from '../../../base/text/count.js';
 import { quote } from '../../../base/text/printable.js';

@@ -1,6 +1,7 @@
 /** Prints the transcript of a run: at full speed, or in slowed virtual time for people to watch. */
 
-import { InterruptedError, Interruption, isAbort } from '../../../base/system/interruption.js';
+import { InterruptedError, isAbort } from '../../../base/errors/interrupted.js';
+import { Interruption } from '../../../base/system/interruption.js';
 import { pause } from '../../../base/system/poll.js';
 import { type SimulationWorker, withWorkers } from '../../../verify/sim/campaigns/simulation-worker.js';
 import type { RunOutcome, RunTask } from '../../../verify/sim/campaigns/worker-protocol.js';

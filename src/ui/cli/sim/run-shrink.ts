@@ -3,9 +3,9 @@
  * seed.
  */
 
+import { InterruptedError, isAbort } from '../../../base/errors/interrupted.js';
 import { UserError } from '../../../base/errors/user-error.js';
 import { checkWritable } from '../../../base/input/user-file.js';
-import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
 import { seconds } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';

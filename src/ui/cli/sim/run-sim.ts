@@ -4,7 +4,7 @@
  */
 
 import { availableParallelism } from 'node:os';
-import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
+import { InterruptedError, isAbort } from '../../../base/errors/interrupted.js';
 import type { Progress } from '../../../base/system/progress.js';
 import {
   type CampaignProgress,

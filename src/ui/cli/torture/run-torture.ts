@@ -1,7 +1,7 @@
 /** Runs `conclave torture`: a cluster for each run, the checks, and the report. */
 
+import { InterruptedError, isAbort } from '../../../base/errors/interrupted.js';
 import { usageError } from '../../../base/errors/user-error.js';
-import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
 import { type Backend, countedNodesOf } from '../../../cluster/api/backend.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';

@@ -1,5 +1,5 @@
 /** Switches to another cluster. Until that has succeeded or failed, no one knows which cluster a key would reach, so keys are dropped. */
-import { InterruptedError } from '../../../base/system/interruption.js';
+import { InterruptedError } from '../../../base/errors/interrupted.js';
 import { type ClusterChoice, closeCluster, type OpenedCluster } from '../cluster-choice.js';
 import type { ActingView } from './acting.js';
 import { SECOND_LETTER_MS } from './first-letters.js';

@@ -1,5 +1,5 @@
 /** Shows a story as text: performs its steps on a temporary cluster. */
-import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
+import { InterruptedError, isAbort } from '../../../base/errors/interrupted.js';
 import type { Clusters, StartCluster } from '../../../cluster/api/clusters.js';
 import { DemoCluster, since, TIMEOUT_MS } from './demo-cluster.js';
 import { AudienceLeftError, type Stage } from './stage.js';

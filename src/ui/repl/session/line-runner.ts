@@ -1,9 +1,9 @@
 /** Runs the lines of a session. */
 
+import { InterruptedError } from '../../../base/errors/interrupted.js';
 import { attempt } from '../../../base/errors/user-error.js';
 import { blockingMsOf } from '../../../base/resp/blocking-time.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
-import { InterruptedError } from '../../../base/system/interruption.js';
 import { seconds } from '../../../base/text/figures.js';
 import { replyToJson, withLines } from '../../../base/text/reply-text.js';
 import { resolveOne } from '../../../cluster/api/backend.js';

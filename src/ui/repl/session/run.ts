@@ -1,8 +1,9 @@
 /** The execution of one line: its output, its interruption and its exit code. */
 
+import { InterruptedError } from '../../../base/errors/interrupted.js';
 import { UserError } from '../../../base/errors/user-error.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
-import { InterruptedError, type Interruption, interruptionOf } from '../../../base/system/interruption.js';
+import { type Interruption, interruptionOf } from '../../../base/system/interruption.js';
 import { type Paint, painter } from '../../../base/text/paint.js';
 import { type FormatValue, formatJson } from '../../../base/text/printable.js';
 import type { Backend } from '../../../cluster/api/backend.js';

@@ -1,8 +1,8 @@
 /** Disturbs a command at one of its calls of the machine. */
 
+import { isAbort } from '../../../../src/base/errors/interrupted.js';
 import { explainFileError, explainReadError } from '../../../../src/base/errors/user-error.js';
 import { noAnswer } from '../../../../src/base/process/table/system-programs.js';
-import { isAbort } from '../../../../src/base/system/interruption.js';
 import type { NodeAddress } from '../../../../src/cluster/api/backend.js';
 import { ClientError, isOperatingError } from '../../../../src/cluster/api/client-error.js';
 import type { Clusters } from '../../../../src/cluster/api/clusters.js';

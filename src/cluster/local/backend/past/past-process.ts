@@ -5,10 +5,11 @@ import { type OwnProcess, startOwnProcess } from '../../../../base/process/own-p
 import { builtFile } from '../../../../base/system/built-file.js';
 import { visible } from '../../../../base/text/printable.js';
 import type { PastMessage, PastRefusal, PastService } from '../../../../contracts/past/service.js';
+import type { PastCalls } from '../../../past/open-past.js';
 
 const OUTPUT_LENGTH_MAX = 4000;
 
-export class PastProcess {
+export class PastProcess implements PastCalls {
   private readonly child: OwnProcess['child'];
   private readonly queue = new SerialQueue();
   private pending: { resolve(result: unknown): void; reject(error: unknown): void } | null = null;
@@ -38,7 +39,6 @@ export class PastProcess {
     void ending.then((text) => this.end(this.failure(text)));
   }
 
-  /** The function that calls a method in the process. */
   method<Name extends keyof PastService>(method: Name): PastService[Name] {
     const call = (...values: readonly unknown[]): Promise<unknown> => {
       this.onCall?.(method, values);
@@ -47,7 +47,6 @@ export class PastProcess {
     return call as PastService[Name];
   }
 
-  /** Pending and later calls reject with `reason`. */
   end(reason: unknown): void {
     this.ending ??= { reason };
     this.pending?.reject(this.ending.reason);

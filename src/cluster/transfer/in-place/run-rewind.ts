@@ -8,10 +8,9 @@ import { type Comparison, isRemoval, type Point, type Revision } from '../../../
 import type { OtherWrites } from '../../../contracts/past/service.js';
 import type { Backend } from '../../api/backend.js';
 import { type Operation, requireRestored } from '../../api/operation.js';
-import { type Past, type PastOptions, withPast } from '../../api/past.js';
-import { syncWrites } from '../backup/sync-writes.js';
-import type { DataOptions } from './data-files.js';
-import { StagedRewind } from './stage-rewind.js';
+import { type Past, withPast } from '../../api/past.js';
+import { type RewindOptions, type StageBackend, StagedRewind } from './stage-rewind.js';
+import { syncWrites } from './sync-writes.js';
 
 export interface RewindRequest {
   readonly point: Point;
@@ -36,9 +35,14 @@ export interface Rewound {
 /** Enough to find a flush among the commands of a transaction. */
 const REMOVALS_MAX = 100;
 
-type Options = Omit<DataOptions, 'cluster'> & Pick<PastOptions, 'onWarning'>;
+export type RewindBackend = StageBackend &
+  Pick<Backend, 'markOperation' | 'operations' | 'past' | 'syncsInBackground'>;
 
-export function runRewind(backend: Backend, request: RewindRequest, options: Options): Promise<Rewound> {
+export function runRewind(
+  backend: RewindBackend,
+  request: RewindRequest,
+  options: RewindOptions,
+): Promise<Rewound> {
   // Only `up` can finish the first load.
   requireRestored({
     name: backend.name,
@@ -60,10 +64,10 @@ export function hasWork({ added, aged, changed, removed }: Comparison): boolean 
 
 class Rewind {
   constructor(
-    private readonly backend: Backend,
+    private readonly backend: RewindBackend,
     private readonly past: Past,
     private readonly request: RewindRequest,
-    private readonly options: Options,
+    private readonly options: RewindOptions,
   ) {}
 
   async run(): Promise<Rewound> {

@@ -2,7 +2,7 @@
 import type { Backend } from '../../api/backend.js';
 import { ClientError } from '../../api/client-error.js';
 import type { Patience } from '../../api/control.js';
-import { WRITE_MS_MIN, withOwnKeys } from './own-keys.js';
+import { type KeysBackend, WRITE_MS_MIN, withOwnKeys } from './own-keys.js';
 
 /**
  * Nodes of every release sync a command of locks, with all entries before it, before they acknowledge it. This one changes nothing, because
@@ -17,7 +17,7 @@ const ATTEMPTS_MAX = 3;
  * Otherwise there is nothing to do.
  */
 export async function syncWrites(
-  backend: Backend,
+  backend: KeysBackend & Pick<Backend, 'syncsInBackground'>,
   { signal = new AbortController().signal, timeoutMs }: Patience,
 ): Promise<void> {
   if (!backend.syncsInBackground) return;

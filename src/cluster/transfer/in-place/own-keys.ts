@@ -2,12 +2,14 @@
 import type { Backend } from '../../api/backend.js';
 import type { Keys, KeysOptions } from '../../api/keys.js';
 
+export type KeysBackend = Pick<Backend, 'explain' | 'keys'>;
+
 /** Writes wait behind many others. If nodes fail, the cluster says so long before. */
 export const WRITE_MS_MIN = 60_000;
 
 /** Errors of the cluster are explained by the state of its nodes. Aborting `signal` ends all operations. */
 export async function withOwnKeys<T>(
-  backend: Backend,
+  backend: KeysBackend,
   options: Pick<KeysOptions, 'isProbe' | 'nodes' | 'timeoutMs'>,
   signal: AbortSignal,
   work: (keys: Keys) => Promise<T>,

@@ -3,28 +3,35 @@
  * that it has had before, so the rewind continues after a failover.
  */
 
-import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { InterruptedError, isAbort } from '../../../base/errors/interrupted.js';
 import { UserError } from '../../../base/errors/user-error.js';
+import type { ClientHost } from '../../../base/host/client-host.js';
+import { pause } from '../../../base/host/waiting.js';
 import { VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
-import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
-import { AWAITING_REPLY, timeouts } from '../../../base/system/process-timeouts.js';
-import { markStep } from '../../../base/system/step.js';
 import type { Backend } from '../../api/backend.js';
 import { ClientError, explainClientError, isOperatingError } from '../../api/client-error.js';
 import type { Keys } from '../../api/keys.js';
-import type { Past } from '../../api/past.js';
-import { WRITE_MS_MIN, withOwnKeys } from '../backup/own-keys.js';
-import type { DataOptions } from './data-files.js';
+import type { Past, PastOptions } from '../../api/past.js';
+import { type KeysBackend, WRITE_MS_MIN, withOwnKeys } from './own-keys.js';
 
 /** After these, the cluster would not answer a cancellation either. The stage then expires by itself. */
 const NO_ANSWER: ReadonlySet<string> = new Set(['NO_QUORUM', 'NOT_RUNNING', 'UNREACHABLE']);
 const HOLD_ANSWER_MS_MAX = 500;
 const RETRY_MS = 20;
+const ID_BYTES = 16;
+
+export type StageBackend = KeysBackend & Pick<Backend, 'name' | 'resolve'>;
+
+export interface RewindOptions extends PastOptions {
+  readonly host: ClientHost;
+  readonly signal: AbortSignal;
+  /** Called after each request that the cluster has answered. */
+  readonly onStep?: (() => void) | undefined;
+}
 
 export class StagedRewind {
-  private readonly id = randomUUID();
+  private readonly id: string;
   /** Whether the reply to the latest commit is missing. */
   private mayBeCommitted = false;
   /** One for each node that holds the writes of its clients; null until they are asked to. */
@@ -32,11 +39,13 @@ export class StagedRewind {
 
   /** `past` has compared the point, whose revision is `pointRevision`, with the present. */
   constructor(
-    private readonly backend: Backend,
+    private readonly backend: StageBackend,
     private readonly past: Past,
     private readonly pointRevision: number,
-    private readonly options: Omit<DataOptions, 'cluster'>,
-  ) {}
+    private readonly options: RewindOptions,
+  ) {
+    this.id = options.host.randomBytes(ID_BYTES).toString('hex');
+  }
 
   /** Returns the revision of the rewind. An error says whether anything may have changed. */
   async run(): Promise<number> {
@@ -98,11 +107,12 @@ export class StagedRewind {
   }
 
   private async send(keys: Keys, subcommand: string, ...words: readonly BinaryString[]): Promise<Reply> {
-    const startedMs = performance.now();
+    const { host, onStep } = this.options;
+    const startedMs = host.nowMs();
     for (;;) {
       try {
         const reply = await keys.send(['STAGE', subcommand, this.id, ...words]);
-        markStep();
+        onStep?.();
         return reply;
       } catch (error) {
         const isUnknown = error instanceof ClientError && error.code === 'UNKNOWN_OUTCOME';
@@ -111,8 +121,9 @@ export class StagedRewind {
         // Nodes give up on an election after a few seconds, which may be long before the user's timeout.
         const lacksQuorum = error instanceof ClientError && error.code === 'NO_QUORUM';
         const limitMs = isUnknown ? WRITE_MS_MIN : lacksQuorum ? this.options.timeoutMs : 0;
-        if (aborted || limitMs === 0 || timeouts.leftMs(startedMs, limitMs, AWAITING_REPLY) <= 0) throw error;
-        await sleep(RETRY_MS);
+        if (aborted || limitMs === 0 || host.timeouts.leftMs(startedMs, limitMs, host.awaitingReply) <= 0)
+          throw error;
+        await pause(host, RETRY_MS);
       }
     }
   }

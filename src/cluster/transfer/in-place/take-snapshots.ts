@@ -1,17 +1,24 @@
 /** Makes nodes write snapshots, one after the other, because they may share a disk. */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import type { Progress } from '../../../base/system/progress.js';
 import { readFields } from '../../../contracts/report/fields.js';
 import { SNAPSHOT_FIELDS, type SnapshotReport } from '../../../contracts/report/snapshot-report.js';
 import type { Backend } from '../../api/backend.js';
 import { ClientError, explainClientError, isOperatingError } from '../../api/client-error.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { NodeFailure, Patience } from '../../api/control.js';
-import { withOwnKeys } from './own-keys.js';
+import { type KeysBackend, withOwnKeys } from './own-keys.js';
 
 /** A node that answers at all may need this long for gigabytes on a slow disk. */
 const WRITING_MS_MAX = 600_000;
+
+export interface SnapshotBackend
+  extends KeysBackend,
+    Pick<Backend, 'engine' | 'name' | 'needsOption' | 'resolve' | 'traits'> {
+  describe(
+    timeoutMs: number,
+  ): Promise<{ readonly nodes: readonly { readonly id: string; readonly reachable: boolean }[] }>;
+}
 
 export interface TakenSnapshots {
   readonly nodes: readonly (SnapshotReport & { readonly id: string })[];
@@ -20,10 +27,10 @@ export interface TakenSnapshots {
 
 /** `patience` is for the first answer of the nodes; writing may take longer. */
 export async function takeSnapshots(
-  backend: Backend,
+  backend: SnapshotBackend,
   selector: string,
   { signal = new AbortController().signal, timeoutMs }: Patience,
-  progress: Progress,
+  progress: { update(text: string): void; clear(): void },
 ): Promise<TakenSnapshots> {
   if (!backend.traits.hasOwnData) throw notTaken(backend);
   const ids = await backend.resolve([selector], timeoutMs);
@@ -46,7 +53,7 @@ export async function takeSnapshots(
   return { nodes, failed };
 }
 
-function takeSnapshot(backend: Backend, id: string, signal: AbortSignal): Promise<SnapshotReport> {
+function takeSnapshot(backend: SnapshotBackend, id: string, signal: AbortSignal): Promise<SnapshotReport> {
   const options = { nodes: [id], timeoutMs: WRITING_MS_MAX };
   return withOwnKeys(backend, options, signal, async (keys) =>
     readFields(SNAPSHOT_FIELDS, await keys.send(['SNAPSHOT'])),
@@ -56,7 +63,7 @@ function takeSnapshot(backend: Backend, id: string, signal: AbortSignal): Promis
 /** What keeps the node from answering is added to it. */
 const SILENT = new ClientError('UNREACHABLE', 'it wrote no snapshot', 'run the command again');
 
-function notTaken(backend: Backend): UserError {
+function notTaken(backend: SnapshotBackend): UserError {
   const { engine, name } = backend;
   return new UserError(
     'NOT_SUPPORTED',
