@@ -1,4 +1,5 @@
 /** Damages synced data. Unlike a power loss, this can affect acknowledged data. */
+import { PAST_FOLDER } from '../../../../contracts/past/past.js';
 import { readDurableMark } from '../../../../server/wal/log/durable-mark.js';
 import { decodeSegmentHeader, segmentSequence } from '../../../../server/wal/log/segment-header.js';
 import type { SimulatedDisk } from './simulated-disk.js';
@@ -22,7 +23,8 @@ export function damageLastBatch(disk: SimulatedDisk, random: () => number): bool
 }
 
 function newestSegment(disk: SimulatedDisk): string | null {
-  const segments = [...disk.names.keys()].filter((path) => segmentSequence(nameOf(path)) !== null).sort();
+  const inUse = [...disk.names.keys()].filter((path) => !path.includes(`/${PAST_FOLDER}/`));
+  const segments = inUse.filter((path) => segmentSequence(nameOf(path)) !== null).sort();
   return segments.at(-1) ?? null;
 }
 

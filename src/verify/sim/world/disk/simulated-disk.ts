@@ -31,6 +31,13 @@ export class SimulatedDisk {
     this.durableNames.set(path, inode);
   }
 
+  /** Gives a file a second name, which a power loss may take. */
+  link(from: string, to: string): void {
+    const inode = this.names.get(from);
+    if (inode === undefined) throw missing(from);
+    this.change({ folder: folderOf(to), removed: null, added: { path: to, inode } });
+  }
+
   /** Whether the file would survive a power loss. */
   keeps(path: string): boolean {
     return this.durableNames.has(path);
