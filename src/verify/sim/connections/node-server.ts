@@ -18,7 +18,9 @@ import { Sightings } from '../../../server/replica/contract/sightings.js';
 import { SubscriberCounts } from '../../../server/replica/contract/subscriber-counts.js';
 import { EventFeed } from '../../../server/replica/services/feeds/event-feed.js';
 import { MessageFeed } from '../../../server/replica/services/feeds/message-feed.js';
+import { agePins } from '../../../server/wal/pins.js';
 import { foundersOf } from '../plan.js';
+import { simulatedMachineDisk } from '../world/disk/machine-disk.js';
 import type { NodeProcess, Server } from '../world/node-process.js';
 import type { SimulatedReplica } from '../world/replicas.js';
 import type { SimulatedNode } from '../world/simulated-node.js';
@@ -147,7 +149,7 @@ export class NodeServer implements Server {
       incidentFile: { report: () => {}, mark: () => {}, wakeReader: () => {} },
       openJournal: lacksFiles,
       killScripts: async () => false,
-      agePins: async () => {},
+      agePins: () => agePins(simulatedMachineDisk(this.machine.nodes, host.after), `/${node.id}`),
       isFenced: (generation) => host.isFenced?.(node.id, generation) === true,
       expectLongWork: () => replica.noteActivity?.(node.id),
     };

@@ -42,7 +42,8 @@ const CALM_MS = 1000;
 /** A node may need this long to stop, and then to catch up. */
 const STOP_MS = 5000;
 
-export function withConnections(drawn: Plan, { faults, nodeCount, schedule }: PlanChoices): Plan {
+export function withConnections(drawn: Plan, choices: PlanChoices): Plan {
+  const { faults, nodeCount, schedule } = choices;
   const random = new Random(drawn.seed, 'connections');
   const isGentle = random.chance(GENTLE_RUNS);
   const founders = nodeCount ?? Math.max(drawn.sharding?.replicas ?? 0, random.pick([3, 3, 3, 4]));
@@ -60,7 +61,7 @@ export function withConnections(drawn: Plan, { faults, nodeCount, schedule }: Pl
     workload: { ...plan.workload, sessions: 1, readers: 0, pauseMsMax: 2000 },
     connections: isFree ? connections : { ...connections, endpointStops: [] },
   };
-  return withOperations(withPrograms(withPeers(withClients)));
+  return withOperations(withPrograms(withPeers(withClients)), choices);
 }
 
 function drawConnections(random: Random, { durationMs, engine }: Plan, isGentle: boolean): ConnectionPlan {

@@ -21,6 +21,7 @@ import { LeaderReturns } from '../checkers/leader-returns.js';
 import { NoRequestFails } from '../checkers/no-request-fails.js';
 import type { ShardCounts } from '../checkers/shard-counts.js';
 import { Connections } from '../connections/connections.js';
+import { withPastFiles } from '../connections/operations/kept-past.js';
 import { Nemesis } from '../faults/nemesis.js';
 import { Operator } from '../faults/operator.js';
 import { hasRecoveredShards } from '../faults/survival.js';
@@ -241,7 +242,7 @@ export class Simulation {
     };
     const { sabotage = {} } = this.options;
     const founders = newConfiguration(foundersOf(plan));
-    const open = this.engine.openReplica(plan, id, sabotage);
+    const open = withPastFiles(plan, id, () => this.nodes, this.engine.openReplica(plan, id, sabotage));
     const openOlder: OpenReplica = (host, clock) => open(withoutReceipts(host), clock);
     return new SimulatedNode(id, founders, plan.lacksReceipts ? openOlder : open, ports, sabotage);
   }
