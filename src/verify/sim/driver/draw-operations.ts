@@ -75,14 +75,14 @@ function drawFault(
   { atMs }: PlannedOperation,
 ): readonly PlannedFault[] {
   if (!random.chance(0.3)) return [];
-  const name = random.pick(['crash', 'crash', 'crash', 'power-loss', 'full-disk']);
+  const name = random.pick(['crash', 'crash', 'crash', 'power-loss', 'full-disk', 'read-error']);
   const beginMs = Math.min(durationMs, atMs + random.between(0, random.pick([10, 100])));
   const target = random.sample(nodes, random.pick([1, 1, nodes.length]));
   return [
     {
       name,
       atMs: beginMs,
-      untilMs: Math.min(durationMs, beginMs + random.pick([30, 400])),
+      untilMs: Math.min(durationMs, beginMs + random.pick([30, 400, 1500])),
       target,
       amount: 0,
     },
