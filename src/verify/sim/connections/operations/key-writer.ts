@@ -11,18 +11,19 @@ export const DATABASES = [0, 1, 15];
 /** A key usually has the type that its name says. */
 const TYPES = ['string', 'hash', 'list', 'set', 'zset', 'stream'] as const;
 /** The longest is one that a rewind sets without sending the value again. */
-const TTLS_MS = [5, 300, 3000, 30_000, 10_000_000];
+const TTLS_MS = [5, 100, 500, 30_000, 10_000_000, 10_000_000];
 /** A collection with such an element is a large one. */
 const LONG_BYTES = 5000;
-const PAUSE_MS_MAX = 300;
+const PAUSE_MS_MAX = 400;
 const HURRIED_PAUSE_MS_MAX = 4;
+const PIPELINE_MAX = 6;
 const BULK_KEYS = 40;
 const SCRIPT = 'return redis.pcall(unpack(ARGV))';
 
 type Words = readonly string[];
 
 export function drawKey(random: Random, type: string = random.pick(TYPES)): string {
-  return `${OWN_PREFIX}${type}${random.pick(['', ':1', ':2:x'])}`;
+  return `${OWN_PREFIX}${type}${random.pick(['', ':x:1'])}`;
 }
 
 export class KeyWriter implements Client {
@@ -77,20 +78,26 @@ export class KeyWriter implements Client {
 
   private async write(keys: Keys, database: number): Promise<void> {
     const { random } = this;
-    const draw = (): Words => (random.chance(0.7) ? this.drawChange() : this.drawGeneral(database));
-    if (random.chance(0.8)) await keys.send(random.chance(0.1) ? ['EVAL', SCRIPT, '0', ...draw()] : draw());
-    else await keys.pipeline([['MULTI'], draw(), this.drawGeneral(database), draw(), ['EXEC']]);
+    const draw = (): Words => (random.chance(0.8) ? this.drawChange() : this.drawGeneral(database));
+    const drawRequest = (): readonly Words[] => {
+      if (random.chance(0.15)) return [['MULTI'], draw(), this.drawGeneral(database), draw(), ['EXEC']];
+      return [random.chance(0.1) ? ['EVAL', SCRIPT, '0', ...draw()] : draw()];
+    };
+    // Only `send` connects. A pipeline costs the run hardly more than one command.
+    if (keys.connectedTo === null) await keys.send(draw());
+    await keys.pipeline(Array.from({ length: random.integer(1, PIPELINE_MAX) }, drawRequest).flat());
   }
 
   private drawChange(): Words {
     const { random } = this;
-    const type = random.pick(TYPES);
+    const type = random.pick([...TYPES, 'string', 'hash']);
     const key = drawKey(random, type);
     const small = (): string => String(random.integer(1, 4));
-    const value = random.chance(0.04) ? small().repeat(LONG_BYTES) : small();
+    const value = random.chance(0.015) ? small().repeat(LONG_BYTES) : small();
     const ttlMs = String(random.pick(TTLS_MS));
     const choices: Record<typeof type, readonly Words[]> = {
       string: [
+        ['SET', key, value],
         ['SET', key, value],
         ['SET', key, value, 'PX', ttlMs],
         ['APPEND', key, small()],

@@ -5,7 +5,7 @@ import type { PlannedOperation } from '../../plan.js';
 import type { Client, ClientWorld } from '../clients/client.js';
 import { keepsPast } from './kept-past.js';
 import { askQuestions } from './questions.js';
-import { rewind, rewindTwice } from './rewinds.js';
+import { rewind, rewindWithInterruptions } from './rewinds.js';
 import { Site } from './site.js';
 import { checkPastIsKept, snapshot } from './snapshots.js';
 import { Terminal } from './terminal.js';
@@ -13,7 +13,7 @@ import { Terminal } from './terminal.js';
 const OF_THE_PAST: Readonly<Record<string, (site: Site, terminal: Terminal) => Promise<void>>> = {
   questions: askQuestions,
   rewind,
-  'interrupted rewind': rewindTwice,
+  'interrupted rewind': rewindWithInterruptions,
   'damage to the past': damagePast,
 };
 

@@ -19,29 +19,38 @@ import { type Terminal, TIMEOUT_MS } from './terminal.js';
 
 const KEYS = 'the past is what was';
 const LISTS = 'lists of changes are true';
-const QUESTIONS = 5;
+const QUESTIONS = 24;
 const ENDINGS: readonly RevisionEvent[] = ['deleted', 'renamed', 'moved'];
 
 export async function askQuestions(site: Site, terminal: Terminal): Promise<void> {
   const random = site.world.random.of(terminal.name);
   const backend = { past: () => site.open(terminal, { timeoutMs: TIMEOUT_MS }) };
   await withPast(backend, { timeoutMs: TIMEOUT_MS }, async (past) => {
+    let present = await past.refresh();
     for (let left = QUESTIONS; left > 0; left -= 1) {
-      if (random.chance(0.3)) await terminal.sleep(random.pick([10, 1000]));
-      const drawn = [site.drawPoint(random), site.drawPoint(random)] as const;
+      if (random.chance(0.05)) await terminal.sleep(random.pick([10, 1000]));
+      const first = site.drawPoint(random);
+      const drawn = [first, random.chance(0.4) ? soonAfter(first, random) : site.drawPoint(random)] as const;
       const [since, later] = random.chance(0.9) ? inOrder(site, drawn) : drawn;
-      const until = random.chance(0.4) ? undefined : later;
-      const present = random.chance(0.6) ? await past.refresh() : 0;
+      const until = random.chance(0.2) ? undefined : later;
+      if (random.chance(0.2)) present = await past.refresh();
       const scope = drawScope(random);
       const asked = new Questions(site, past, random, present);
       const answer = random.pick([
         () => asked.keysAt(since),
         () => asked.revisions(scope, random.chance(0.3) ? undefined : since, until),
         () => asked.differences(scope, since, until),
+        () => asked.differences(scope, since, until),
       ]);
       await answer().catch((error: unknown) => site.excuse(terminal, error, [since, until]));
     }
   }).catch((error: unknown) => site.excuse(terminal, error, []));
+}
+
+function soonAfter(point: Point, random: Random): Point {
+  return 'revision' in point
+    ? { revision: point.revision + random.integer(0, 3) }
+    : { timeMs: point.timeMs + random.pick([5, 100, 500]) };
 }
 
 function inOrder({ model }: Site, [one, other]: readonly [Point, Point]): readonly [Point, Point] {
@@ -61,7 +70,6 @@ function drawScope(random: Random): KeyScope {
 }
 
 class Questions {
-  /** `present` is 0 if it is not known. */
   constructor(
     private readonly site: Site,
     private readonly past: Past,
@@ -176,6 +184,18 @@ class Questions {
       LISTS,
       `${span} has the keys [${names}] in place of [${expected}]`,
     );
+    const hasTime = ({ elements, expiresAtMs, type }: ModelKey): boolean =>
+      expiresAtMs !== null || (type === 'hash' && elements.some(({ length }) => length > 2));
+    // A field that is due still counts until an entry removes it.
+    const stored = [...site.model.stateAt(summary.since.revision)];
+    const aged = stored.filter(
+      ([name, key]) => hasTime(key) && before.has(name) && !expected.includes(name),
+    ).length;
+    demand(
+      summary.aged === aged,
+      LISTS,
+      `${span} counts ${summary.aged} keys that have only aged, in place of ${aged}`,
+    );
     const added = expected.filter((name) => !before.has(name)).length;
     const removed = expected.filter((name) => !after.has(name)).length;
     const sum = (kind: 'added' | 'changed' | 'removed'): number =>
@@ -209,7 +229,7 @@ class Questions {
     await model.reach(Math.max(revision, present));
     const message = `${JSON.stringify(point)} was taken for revision ${revision} at ${timeMs}`;
     demand(revision >= Math.min(floor, present), KEYS, `${message}, which is before the restore`);
-    if (point === undefined) demand(present === 0 || revision === present, KEYS, message);
+    if (point === undefined) demand(revision === present, KEYS, message);
     else if ('revision' in point) {
       const isOnTime = !hasOwnTime || timeMs === (model.entryAt(revision)?.timeMs ?? timeMs);
       demand(revision === point.revision && isOnTime, KEYS, message);
@@ -243,5 +263,9 @@ function explains({ after, before, elements }: KeyDifference, older?: ModelKey, 
     );
     return rest.length + listed.length === key.elements.length ? rest : null;
   });
+  // A field or member that both keys have is listed as one change.
+  const nameAt = older?.type === newer?.type ? { hash: 0, set: 0, zset: 1 }[String(older?.type)] : undefined;
+  const names = elements.map((one) => (one.before ?? one.after)?.[nameAt ?? 0]);
+  if (nameAt !== undefined && new Set(names).size < names.length) return false;
   return rests[0] !== null && JSON.stringify(rests[0]) === JSON.stringify(rests[1]);
 }

@@ -19,7 +19,7 @@ import { Terminal, TIMEOUT_MS } from './terminal.js';
 const EXACT = 'a rewind is exact';
 const ONE_STEP = 'a rewind is one step';
 const UNCHANGED = 'No key was changed.';
-const HURRIED_WRITES = 25;
+const HURRIED_WRITES = 6;
 const LOOK_MS = 20;
 /** Each is followed by a snapshot if the nodes take them often, so that together they push a point out of the log. */
 const FILLINGS = 3;
@@ -32,32 +32,39 @@ interface Interruption {
   readonly isKill: boolean;
 }
 
-/** Sometimes the user undoes it at once. */
+/** The user may undo it at once, or repeat it, which only renews times to live. */
 export async function rewind(site: Site, terminal: Terminal): Promise<void> {
   const random = site.world.random.of(terminal.name);
   const pattern = drawPattern(site, random);
-  const { undoRevision = null } =
-    (await new Attempt(site, terminal, site.drawPoint(random), pattern).run()) ?? {};
-  if (undoRevision !== null && random.chance(0.3))
-    await new Attempt(site, terminal, { revision: undoRevision }, pattern).run();
+  const point = site.drawPoint(random);
+  const { undoRevision = null } = (await new Attempt(site, terminal, point, pattern).run()) ?? {};
+  if (undoRevision === null) return;
+  await new Attempt(site, terminal, random.pick([point, { revision: undoRevision }]), pattern).run();
 }
 
-/** The first attempt is interrupted, and the log moves on. Its pin must then keep the point within reach for a second one. */
-export async function rewindTwice(site: Site, terminal: Terminal): Promise<void> {
+/** Two rewinds are interrupted, and the log moves on. The pin of the second must keep its point within reach for another attempt. */
+export async function rewindWithInterruptions(site: Site, terminal: Terminal): Promise<void> {
   const { rivals, world } = site;
   const random = world.random.of(terminal.name);
   const [point, pattern] = [site.drawPoint(random), drawPattern(site, random)];
   const begun = rivals.running === 1 ? rivals.begun : null;
-  // After a kill, the nodes hold writes for longer than a calm cluster may.
-  const isKill = !world.failsNoRequest && random.chance(0.5);
-  const interruption = {
-    at: random.pick(['BEGIN', 'PART', 'COMMIT']),
-    afterMs: random.pick([0, 1, 10]),
-    isKill,
+  const interrupted = async (suffix: string, target: Point, at: string): Promise<Attempt> => {
+    // After a kill, the nodes hold writes for longer than a calm cluster may.
+    const isKill = !world.failsNoRequest && random.chance(0.4);
+    const interruption = { at, afterMs: random.pick([0, 0, 1, 5]), isKill };
+    const attempt = new Attempt(
+      site,
+      new Terminal(world, terminal.name + suffix),
+      target,
+      pattern,
+      interruption,
+    );
+    await attempt.run();
+    attempt.terminal.program.end();
+    return attempt;
   };
-  const first = new Attempt(site, new Terminal(world, `${terminal.name}a`), point, pattern, interruption);
-  const isDone = (await first.run()) !== null;
-  first.terminal.program.end();
+  await interrupted('a', site.drawPoint(random), 'COMMIT');
+  const first = await interrupted('b', point, random.pick(['BEGIN', 'PART']));
   const isReached = (): Promise<boolean | null> => {
     const options = { timeoutMs: TIMEOUT_MS };
     const revision = first.comparison?.since.revision ?? 0;
@@ -71,7 +78,7 @@ export async function rewindTwice(site: Site, terminal: Terminal): Promise<void>
       },
     );
   };
-  const isPinned = !isDone && first.id !== null && (await isReached()) === true;
+  const isPinned = !first.isDone && first.id !== null && (await isReached()) === true;
   const keys = terminal.open({ nodes: null });
   for (let left = FILLINGS; left > 0 && !world.isEnding(); left -= 1) {
     await keys
@@ -104,6 +111,7 @@ function drawPattern({ world }: Site, random: Random): string | undefined {
 class Attempt {
   /** That of its stage, once it has begun one. */
   id: string | null = null;
+  isDone = false;
   /** The latest one. */
   comparison: Comparison | null = null;
   /** The present of the first comparison. */
@@ -134,6 +142,7 @@ class Attempt {
       return null;
     });
     terminal.onCall = () => undefined;
+    this.isDone = rewound !== null;
     if (rewound !== null) await this.checkResult(rewound);
     // A request that was sent may take effect much later.
     site.lastChecks.push(async () => this.checkEntries(isDenied));
@@ -151,7 +160,7 @@ class Attempt {
         const compare: typeof past.compare = async (query) => {
           this.comparison = await past.compare(query);
           this.base ||= this.comparison.until.revision;
-          if (random.chance(0.7)) site.writer.hurry(HURRIED_WRITES);
+          if (random.chance(0.5)) site.writer.hurry(HURRIED_WRITES);
           return this.comparison;
         };
         return { ...past, compare };
@@ -193,7 +202,7 @@ class Attempt {
     const { since, until } = comparison;
     if (!hasWork(comparison)) {
       await site.model.reach(until.revision);
-      this.checkKeys(until.revision, until.timeMs, since.timeMs);
+      this.checkKeys(until.revision, until.timeMs, until.timeMs);
       return;
     }
     // A receipt may have told the command its revision in another form.

@@ -68,10 +68,10 @@ export class Site {
   /** Usually a recent point, often one at which the own keys have changed. Some are out of reach. */
   drawPoint(random: Random): Point {
     const entries = this.model.between(0).filter(({ state }) => state !== null);
-    const entry = entries.at(-random.integer(1, Math.min(entries.length, random.pick([3, 20, 1000]))));
+    const entry = entries.at(-random.integer(1, Math.min(entries.length, random.pick([3, 20, 60, 1000]))));
     if (entry === undefined || random.chance(0.05))
       return random.pick([{ revision: 0 }, { timeMs: 1 }, { revision: 1e9 }]);
-    if (random.chance(0.3)) return { timeMs: entry.timeMs + random.pick([-1, 0, 40, 2000]) };
+    if (random.chance(0.3)) return { timeMs: entry.timeMs + random.pick([-1, 0, 6, 120, 2000]) };
     return { revision: Math.max(0, entry.revision + random.pick([-1, 0, 0, 1])) };
   }
 
