@@ -1,4 +1,4 @@
-/** The rules of a rewind, from the tool down to the store. `properties.long.test.ts` tries it on random keys of all types. */
+/** The rules of a rewind, from the tool down to the store. The simulator tries it on random keys of all types. */
 import { describe, expect, test } from 'vitest';
 import { VALUE_BYTES_MAX } from '../../../src/base/resp/limits.js';
 import { ErrorReply } from '../../../src/base/resp/reply.js';

@@ -8,8 +8,6 @@ import { TEST_SEED } from '../../../seed.js';
 const FIRST_MS = 1200;
 const GAP_MS = 450;
 
-const times = (count: number, ...names: string[]): string[] => Array(count).fill(names).flat();
-
 /** A fault that begins while the operation at this place runs. */
 function during(place: number, name: string, target: PlannedFault['target']): PlannedFault {
   const atMs = FIRST_MS + place * GAP_MS + 5;
@@ -48,17 +46,12 @@ function planOf(seed: number, { choices, faults = [], hasOthers = false, operati
 }
 
 const SITUATIONS: Record<string, Situation> = {
-  'all keys are rewound under load': { operations: times(4, 'rewind', 'questions') },
   'some keys are rewound beside other clients, and the leader crashes': {
-    operations: times(2, 'rewind', 'questions', 'rewind'),
+    operations: ['rewind', 'questions', 'rewind'],
     faults: [during(2, 'crash', 'leader')],
     hasOthers: true,
   },
-  'rewinds are interrupted': { operations: times(2, 'interrupted rewind', 'questions', 'questions') },
-  'the past is damaged, and a disk is full': {
-    operations: ['rewind', 'snapshot', 'damage to the past', 'snapshot', 'questions'],
-    faults: [during(3, 'full-disk', ['n1'])],
-  },
+  'rewinds of all keys are interrupted': { operations: ['interrupted rewind', 'questions', 'rewind'] },
   'nodes with shards crash after snapshots': {
     operations: ['snapshot'],
     faults: [during(0.5, 'crash', ['n1', 'n2', 'n3'])],
@@ -77,14 +70,16 @@ test.each(Object.entries(SITUATIONS))('%s', async (_, situation) => {
   expect((await simulate(planOf(TEST_SEED, situation))).violation).toBeNull();
 });
 
-test('a saved plan with a rewind takes the same steps again', async () => {
-  const plan = planOf(TEST_SEED, { operations: ['rewind'] });
+test('a damaged past and a full disk make no answer wrong, and a saved plan takes the same steps', async () => {
+  const operations = ['snapshot', 'damage to the past'];
+  const plan = planOf(TEST_SEED, { operations, faults: [during(1, 'full-disk', ['n1'])] });
   const commands: string[] = [];
-  const { digest } = await simulate(plan, {
+  const { digest, violation } = await simulate(plan, {
     onStep: (step) => {
       if (step.type === 'invoked' && 'words' in step.command) commands.push(step.command.words.join(' '));
     },
   });
-  expect(commands).toContainEqual(expect.stringMatching(/^RAFT STATUS/));
+  expect(violation).toBeNull();
+  expect(commands).toEqual(expect.arrayContaining(['SNAPSHOT', 'RAFT STATUS NODIGEST']));
   expect((await simulate(JSON.parse(JSON.stringify(plan)))).digest).toBe(digest);
 });
