@@ -90,7 +90,7 @@ export class KeyWriter implements Client {
 
   private drawChange(): Words {
     const { random } = this;
-    const type = random.pick([...TYPES, 'string', 'hash']);
+    const type = random.pick([...TYPES, 'string', 'hash'] as const);
     const key = drawKey(random, type);
     const small = (): string => String(random.integer(1, 4));
     const value = random.chance(0.015) ? small().repeat(LONG_BYTES) : small();
