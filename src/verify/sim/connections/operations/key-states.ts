@@ -42,6 +42,9 @@ export function stateOf(pieces: readonly Uint8Array[]): State {
     const name = nameOf({ database, key });
     const more = part ? withShortScores(part.type, unpackElements(part.type, value)) : [[value]];
     const elements = [...(state.get(name)?.elements ?? []), ...more];
+    // Their order depends on the writes that have built them, and means nothing.
+    if (part?.type === 'hash' || part?.type === 'set')
+      elements.sort(([one = ''], [other = '']) => (one < other ? -1 : 1));
     state.set(name, { database, key, type: part?.type ?? 'string', elements, expiresAtMs });
   }
   return state;
