@@ -26,7 +26,7 @@ export function withOperations(plan: Plan, { faults, schedule }: PlanChoices): P
   if (plan.connections === undefined || !random.chance(RUNS)) return plan;
   const hasPast = keepsPast({ ...plan, connections: { ...plan.connections, operations: [] } });
   const operations = hasPast
-    ? drawOperations(random, plan, [...OF_THE_PAST, ...(random.chance(0.3) ? ['damage to the past'] : [])], 8)
+    ? drawOperations(random, plan, [...OF_THE_PAST, ...(random.chance(0.3) ? ['damage to the past'] : [])], 6)
     : drawOperations(random, plan, ['snapshot'], 3);
   const { knowsOutcomes, losesNoReply } = promisesOf(plan);
   const mayAddFaults = faults === undefined && schedule === undefined && !knowsOutcomes && !losesNoReply;

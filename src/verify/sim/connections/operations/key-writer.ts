@@ -14,7 +14,7 @@ const TYPES = ['string', 'hash', 'list', 'set', 'zset', 'stream'] as const;
 const TTLS_MS = [5, 100, 500, 30_000, 10_000_000, 10_000_000];
 /** A collection with such an element is a large one. */
 const LONG_BYTES = 5000;
-const PAUSE_MS_MAX = 400;
+const PAUSE_MS_MAX = 700;
 const HURRIED_PAUSE_MS_MAX = 4;
 const PIPELINE_MAX = 6;
 const BULK_KEYS = 40;
