@@ -22,6 +22,7 @@ import { NoRequestFails } from '../checkers/no-request-fails.js';
 import { Outages } from '../checkers/outages.js';
 import type { ShardCounts } from '../checkers/shard-counts.js';
 import { Connections } from '../connections/connections.js';
+import { withPastFiles } from '../connections/operations/kept-past.js';
 import { Nemesis } from '../faults/nemesis.js';
 import { Operator } from '../faults/operator.js';
 import { hasRecoveredShards } from '../faults/survival.js';
@@ -253,7 +254,7 @@ export class Simulation {
     };
     const { sabotage = {} } = this.options;
     const founders = newConfiguration(foundersOf(plan));
-    const open = this.engine.openReplica(plan, id, sabotage);
+    const open = withPastFiles(plan, id, () => this.nodes, this.engine.openReplica(plan, id, sabotage));
     const openOlder: OpenReplica = (host, ...rest) => open(withoutReceipts(host), ...rest);
     return new SimulatedNode(id, founders, plan.lacksReceipts ? openOlder : open, ports, sabotage);
   }
