@@ -4,8 +4,11 @@ import { ErrorReply } from './reply.js';
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError';
 
-  /** `detail` is the text of Redis if it has one, as in `invalid bulk length`. */
-  constructor(readonly detail: string) {
+  /** `detail` is the text of Redis if it has one, as in `invalid bulk length`. `isTooLarge`: a request is valid, but exceeds the limit. */
+  constructor(
+    readonly detail: string,
+    readonly isTooLarge = false,
+  ) {
     super(`Protocol error: ${detail}`);
   }
 

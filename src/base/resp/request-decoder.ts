@@ -267,7 +267,7 @@ export class RequestDecoder {
   private takeRequestBytes(headerBytes: number, announcedBytes: number): void {
     this.requestBytes += headerBytes;
     if (this.requestBytes + announcedBytes > this.limits.requestBytesMax) {
-      this.fail(`a request may have at most ${this.limits.requestBytesMax} bytes`);
+      this.fail(`a request may have at most ${this.limits.requestBytesMax} bytes`, true);
     }
   }
 
@@ -315,8 +315,8 @@ export class RequestDecoder {
     return isComplete ? at : -1;
   }
 
-  private fail(detail: string): never {
+  private fail(detail: string, isTooLarge = false): never {
     this.close();
-    throw new ProtocolError(detail);
+    throw new ProtocolError(detail, isTooLarge);
   }
 }
