@@ -14,6 +14,7 @@
 import { ProtocolError } from '../../../base/resp/protocol-error.js';
 import type { BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { ID_WORDS } from '../../../contracts/versions/write-ids.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import { requestFailed } from '../../store/request-bugs.js';
 import type { ConnectionState, Verdict } from '../context/connection-state.js';
 import { isQuick, type Request } from '../context/request.js';
@@ -82,6 +83,14 @@ export class Gates {
     return output.replies.waiting >= server.configuration.limits.pipelineDepthMax || output.isBackedUp;
   }
 
+  /** Whether an open connection may enter this state after `startRequests`. It would otherwise forget a request, or wait for none. */
+  explains(state: ConnectionState): boolean {
+    if (state === 'reading') return !this.isHolding;
+    if (state === 'waiting:order') return this.interpreted !== null;
+    if (state === 'waiting:pause' || state === 'waiting:fault') return this.postponed !== null;
+    return state !== 'starting' && state !== 'closing' && state !== 'closed';
+  }
+
   /** Starts requests until none is left or one is stopped. Returns the state that follows. */
   startRequests(): ConnectionState {
     const { client, runner } = this;
@@ -119,6 +128,7 @@ export class Gates {
   private take(): RequestRecord | ConnectionState {
     const { client } = this;
     const { input } = client;
+    invariant(this.interpreted === null, 'a request has overtaken one that waits for its place');
     try {
       const given = this.postponed ?? input.next();
       this.postponed = null;
@@ -170,7 +180,7 @@ export class Gates {
   private fail(error: unknown): void {
     const { client } = this;
     const { configuration, log } = client.server;
-    if (error instanceof ProtocolError && error.reply.message.includes('may have at most'))
+    if (error instanceof ProtocolError && error.isTooLarge)
       client.reportClosing(`sent a request of more than ${configuration.limits.requestBytesMax} bytes`);
     client.endWith(
       error instanceof ProtocolError ? error.reply : requestFailed(log, client.lastCommand, error),

@@ -6,6 +6,7 @@
 import type { Link } from '../../../base/host/link.js';
 import { ErrorReply, PushReply, type Reply } from '../../../base/resp/reply.js';
 import type { Reader } from '../../../contracts/draining/unread-replies.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import { ClientCache } from '../context/client-cache.js';
 import { ClientData } from '../context/client-data.js';
 import type { ConnectionState } from '../context/connection-state.js';
@@ -137,7 +138,13 @@ export class Session extends ClientData implements Client, MemoryHolder {
     const next = this.gates.startRequests();
     // A request may have ended the connection, and there is no way back from that.
     const isOpen = this.state === 'starting';
-    if (isOpen) this.state = next;
+    if (isOpen) {
+      invariant(
+        this.gates.explains(next),
+        'the state of a connection does not fit the request that it holds',
+      );
+      this.state = next;
+    }
     if (next === 'waiting:fence') {
       this.destroy();
       return;
@@ -248,6 +255,7 @@ export class Session extends ClientData implements Client, MemoryHolder {
     this.note();
     this.output.close();
     this.stopFollowing();
+    invariant(this.isClosed, 'a closed connection was opened again');
     this.ended();
   }
 

@@ -6,6 +6,7 @@
 import { BytesReply, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { replyBytes, replyBytesMax } from '../../../base/resp/reply-size.js';
 import { type Piece, type ProtocolVersion, ReplyWriter } from '../../../base/resp/reply-writer.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import { Queue } from '../../replica/shared/queue.js';
 import { type BugLog, encodingFailed } from '../../store/request-bugs.js';
 
@@ -115,6 +116,7 @@ export class ReplyQueue {
 
   /** `mayRefuse`: the request only read, so an error may replace its reply. */
   fill(slot: ReplySlot, reply: Reply, protocol: ProtocolVersion, mayRefuse = false): void {
+    invariant(slot.reply === undefined && !slot.isLeftOut, 'a request was answered twice');
     slot.protocol = protocol;
     slot.isRead = mayRefuse;
     try {

@@ -2,6 +2,7 @@
 
 import { scriptTraits } from '../../../base/resp/catalog/scripts.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Term } from '../../../protocols/consensus/types.js';
 import type { Answer, Engine } from '../../replica/contract/engine.js';
 import type { ReadRequest } from '../../replica/services/dispatch.js';
@@ -338,6 +339,7 @@ class RunningRequests {
    * Counts a request that may start. Returns true for a read that follows writes and must go through the log.
    */
   start(request: Request): boolean {
+    invariant(!this.isAlone, 'a request has started next to one that runs alone');
     if (request.type === 'free' || request.type === 'answered') return false;
     if (request.type === 'write') this.noteOrder();
     const followsWrites = request.type === 'read' && this.count > 0 && this.type === 'write';
@@ -349,6 +351,7 @@ class RunningRequests {
   /** Call this once the request is answered. */
   end(type: Request['type']): void {
     if (type !== 'free') this.count -= 1;
+    invariant(this.count >= 0, 'more requests were answered than had started');
   }
 
   /** An engine without a log of its own orders writes by their keys, so it cannot place one whose keys are not known beforehand. */

@@ -4,6 +4,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Link } from '../../../../src/base/host/link.js';
 import { encodeRequest } from '../../../../src/base/resp/encode-request.js';
 import { DRAIN_TIMES } from '../../../../src/contracts/draining/draining.js';
+import { InvariantError } from '../../../../src/protocols/consensus/invariant.js';
 import { ConnectionDrain } from '../../../../src/server/redis/connections/connection-drain.js';
 import type { Session } from '../../../../src/server/redis/connections/session.js';
 import { type HostOptions, startHost, turns, until } from '../harness.js';
@@ -189,4 +190,23 @@ describe('the gates', () => {
     await until(() => written.length > 0);
     expect(written.join('')).toMatch(reply);
   });
+});
+
+it.each([
+  ['*1\r\n$2000\r\n', [['sent a request of more than 1000 bytes']]],
+  ['*1\r\n$-5\r\n', []],
+])('of the protocol errors, only a request that is too large is reported: %j', async (input, reports) => {
+  const { link, session } = await open({ limits: { requestBytesMax: 1000 } });
+  const reportClosing = vi.spyOn(session, 'reportClosing');
+  link.emit('data', Buffer.from(input));
+  expect(session.isClosing).toBe(true);
+  expect(reportClosing.mock.calls).toEqual(reports);
+});
+
+it('a connection that would read on although it holds a request is a bug', async () => {
+  const { pause, send, session } = await open();
+  pause();
+  send('GET k');
+  vi.spyOn(session.gates, 'startRequests').mockReturnValueOnce('reading');
+  expect(() => session.resume()).toThrow(InvariantError);
 });

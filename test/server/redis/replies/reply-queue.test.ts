@@ -13,6 +13,7 @@ import {
 } from '../../../../src/base/resp/reply.js';
 import { replyBytesMax } from '../../../../src/base/resp/reply-size.js';
 import { bytesOf, ReplyWriter } from '../../../../src/base/resp/reply-writer.js';
+import { InvariantError } from '../../../../src/protocols/consensus/invariant.js';
 import { ReplyQueue } from '../../../../src/server/redis/replies/reply-queue.js';
 
 function text(queue: ReplyQueue): string {
@@ -151,4 +152,11 @@ describe('the size of a reply', () => {
       expect(size).toBeLessThan(writer.length + 400);
     }
   });
+});
+
+it('a second reply to one request is a bug', () => {
+  const queue = new ReplyQueue(console, 1000, 1000);
+  const slot = queue.reserve();
+  queue.fill(slot, 1, 2);
+  expect(() => queue.fill(slot, 2, 2)).toThrow(InvariantError);
 });
