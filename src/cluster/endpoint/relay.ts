@@ -8,6 +8,7 @@ import type { Link } from '../../base/host/link.js';
 import { SLOW_MACHINE } from '../../base/progress/timeouts.js';
 import { DRAIN_TIMES } from '../../contracts/draining/draining.js';
 import type { Reader } from '../../contracts/draining/unread-replies.js';
+import { invariant } from '../../protocols/consensus/invariant.js';
 import { GreetingReplies, withGeneration } from './greeting.js';
 import type { Route, Router } from './router.js';
 
@@ -88,6 +89,7 @@ export class Relay {
       node.destroy();
       return false;
     }
+    invariant(clients.has(client), 'a client was joined to a node that does not count it');
     node.write(Buffer.concat(greeting));
     client.once('close', () => node.resume().end());
     client.on('drain', () => node.resume());

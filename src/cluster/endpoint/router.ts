@@ -16,6 +16,7 @@
 import type { ClientHost } from '../../base/host/client-host.js';
 import type { Link } from '../../base/host/link.js';
 import { delaysOf, type Excuses, SLOW_MACHINE } from '../../base/progress/timeouts.js';
+import { invariant } from '../../protocols/consensus/invariant.js';
 import type { NodeAddress } from '../api/backend.js';
 import { NodeCheck, type ServedCluster } from './node-check.js';
 import { OpenRequests } from './open-requests.js';
@@ -237,6 +238,7 @@ export class Router {
 
   /** The client counts at once, so that those which wait with it get the same node. */
   private admit(client: Link, route: Route): Route {
+    invariant(!this.hasAdmitted(client), 'a client was given a second node');
     for (const other of this.routes.values())
       if (other !== route && other.clients.size === 0) this.fence(other);
     route.generation ??= this.cluster.beginGeneration(route.check.address.id);

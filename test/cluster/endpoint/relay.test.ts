@@ -29,14 +29,14 @@ function owned(socket: Socket): Socket {
 async function relayedClient(allowHalfOpen: boolean) {
   const [node, endpoint] = [await listen(), await listen()];
   const client = owned(connect({ port: endpoint.port, host: '127.0.0.1', allowHalfOpen }));
+  const relayed = await endpoint.accepted;
   const route = {
     check: { address: { host: '127.0.0.1', clientPort: node.port } },
-    clients: new Set(),
+    clients: new Set([relayed]),
     links: new Set(),
     generation: null,
     requests: new OpenRequests(() => undefined),
   };
-  const relayed = await endpoint.accepted;
   const router = { assign: async () => route } as unknown as Router;
   const relay = new Relay(processHost, router, new IncidentFile('/nowhere', Date.now));
   await relay.serve(relayed, []);
@@ -79,8 +79,7 @@ test('an endpoint that stops waits for a client that got a reply just before, un
 });
 
 test('a client that has reset its connection still counts until the node has ended its last writes', async () => {
-  const { client, node, relayed, route } = await relayedClient(false);
-  route.clients.add(relayed);
+  const { client, node, route } = await relayedClient(false);
   const link = await node.accepted;
   client.write('SET k 1\r\n');
   await once(link, 'data');
