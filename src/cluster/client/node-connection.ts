@@ -15,6 +15,7 @@ import { ReplyDecoder } from '../../base/resp/reply-decoder.js';
 import { upperCase } from '../../base/resp/upper-case.js';
 import { DRAINED } from '../../contracts/draining/draining.js';
 import { ID_WORDS } from '../../contracts/versions/write-ids.js';
+import { invariant } from '../../protocols/consensus/invariant.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import type { IdSupport } from './id-support.js';
@@ -183,6 +184,10 @@ export class NodeConnection {
 
   /** Sends the last command of this connection. From then on, everything that arrives goes to `received`. */
   follow(command: readonly BinaryString[], received: (reply: Reply) => void, closed: () => void): void {
+    invariant(
+      this.follower === null && this.pending.length === 0,
+      'a follower would get the replies to other calls',
+    );
     this.follower = received;
     this.handlers = { closed };
     this.socket.ref();
@@ -234,13 +239,17 @@ export class NodeConnection {
   }
 
   private deliver(reply: Reply): void {
+    // A follower would take this for the reply to its command, which the node has not run.
+    if (reply instanceof PushReply && reply.items[0] === DRAINED) {
+      this.endWith(() => unreachable(this.address, 'the node is leaving'));
+      return;
+    }
     if (this.follower !== null) {
       this.follower(reply);
       return;
     }
     if (reply instanceof PushReply) {
-      if (reply.items[0] === DRAINED) this.endWith(() => unreachable(this.address, 'the node is leaving'));
-      else this.handlers.push?.(reply.items);
+      this.handlers.push?.(reply.items);
       return;
     }
     const call = this.pending.shift();

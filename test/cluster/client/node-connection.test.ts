@@ -1,6 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ErrorReply, OK, PushReply } from '../../../src/base/resp/reply.js';
+import { followCommand } from '../../../src/cluster/client/follow-command.js';
 import type { NodeConnection } from '../../../src/cluster/client/node-connection.js';
+import { DRAINED } from '../../../src/contracts/draining/draining.js';
 import { connectToNode } from '../../connect-to-node.js';
 import { eventually } from '../../eventually.js';
 import { useSteadyClock } from '../../steady-clock.js';
@@ -233,4 +235,10 @@ describe('closing', () => {
     idle.closeOnceIdle();
     expect(idle.isOpen).toBe(false);
   });
+});
+
+it('a node that leaves before it has run a followed command does not seem to confirm it', async () => {
+  const connection = await connect(await listen(greeting(() => new PushReply([DRAINED]))));
+  const following = followCommand(connection, ['SUBSCRIBE', 'news'], 2000, () => {});
+  await expect(following).rejects.toMatchObject({ code: 'UNREACHABLE' });
 });
