@@ -7,6 +7,7 @@
  */
 
 import type { Scheduler } from '../../base/host/scheduler.js';
+import { invariant } from '../../protocols/consensus/invariant.js';
 
 /**
  * - `write`: later calls depend on its outcome.
@@ -63,6 +64,10 @@ export class CallOrder {
       call.wake = resolve;
     });
     const { state } = call;
+    invariant(
+      state === 'new' || state === 'sending' || state === 'running',
+      'a call that waits or has ended took a turn',
+    );
     call.state = state === 'running' ? 'returned' : 'waiting';
     if (state === 'new') this.back.push(call);
     else if (state === 'sending') {
@@ -80,6 +85,7 @@ export class CallOrder {
 
   /** Whether the call may be sent now. If so, send it before anything is awaited. Otherwise it needs another turn. */
   start(call: Call, connection?: object): boolean {
+    invariant(call === this.sending, 'a call was sent out of turn');
     const way = call.kind === 'alone' ? call : connection;
     if (this.runningCount > 0 && way !== this.way) this.isSettling = true;
     if (this.isSettling) return false;
@@ -110,6 +116,7 @@ export class CallOrder {
   /** Call this exactly once for each call, in whichever state. */
   end(call: Call, outcome: 'succeeded' | 'unknown' | 'refused'): void {
     const { state } = call;
+    invariant(state !== 'over', 'a call has ended twice');
     call.state = 'over';
     if (outcome === 'succeeded') this.succeededMs = this.clock.nowMs();
     if (state === 'sending') this.sending = null;
@@ -122,6 +129,7 @@ export class CallOrder {
   }
 
   private leave(call: Call): void {
+    invariant(this.runningCount > 0, 'more calls have left than were running');
     this.runningCount -= 1;
     call.leave();
   }

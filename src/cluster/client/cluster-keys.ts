@@ -7,6 +7,7 @@ import { toPrintable } from '../../base/text/printable.js';
 import { isCollectionType } from '../../contracts/archive/elements.js';
 import type { EngineTraits } from '../../contracts/report/engines.js';
 import type { ChangesRequest, KeyChange } from '../api/changes.js';
+import { isOperatingError } from '../api/client-error.js';
 import type {
   CallOptions,
   CallWatcher,
@@ -147,7 +148,11 @@ export class ClusterKeys implements Keys {
       return await this.sendUnder(fence, command);
     } catch (error) {
       if (!(error instanceof UserError) || error.code !== 'WRONGTYPE') throw error;
-      const type = replyText(await this.send(['TYPE', command[1]]).catch(() => null));
+      const reply = await this.send(['TYPE', command[1]]).catch((failure: unknown) => {
+        if (!isOperatingError(failure)) throw failure;
+        return null;
+      });
+      const type = replyText(reply);
       if (!isCollectionType(type)) throw error;
       const message = `The key ${toPrintable(command[1])} holds a ${type}, not a string. Nothing was done.`;
       throw new UserError(

@@ -18,16 +18,17 @@ export async function deleteBySlot(
   }
   const outcomes = await Promise.allSettled([...commands.values()].map((command) => cluster.send(command)));
   let deleted = 0;
-  const failures: unknown[] = [];
+  const failures: (ClientError | UserError)[] = [];
   for (const outcome of outcomes) {
     if (outcome.status === 'fulfilled') deleted += Number(outcome.value);
-    else failures.push(outcome.reason);
+    else if (isOperatingError(outcome.reason)) failures.push(outcome.reason);
+    else throw outcome.reason;
   }
-  if (failures.length === 0) return deleted;
   // Every other error would promise that the rest still exists.
   const failure =
     failures.find((one) => one instanceof ClientError && one.code === 'UNKNOWN_OUTCOME') ?? failures[0];
-  if (deleted === 0 || !isOperatingError(failure)) throw failure;
+  if (failure === undefined) return deleted;
+  if (deleted === 0) throw failure;
   const { code, hint, message } = explainClientError(failure);
   throw new UserError(
     code,

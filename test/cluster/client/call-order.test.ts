@@ -9,6 +9,7 @@ import { ClusterClient } from '../../../src/cluster/client/cluster-client.js';
 import type { ClusterClientOptions } from '../../../src/cluster/client/failover.js';
 import { DRAINING } from '../../../src/contracts/draining/draining.js';
 import { ID_WORDS, NEVER_DONE, NUMBER_TOO_LOW } from '../../../src/contracts/versions/write-ids.js';
+import { InvariantError } from '../../../src/protocols/consensus/invariant.js';
 import { eventually } from '../../eventually.js';
 import { type Behaviour, greeting, ListeningNode } from './listening-node.js';
 import { raftStatus } from './raft-status.js';
@@ -223,4 +224,15 @@ describe('the id of a write', () => {
     ).toBe(reply);
     expect(await cluster.call('SET k 1')).toBe(cluster.log.length);
   });
+});
+
+it('a call that is sent out of turn, takes two turns at once or ends twice is a bug', () => {
+  const order = new CallOrder({ nowMs: () => 0 });
+  const [first, second] = [new Call('write', () => null), new Call('write', () => null)];
+  void order.turn(first);
+  void order.turn(second);
+  expect(() => order.start(second)).toThrow(InvariantError);
+  expect(() => order.turn(second)).toThrow(InvariantError);
+  order.end(first, 'refused');
+  expect(() => order.end(first, 'refused')).toThrow(InvariantError);
 });

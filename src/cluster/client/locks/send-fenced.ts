@@ -3,6 +3,7 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { toPrintable } from '../../../base/text/printable.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import { ClientError } from '../../api/client-error.js';
 import type { Fence } from '../../api/locks.js';
 import { Attempt, resultOf } from '../failover.js';
@@ -27,6 +28,7 @@ export function sendFenced(
       const shareMs = Math.ceil(attempt.remainingMs() / (attempt.left.length + 1));
       try {
         return await pool.lend(address, shareMs, over, async (connection) => {
+          invariant(!connection.isInTransaction, 'a connection was lent in the middle of a transaction');
           const transaction = [['MULTI'], ['FENCE', fence.name, String(fence.token)], command];
           await pool.writes.prepare(connection, attempt);
           await prepare(connection, fence, transaction, shareMs);

@@ -6,6 +6,7 @@ import { pause } from '../../../base/host/waiting.js';
 import { WATCH_PROGRESS_MS } from '../../../base/resp/changes.js';
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { NodeAddress } from '../../api/backend.js';
 import type { GroupRequest, KeyChange } from '../../api/changes.js';
 import { ClientError } from '../../api/client-error.js';
@@ -37,6 +38,7 @@ export class GroupWatch {
   private waitingBytes = 0;
   private connection: NodeConnection | null = null;
   private wake: (() => void) | null = null;
+  private isAwaited = false;
   private isLive = false;
   /** By node, since changes last arrived. The one that failed longest ago is first. */
   private readonly failures = new Map<string, Failure>();
@@ -85,13 +87,19 @@ export class GroupWatch {
 
   /** Also ends when the signal is aborted. Only one call may wait at a time. */
   private async until(isDone: () => boolean): Promise<void> {
-    while (!isDone() && !this.signal.aborted) {
-      if (this.connection === null) await this.connect();
-      else {
-        await new Promise<void>((resolve) => {
-          this.wake = resolve;
-        });
+    invariant(!this.isAwaited, 'two calls wait for one watch');
+    this.isAwaited = true;
+    try {
+      while (!isDone() && !this.signal.aborted) {
+        if (this.connection === null) await this.connect();
+        else {
+          await new Promise<void>((resolve) => {
+            this.wake = resolve;
+          });
+        }
       }
+    } finally {
+      this.isAwaited = false;
     }
   }
 
@@ -162,6 +170,7 @@ export class GroupWatch {
       if (refusal !== null) leave(refusal);
       else if (this.waitingBytes > this.waitingBytesMax) leave(null);
     };
+    invariant(this.connection === null, 'a watch follows two nodes');
     this.connection = connection;
     connection.follow(this.position.resume(), received, () => {
       beginning?.cancel();
