@@ -52,6 +52,7 @@ export class NodeServer implements Server {
   stage: 'starting' | 'serving' | 'draining' | 'drained' | 'ended' = 'starting';
   private readonly address: MemberAddress;
   private readonly loop: EventLoop;
+  private readonly events: EventFeed;
 
   /** `servers` has the newest one of each node. */
   constructor(
@@ -69,8 +70,13 @@ export class NodeServer implements Server {
       queue.standStill(connections.workMs);
       return node.clock.nowMs();
     });
+    this.events = new EventFeed(node.id, this.process.scheduler);
     this.host = {
       ...host,
+      record: (event) => {
+        host.record(event);
+        if (connections.programs?.includes('events')) this.events.record(event);
+      },
       soon: this.loop.soon,
       isFenced: (id, generation) => (generations.get(id) ?? 0) > generation,
     };
@@ -133,7 +139,7 @@ export class NodeServer implements Server {
       engine: replica.engine,
       loop: this.loop,
       interpreter: host.interpreter ?? missing('interpreter'),
-      events: new EventFeed(node.id, scheduler),
+      events: this.events,
       steps: host.steps,
       messages: new MessageFeed(node.id, scheduler.wallMs),
       sightings: new Sightings(scheduler.wallMs, () => {}),
@@ -170,6 +176,7 @@ export class NodeServer implements Server {
       electionTimeoutMs: plan.electionTimeoutTicks * plan.tickMs,
       messageDelayMs: 0,
       password: null,
+      ...(connections.programs?.includes('subscribers') && { keyspaceEvents: 'K$' }),
       limits: {
         connectionsMax: CONNECTIONS_MAX,
         requestBytesMax: REQUEST_BYTES_MAX,
