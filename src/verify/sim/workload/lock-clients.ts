@@ -9,7 +9,7 @@ import type { SimulatedNode } from '../world/simulated-node.js';
 import type { ClientPorts } from './clients.js';
 import { Contender, type ContenderPorts } from './contender.js';
 import { keyPrefixesOf } from './key-prefixes.js';
-import { LockJudge } from './lock-judge.js';
+import { hasDriftingClocks, LockJudge } from './lock-judge.js';
 
 const LAST_TTL_MS = 60_000;
 const LAST_WAIT_MS = 1_000;
@@ -26,10 +26,7 @@ export class LockClients {
   ) {
     const { nodes, queue } = ports;
     const nowMs = (): number => queue.nowMs;
-    // A clock that runs fast ends leases early. Then only tokens are a promise.
-    const drifts = plan.faults.some(
-      ({ name, words }) => name === 'clock-drift' || words?.join().includes('drift'),
-    );
+    const drifts = hasDriftingClocks(plan);
     const prefixes = keyPrefixesOf(plan);
     this.judges = Array.from(
       { length: locks },

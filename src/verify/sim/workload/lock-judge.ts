@@ -1,5 +1,6 @@
 /** Checks the promises of one lock on what its clients send and receive, in true time. */
 import { FencingTokens } from '../../check/fencing-tokens.js';
+import type { Plan } from '../plan.js';
 import { ViolationError } from '../violation.js';
 
 /** One attempt to hold the lock. */
@@ -23,6 +24,11 @@ interface Grant {
 }
 
 const NEVER = Number.POSITIVE_INFINITY;
+
+/** A clock that runs fast ends leases early. Then only tokens are a promise. */
+export function hasDriftingClocks({ faults }: Plan): boolean {
+  return faults.some(({ name, words }) => name === 'clock-drift' || words?.join().includes('drift'));
+}
 
 export class LockJudge {
   private readonly attempts = new Map<string, Attempt>();

@@ -19,6 +19,8 @@ const REPLY_MS_MAX = 2000;
 /** A drain may keep a client waiting for this long, and so may clients that read nothing once they have used up a node's reserve. */
 const DELAY_MS_MAX = 3000;
 const LOOK_MS = 500;
+/** The program `pauses` holds the clients of a node for up to this long, which is longer than the endpoint waits for one that fails. */
+export const LONG_PAUSE_MS = 2500;
 
 interface Pending {
   readonly request: Request;
@@ -170,7 +172,9 @@ export class RedisClient implements Client {
       const { connection, pending, world } = this;
       const mayWait =
         world.hasStoppedSince(this.waitingSinceMs) || world.connections.deafClients > FEW_DEAF_CLIENTS;
-      const allowedMs = REPLY_MS_MAX + (mayWait ? DELAY_MS_MAX : 0) + (pending[0]?.commands[0]?.waitMs ?? 0);
+      const pauseMs = world.connections.programs?.includes('pauses') ? LONG_PAUSE_MS : 0;
+      const waitMs = pending[0]?.commands[0]?.waitMs ?? 0;
+      const allowedMs = REPLY_MS_MAX + (mayWait ? DELAY_MS_MAX : 0) + pauseMs + waitMs;
       if (
         connection !== null &&
         !this.isIdle &&

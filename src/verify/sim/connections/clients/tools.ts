@@ -1,10 +1,12 @@
 /** Programs that use conclave's own client, as the library, the REPL and the commands do. */
 
+import type { ClientHost } from '../../../../base/host/client-host.js';
 import type { Random } from '../../../../base/random/random.js';
 import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
-import { ClientError } from '../../../../cluster/api/client-error.js';
+import { ClientError, unanswered } from '../../../../cluster/api/client-error.js';
 import type { CallOptions } from '../../../../cluster/api/keys.js';
 import { ClusterClient } from '../../../../cluster/client/cluster-client.js';
+import type { ClusterClientOptions } from '../../../../cluster/client/failover.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import type { ToolPlan } from '../../plan.js';
 import { ViolationError } from '../../violation.js';
@@ -21,6 +23,21 @@ const GAP_MS_MAX = 60;
 const ENDING_CHANCE = 0.2;
 /** Its receipt outlasts its client. */
 const LONG_REPLY_SCRIPT = "redis.call('INCR', KEYS[1]) return string.rep('x', 40000)";
+
+/** The client tries the nodes in an order of its own. */
+export function ownClientOptions(world: ClientWorld, host: ClientHost, random: Random): ClusterClientOptions {
+  const { plan } = world;
+  const members = random.sample(deployedAddressesOf(world), plan.nodes.length);
+  return {
+    host,
+    members: () => members,
+    password: null,
+    cluster: () => ({ clusterId: CLUSTER_ID, engine: plan.engine }),
+    sharding: plan.sharding && { ...plan.sharding, redirects: false },
+    consistency: 'linearizable',
+    timeoutMs: TIMEOUT_MS,
+  };
+}
 
 export class Tool implements Client {
   isIdle = true;
@@ -49,7 +66,7 @@ export class Tool implements Client {
     const { random, world } = this;
     const { hasTransactions } = ENGINES[world.plan.engine];
     while (!world.isEnding()) {
-      const client = this.newClient();
+      const client = new ClusterClient(ownClientOptions(world, this.program.host, random));
       this.runs += 1;
       const way: Way = { name: `${this.name}.${this.runs}`, kind: 'own client', end: null };
       do {
@@ -62,20 +79,6 @@ export class Tool implements Client {
       if (this.plan.hasLongReplies) await this.call(client, way, { words, answered: () => {} });
       client.close();
     }
-  }
-
-  private newClient(): ClusterClient {
-    const { plan } = this.world;
-    const members = this.random.sample(deployedAddressesOf(this.world), plan.nodes.length);
-    return new ClusterClient({
-      host: this.program.host,
-      members: () => members,
-      password: null,
-      cluster: () => ({ clusterId: CLUSTER_ID, engine: plan.engine }),
-      sharding: plan.sharding && { ...plan.sharding, redirects: false },
-      consistency: 'linearizable',
-      timeoutMs: TIMEOUT_MS,
-    });
   }
 
   /** Calls that do not wait for each other. */
@@ -99,7 +102,7 @@ export class Tool implements Client {
       const options = { isBound: at > 0, transaction: at === queued.length ? queued : undefined };
       if (await this.call(client, way, command, options)) continue;
       if (at < queued.length) commands.at(-1)?.answered(new ErrorReply('EXECABORT it was never sent'));
-      if (at > 0) await client.call(['DISCARD'], { isBound: true }).catch(() => null);
+      if (at > 0) await client.call(['DISCARD'], { isBound: true }).catch(unanswered);
       return;
     }
   }
