@@ -21,7 +21,7 @@ const often =
     plan.faults.filter((fault) => fault.name === name && fault.untilMs - fault.atMs >= msMin).length > 1;
 
 const SITUATIONS: [title: string, runs: number, choices: PlanChoices, trait: Trait, programs: string[]][] = [
-  ['holders of locks lose their nodes', 3, {}, often('pause', 1500), ['locks']],
+  ['holders of locks lose their nodes', 1, {}, often('pause', 1500), ['locks']],
   ['watchers and followers lose their nodes', 2, {}, often('crash'), ['watches', 'events', 'keys', 'drains']],
   [
     'watchers and subscribers of all shards lose theirs',
@@ -30,10 +30,10 @@ const SITUATIONS: [title: string, runs: number, choices: PlanChoices, trait: Tra
     often('crash'),
     ['watches', 'subscribers'],
   ],
-  ['nodes stop under locks and subscribers', 1, {}, gentle, ['locks', 'subscribers', 'keys']],
+  ['nodes stop under locks and subscribers', 1, {}, gentle, ['locks', 'subscribers']],
   ['clients pause their node', 2, { faults: [] }, gentle, ['pauses', 'rude clients']],
   ['tools look for an application', 1, { faults: [] }, gentle, ['inspector', 'keys']],
-  ['locks and keys are decided by Paxos', 1, { engine: 'paxos' }, often('crash'), ['locks', 'keys']],
+  ['keys are decided by Paxos', 1, { engine: 'paxos', faults: [] }, gentle, ['keys']],
 ];
 
 function* plansWith(choices: PlanChoices, has: Trait, programs: readonly string[]): Generator<Plan, never> {

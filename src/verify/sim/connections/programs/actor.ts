@@ -134,6 +134,19 @@ export class Actor implements Client {
     return pause(this.host, this.random.between(0, msMax));
   }
 
+  /** Breaks all its connections, as a firewall might. */
+  loseConnections(): void {
+    for (const link of [...this.program.process.links]) link.resetAndDestroy();
+  }
+
+  keepLosingConnections(pauseMsMax: number): void {
+    this.host.after(this.random.between(0, pauseMsMax), () => {
+      if (this.world.isEnding()) return;
+      this.loseConnections();
+      this.keepLosingConnections(pauseMsMax);
+    });
+  }
+
   /** The process does nothing for this long, as in a long collection of garbage. */
   stall(durationMs: number): Promise<void> {
     return new Promise((resolve) => this.program.compute(durationMs, resolve));

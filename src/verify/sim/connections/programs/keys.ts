@@ -22,6 +22,7 @@ export function startKeys(world: ClientWorld): readonly Client[] {
   const actor = new Actor(world, 'keys');
   const stranger = startStranger(world);
   const user = new KeyUser(actor, stranger.address);
+  if (!world.failsNoRequest) actor.keepLosingConnections(REST_MS_MAX);
   return [actor.repeat(PAUSE_MS_MAX, () => user.step()), stranger];
 }
 
@@ -60,6 +61,10 @@ class KeyUser {
     await random.pick(random.chance(0.7) ? steps : rare).call(this);
     if (random.chance(0.03)) await actor.sleep(REST_MS_MAX);
     if (random.chance(0.04)) this.restart();
+    if (!random.chance(0.1)) return;
+    actor.loseConnections();
+    await actor.sleep(PAUSE_MS_MAX);
+    await this.nameConnection();
   }
 
   private start(): void {

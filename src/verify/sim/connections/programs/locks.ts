@@ -12,7 +12,7 @@ import { Actor } from './actor.js';
 
 /** A shorter lease may run out during a planned stop. */
 const LASTING_TTL_MS = 3000;
-const TTLS_MS = [100, 600, 600, LASTING_TTL_MS, LASTING_TTL_MS];
+const TTLS_MS = [100, 600, 600, 1000, LASTING_TTL_MS, LASTING_TTL_MS, LASTING_TTL_MS];
 const PAUSE_MS_MAX = 800;
 const STEP_MS_MAX = 700;
 const STEPS_MAX = 4;
@@ -40,6 +40,7 @@ export function startLocks(world: ClientWorld): readonly Client[] {
   const contest = { judge, ttlMs, hasBreaks, attempts: new Map(), endedMs: new Map() };
   const candidates = Array.from({ length: random.integer(2, 3) }, (_, at) => {
     const candidate = new Candidate(new Actor(world, `candidate${at + 1}`), contest);
+    if (!world.failsNoRequest && at === 0) candidate.actor.keepLosingConnections(BREAK_PAUSE_MS_MAX);
     return candidate.actor.repeat(PAUSE_MS_MAX, () => candidate.compete());
   });
   return [...candidates, observing(new Actor(world, 'observer'), contest)];

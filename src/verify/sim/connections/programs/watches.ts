@@ -8,12 +8,13 @@ import { isOperatingError } from '../../../../cluster/api/client-error.js';
 import type { ClusterKeys } from '../../../../cluster/client/cluster-keys.js';
 import { keyPrefixesOf } from '../../workload/key-prefixes.js';
 import type { Client, ClientWorld } from '../clients/client.js';
-import { Actor } from './actor.js';
+import { Actor, type Failure } from './actor.js';
 
 const EVERY_CHANGE = 'watchers get every change';
 const PREFIX = 'watched:';
 const WRITE_PAUSE_MS_MAX = 400;
-const STAY_MS_MAX = 12_000;
+const STAYS_MS = [1000, 12_000];
+const LOSS_PAUSE_MS_MAX = 3000;
 const BUSY_MS_MAX = 1500;
 /** It gives two changes one revision. */
 const INCREMENT_BOTH = "return {redis.call('INCR', KEYS[1]), redis.call('INCR', KEYS[2])}";
@@ -67,6 +68,7 @@ class Watcher {
   private live: ReadonlyMap<string, number> | null = null;
   private state: WatchState['kind'] = 'lost';
   private ending = new AbortController();
+  private hasBegun = false;
   private isFinal = false;
 
   constructor(
@@ -84,6 +86,7 @@ class Watcher {
     ]);
     this.keys = actor.openKeys({ database: counters.database, timeoutMs: actor.random.pick([10_000, 2000]) });
     actor.spawn(this.work());
+    if (actor.random.chance(0.7)) actor.keepLosingConnections(LOSS_PAUSE_MS_MAX);
     actor.lastChecks = async () => {
       await actor.eventually(EVERY_CHANGE, () => this.missing());
       this.isFinal = true;
@@ -96,18 +99,25 @@ class Watcher {
     while (!this.isFinal) {
       const ending = new AbortController();
       this.ending = ending;
+      this.hasBegun = false;
       // The last watch stays, so that no new one hides what it has missed.
-      actor.host.after(actor.random.between(0, STAY_MS_MAX), () => actor.world.isEnding() || ending.abort());
+      actor.host.after(actor.random.between(0, actor.random.pick(STAYS_MS)), () => actor.world.isEnding() || ending.abort());
       const onState = actor.checking((state: WatchState) => this.noteState(state));
       const request = { ...this.scope, ...this.chooseStart(), signal: ending.signal, onState };
       const failure = await actor.call(['CHANGES', 'FOLLOW'], () => this.watch(request), [
         'COMPACTED',
         'TIMEOUT',
       ]);
-      if (isOperatingError(failure) && failure.code === 'COMPACTED') this.from = undefined;
+      if (isOperatingError(failure)) this.noteFailure(failure);
       this.state = 'lost';
       await actor.sleep(BUSY_MS_MAX);
     }
+  }
+
+  /** A watch that has begun waits for as long as it takes, unless no node has the next changes. */
+  private noteFailure({ code, message }: Failure): void {
+    if (code === 'COMPACTED') this.from = undefined;
+    else this.actor.require(!this.hasBegun, EVERY_CHANGE, `had its watch end with "${message}"`);
   }
 
   private chooseStart(): Pick<ChangesRequest, 'from' | 'initial'> {
@@ -136,6 +146,7 @@ class Watcher {
   private noteState({ kind }: WatchState): void {
     this.actor.require(kind !== this.state, EVERY_CHANGE, `was told twice that it is ${kind}`);
     this.state = kind;
+    this.hasBegun = true;
     this.live ??= new Map(this.counters.written);
   }
 
