@@ -11,7 +11,7 @@ type Trait = (plan: Plan) => boolean;
 
 const DURATION_MS = 9000;
 /** With more nodes than replicas, the changes of some shard come from another node. */
-const SHARDS = { sharding: { shards: 3, replicas: 3 }, nodeCount: 4 };
+const SHARDS = { sharding: { shards: 3, replicas: 3 }, nodeCount: 5 };
 
 const gentle: Trait = (plan) => promisesOf(plan).failsNoRequest;
 const often =
@@ -22,12 +22,12 @@ const often =
 
 const SITUATIONS: [title: string, runs: number, choices: PlanChoices, trait: Trait, programs: string[]][] = [
   ['holders of locks lose their nodes', 1, {}, often('pause', 1500), ['locks']],
-  ['watchers and followers lose their nodes', 2, {}, often('crash'), ['watches', 'events', 'keys', 'drains']],
+  ['watchers and followers lose their nodes', 3, {}, often('crash'), ['watches', 'events', 'keys', 'drains']],
   [
-    'watchers and subscribers of all shards lose theirs',
-    2,
+    'the changes of a shard are held up between nodes',
+    1,
     SHARDS,
-    often('crash'),
+    often('clogged-link', 1500),
     ['watches', 'subscribers'],
   ],
   ['nodes stop under locks and subscribers', 1, {}, gentle, ['locks', 'subscribers']],

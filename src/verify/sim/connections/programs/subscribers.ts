@@ -61,7 +61,7 @@ function subscribing(actor: Actor, writes: readonly Write[], usesEndpoint: boole
   };
   const work = async (): Promise<void> => {
     for (
-      await actor.sleep(AWAY_MS_MAX);
+      await actor.sleep(WRITE_PAUSE_MS_MAX);
       !actor.world.isEnding();
       await actor.sleep(actor.random.pick([50, AWAY_MS_MAX]))
     ) {

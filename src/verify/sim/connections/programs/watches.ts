@@ -101,7 +101,10 @@ class Watcher {
       this.ending = ending;
       this.hasBegun = false;
       // The last watch stays, so that no new one hides what it has missed.
-      actor.host.after(actor.random.between(0, actor.random.pick(STAYS_MS)), () => actor.world.isEnding() || ending.abort());
+      actor.host.after(
+        actor.random.between(0, actor.random.pick(STAYS_MS)),
+        () => actor.world.isEnding() || ending.abort(),
+      );
       const onState = actor.checking((state: WatchState) => this.noteState(state));
       const request = { ...this.scope, ...this.chooseStart(), signal: ending.signal, onState };
       const failure = await actor.call(['CHANGES', 'FOLLOW'], () => this.watch(request), [
