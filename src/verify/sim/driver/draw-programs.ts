@@ -4,11 +4,11 @@ import { Random } from '../../../base/random/random.js';
 import { programsFor } from '../connections/programs/programs.js';
 import type { Plan } from '../plan.js';
 
-const PROGRAMS_MAX = 3;
+const COUNTS = [1, 1, 2, 3];
 
 export function withPrograms(plan: Plan): Plan {
   if (plan.connections === undefined) return plan;
   const random = new Random(plan.seed, 'programs');
-  const programs = random.sample(programsFor(plan), random.integer(1, PROGRAMS_MAX));
+  const programs = random.sample(programsFor(plan), random.pick(COUNTS));
   return { ...plan, connections: { ...plan.connections, programs } };
 }

@@ -16,6 +16,8 @@ const PAUSE_MS_MAX = 250;
 /** Long enough for the client to doubt its connection. */
 const REST_MS_MAX = 2500;
 const HASTY_MS = 400;
+/** If no node can be reached, the client reports what the stranger has said. */
+const OUTAGE_CODES = [...TEMPORARY_CODES, 'PROTOCOL'];
 const YEAR_MS = 365 * 86_400_000;
 
 export function startKeys(world: ClientWorld): readonly Client[] {
@@ -75,7 +77,7 @@ class KeyUser {
     if (random.chance(0.3)) members.unshift(this.stranger);
     const isHasty = random.chance(0.3);
     const times = isHasty ? { timeoutMs: HASTY_MS, patienceMs: world.plan.requestTimeoutMs } : {};
-    this.excused = isHasty ? TEMPORARY_CODES : [];
+    this.excused = isHasty ? OUTAGE_CODES : [];
     this.keys = actor.openKeys({ ...times, members: () => members, settings: new ConnectionSettings() });
     this.starts += 1;
     // A scan must take the special characters literally.
@@ -233,7 +235,7 @@ class KeyUser {
     ];
     const [code, work] = actor.random.pick(misuses);
     const result = await actor.call([code], work, [code, ...this.excused]);
-    const isRefused = isOperatingError(result) && [code, ...TEMPORARY_CODES].includes(result.code);
+    const isRefused = isOperatingError(result) && [code, ...OUTAGE_CODES].includes(result.code);
     actor.require(isRefused, TRUE, `got ${result} instead of the error ${code}`);
   }
 
@@ -243,7 +245,7 @@ class KeyUser {
     if (!ENGINES[actor.world.plan.engine].hasLeader) return;
     const sentMs = actor.nowMs;
     const words = ['BLPOP', 'nothing', '0.6'];
-    const result = await actor.call(words, () => keys.send(words), TEMPORARY_CODES);
+    const result = await actor.call(words, () => keys.send(words), OUTAGE_CODES);
     if (isOperatingError(result)) return;
     actor.require(result === null, TRUE, 'popped an element that nobody had pushed');
     const isEarly = actor.world.losesNoReply && actor.nowMs - sentMs < 598;

@@ -95,10 +95,11 @@ class Round {
     return [{ words: ['CLIENT', 'PAUSE', `${durationMs}`, mode], answered }];
   }
 
-  /** Another connection has the same node, unless something has failed. */
+  /** Another connection has the same node, unless something has failed, or a link has stalled for longer than the endpoint waits for it. */
   private holds(way: string): boolean {
     const { actor } = this;
-    const isSameNode = way === this.way?.name || actor.wasCalmSince(this.startedMs);
+    const isSmooth = actor.world.connections.links.stallChance === 0 && actor.wasCalmSince(this.startedMs);
+    const isSameNode = way === this.way?.name || isSmooth;
     return isSameNode && actor.nowMs < Math.min(this.endMs, this.unpausedMs);
   }
 
