@@ -4,7 +4,7 @@ import { Random } from '../../../base/random/random.js';
 import { programsFor } from '../connections/programs/programs.js';
 import type { Plan } from '../plan.js';
 
-const COUNTS = [1, 1, 2, 3];
+const COUNTS = [1, 1, 2];
 
 export function withPrograms(plan: Plan): Plan {
   if (plan.connections === undefined) return plan;
