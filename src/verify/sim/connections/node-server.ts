@@ -58,6 +58,7 @@ export class NodeServer implements Server {
   stage: 'starting' | 'serving' | 'draining' | 'drained' | 'ended' = 'starting';
   private readonly address: MemberAddress;
   private readonly loop: EventLoop;
+  private readonly events: EventFeed;
 
   /** `servers` has the newest one of each node. */
   constructor(
@@ -78,10 +79,17 @@ export class NodeServer implements Server {
       queue.standStill(connections.workMs);
       return node.clock.nowMs();
     });
+    this.events = new EventFeed(node.id, this.process.scheduler);
+    const record: Host['record'] = (event) => {
+      host.record(event);
+      if (connections.programs?.includes('events')) this.events.record(event);
+    };
     // The links to peers have an owner of their own, since the limits for clients do not count them.
-    this.peers = network && new NodePeers(network, node, this.address, newProcess(), this.loop, host);
+    this.peers =
+      network && new NodePeers(network, node, this.address, newProcess(), this.loop, { ...host, record });
     this.host = {
       ...host,
+      record,
       ...this.peers?.host,
       soon: this.loop.soon,
       isFenced: (id, generation) => (generations.get(id) ?? 0) > generation,
@@ -147,7 +155,7 @@ export class NodeServer implements Server {
       engine: replica.engine,
       loop: this.loop,
       interpreter: host.interpreter ?? missing('interpreter'),
-      events: new EventFeed(node.id, scheduler),
+      events: this.events,
       steps: host.steps,
       messages: new MessageFeed(node.id, scheduler.wallMs),
       sightings: this.peers?.transport.sightings ?? new Sightings(scheduler.wallMs, () => {}),
@@ -184,6 +192,7 @@ export class NodeServer implements Server {
       electionTimeoutMs: plan.electionTimeoutTicks * plan.tickMs,
       messageDelayMs: 0,
       password: null,
+      ...(connections.programs?.includes('subscribers') && { keyspaceEvents: 'K$' }),
       limits: {
         connectionsMax: CONNECTIONS_MAX,
         requestBytesMax: REQUEST_BYTES_MAX,
