@@ -25,7 +25,7 @@ export function promisesOf({ connections, engine, faults, founders, leaseMs = 0,
   const losesNoReply =
     hasSpare && faults.every(isGentle) && !connections?.endpointStops.some(({ isKill }) => isKill);
   const stopsAll = faults.some(({ amount, name }) => name === 'stop' && amount === TOGETHER);
-  // Without proof of its leader's end, a long lease holds off the election until requests time out.
+  // A saved plan may have a lease so long that it holds off the election until requests time out.
   const knowsOutcomes =
     hasSpare && engine === 'raft' && leaseMs <= RECOVERY_MS && faults.every(isSingleFailure);
   return { losesNoReply, failsNoRequest: losesNoReply && !stopsAll, knowsOutcomes };

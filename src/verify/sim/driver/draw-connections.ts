@@ -13,9 +13,6 @@ import {
   type PlanChoices,
   type PlannedFault,
 } from '../plan.js';
-import { withOperations } from './draw-operations.js';
-import { withPeers } from './draw-peers.js';
-import { withPrograms } from './draw-programs.js';
 
 const MEBIBYTE = 1024 * 1024;
 const DAY_MS = 86_400_000;
@@ -45,8 +42,7 @@ const IDLE_HEARTBEAT_MS = 1000;
 /** A node may need this long to stop, and then to catch up. */
 const STOP_MS = 5000;
 
-export function withConnections(drawn: Plan, choices: PlanChoices): Plan {
-  const { faults, nodeCount, schedule } = choices;
+export function withConnections(drawn: Plan, { faults, nodeCount, schedule }: PlanChoices): Plan {
   const random = new Random(drawn.seed, 'connections');
   const isGentle = random.chance(GENTLE_RUNS);
   const founders = nodeCount ?? Math.max(drawn.sharding?.replicas ?? 0, random.pick([3, 3, 3, 4]));
@@ -56,9 +52,9 @@ export function withConnections(drawn: Plan, choices: PlanChoices): Plan {
   const drawFaults = isGentle ? drawGentleFaults : drawOthers;
   const plan = isFree ? { ...own, faults: drawFaults(random.stream('faults'), own) } : drawn;
   const connections = drawConnections(random.stream('clients'), plan, isGentle);
-  const withClients = {
+  return {
     ...withRealTimes(plan),
-    sleeps: true as const,
+    sleeps: true,
     ...(plan.leaseMs !== undefined && REAL_LEASES),
     ...(plan.idleHeartbeatMs !== undefined && { idleHeartbeatMs: IDLE_HEARTBEAT_MS }),
     snapshotLogBytes: random.pick([20_000, 64 * MEBIBYTE]),
@@ -67,7 +63,6 @@ export function withConnections(drawn: Plan, choices: PlanChoices): Plan {
     workload: { ...plan.workload, sessions: 1, readers: 0, pauseMsMax: 2000 },
     connections: isFree ? connections : { ...connections, endpointStops: [] },
   };
-  return withOperations(withPrograms(withPeers(withClients)), choices);
 }
 
 function drawConnections(random: Random, { durationMs, engine }: Plan, isGentle: boolean): ConnectionPlan {

@@ -29,7 +29,12 @@ export function withOperations(plan: Plan, { faults, schedule }: PlanChoices): P
     ? drawOperations(random, plan, [...OF_THE_PAST, ...(random.chance(0.3) ? ['damage to the past'] : [])], 6)
     : drawOperations(random, plan, ['snapshot'], 3);
   const { knowsOutcomes, losesNoReply } = promisesOf(plan);
-  const mayAddFaults = faults === undefined && schedule === undefined && !knowsOutcomes && !losesNoReply;
+  const mayAddFaults =
+    faults === undefined &&
+    schedule === undefined &&
+    !knowsOutcomes &&
+    !losesNoReply &&
+    plan.proxy === undefined;
   const added = mayAddFaults ? operations.flatMap((one) => drawFault(random, plan, one)) : [];
   const struck = { ...plan, faults: [...plan.faults, ...added].sort((one, other) => one.atMs - other.atMs) };
   const connections = { ...plan.connections, operations };
@@ -71,11 +76,13 @@ function drawOperations(
 /** Strikes the files while an operation works on them. */
 function drawFault(
   random: Random,
-  { durationMs, nodes }: Plan,
+  { durationMs, nodes, syncsInBackground }: Plan,
   { atMs }: PlannedOperation,
 ): readonly PlannedFault[] {
   if (!random.chance(0.3)) return [];
   const name = random.pick(['crash', 'crash', 'crash', 'power-loss', 'full-disk', 'read-error']);
+  // That would end the operation together with the nodes.
+  if (name === 'power-loss' && syncsInBackground) return [];
   const beginMs = Math.min(durationMs, atMs + random.between(0, random.pick([10, 100])));
   const target = random.sample(nodes, random.pick([1, 1, nodes.length]));
   return [

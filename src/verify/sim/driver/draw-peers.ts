@@ -38,14 +38,17 @@ export function withPeers(plan: Plan): Plan {
 
 function drawPeers(random: Random, plan: Plan): PeerPlan {
   // A link that stalls or overflows is a fault of its own, under which the cluster promises less.
-  const isHarsh = !Object.values(promisesOf(plan)).includes(true);
+  const isHarsh = plan.proxy === undefined && !Object.values(promisesOf(plan)).includes(true);
   const moments = (most: number): number[] =>
     Array.from({ length: random.integer(0, most) }, () =>
       random.between(Math.min(CALM_MS, plan.durationMs), plan.durationMs),
     ).sort((one, other) => one - other);
   const { queueBytesMax } = DEFAULT_TRANSPORT_LIMITS;
   return {
-    olderNodes: random.chance(OLDER_RUNS) ? random.sample(foundersOf(plan), random.pick([1, 1, 2])) : [],
+    olderNodes:
+      random.chance(OLDER_RUNS) && plan.proxy === undefined
+        ? random.sample(foundersOf(plan), random.pick([1, 1, 2]))
+        : [],
     olderOffer: random.pick(OLDER_OFFERS.filter((offer) => suits(offer, plan, isHarsh))),
     resetsAtMs: moments(random.pick([0, 3, 20])),
     strangersAtMs: moments(random.pick([0, 4])),

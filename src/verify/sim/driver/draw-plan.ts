@@ -25,7 +25,10 @@ import {
   type PlannedSharding,
 } from '../plan.js';
 import { withConnections } from './draw-connections.js';
+import { withOperations } from './draw-operations.js';
 import { withoutSyncs, withRareFault } from './draw-outages.js';
+import { withPeers } from './draw-peers.js';
+import { withPrograms } from './draw-programs.js';
 import { withProxy } from './draw-proxy.js';
 
 const FOUNDERS: readonly number[] = [1, 2, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];
@@ -75,11 +78,12 @@ export function drawPlan(seed: number, chosen: PlanChoices = {}): Plan {
       ? withSlowness(asPaxosPlan(drawn, choices), choices.faults)
       : asRaftPlan(withSlowness(drawn, choices.faults), choices);
   const ofClients = withoutSyncs(withBursts(withWorkload(ofEngine, choices), choices), choices);
-  if (choices.schedule !== undefined)
-    return withProxy(withSchedule(ofClients, choices.schedule, choices.durationMs), choices);
-  const plan = withProxy(withRareFault(ofClients, choices), choices);
-  const lasting = drawLastingFaults(new Random(seed, 'lasting faults'), choices.faults);
-  return lasting === undefined || plan.keepsMajority || plan.connections || !ENGINES[plan.engine].hasLeader
+  const { durationMs, faults, schedule } = choices;
+  const plan = schedule ? withSchedule(ofClients, schedule, durationMs) : withRareFault(ofClients, choices);
+  // What these draw depends on what the cluster promises, and so on the final faults.
+  if (plan.connections) return withOperations(withPrograms(withPeers(withProxy(plan, choices))), choices);
+  const lasting = drawLastingFaults(new Random(seed, 'lasting faults'), faults);
+  return lasting === undefined || schedule || plan.keepsMajority || !ENGINES[plan.engine].hasLeader
     ? plan
     : { ...plan, lasting };
 }

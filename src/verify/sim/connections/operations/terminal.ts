@@ -14,7 +14,7 @@ export const TIMEOUT_MS = 5000;
 export class Terminal {
   readonly program: Program;
   readonly host: ClientHost;
-  readonly backend: PastBackend & SnapshotBackend;
+  readonly backend: PastBackend & SnapshotBackend & { readonly syncsInBackground: boolean };
   /** Sees each command before it is sent, and may ask for its reply. */
   onCall: (words: readonly string[]) => ((reply: Reply) => void) | undefined = () => undefined;
 
@@ -32,6 +32,7 @@ export class Terminal {
       traits: ENGINES[plan.engine],
       sharding: plan.sharding === undefined ? null : { ...plan.sharding, redirects: false },
       operations: [],
+      syncsInBackground: plan.syncsInBackground === true,
       keys: async (options) => this.open(options),
       resolve: async (selectors) => (selectors.includes('all') ? ids() : selectors),
       describe: async () => ({
