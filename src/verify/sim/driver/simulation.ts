@@ -28,14 +28,9 @@ import { Operator } from '../faults/operator.js';
 import { hasRecoveredShards } from '../faults/survival.js';
 import { foundersOf, hasOutages, type Plan, type PlannedFault } from '../plan.js';
 import type { Violation, ViolationError } from '../violation.js';
-import { CacheClients } from '../workload/cache-clients.js';
 import { type ClientObserver, type ClientPorts, Clients } from '../workload/clients.js';
-import { ExpiryClients } from '../workload/expiry-clients.js';
-import { InquiringClients } from '../workload/inquiring-clients.js';
+import { JudgingClients } from '../workload/judging-clients.js';
 import { keyPrefixesOf } from '../workload/key-prefixes.js';
-import { LockClients } from '../workload/lock-clients.js';
-import { PipeliningClients } from '../workload/pipelining-clients.js';
-import { WatchClients } from '../workload/watch-clients.js';
 import { EventQueue } from '../world/event-queue.js';
 import { FrontEnd } from '../world/front-end.js';
 import { Network, type SimulatedLink } from '../world/network.js';
@@ -110,12 +105,7 @@ export class Simulation {
   private readonly engine: SimulatedEngine;
   private readonly checker: EngineChecker;
   private readonly clients: Clients;
-  private readonly lockClients: LockClients | null;
-  private readonly watchClients: WatchClients | null;
-  private readonly cacheClients: CacheClients | null;
-  private readonly pipeliningClients: PipeliningClients;
-  private readonly expiryClients: ExpiryClients;
-  private readonly inquiringClients: InquiringClients;
+  private readonly judging: JudgingClients;
   private readonly connections: Connections | null;
   private readonly nemesis: Nemesis;
   private readonly leaderReturns: LeaderReturns | null;
@@ -151,14 +141,8 @@ export class Simulation {
     this.byId = new Map(this.nodes.map((node) => [node.id, node]));
     this.outages = new Outages(this.checker, this.nodes, this.queue);
     this.clients = this.createClients(streams('clients'));
-    const { caches, locks, watchers } = plan;
     const ports = (name: string): ClientPorts => this.clientPorts(streams(name));
-    this.lockClients = locks === undefined ? null : new LockClients(plan, locks, ports('lock clients'));
-    this.watchClients = watchers === undefined ? null : new WatchClients(plan, watchers, ports('watchers'));
-    this.cacheClients = caches === undefined ? null : new CacheClients(plan, caches, ports('caches'));
-    this.pipeliningClients = new PipeliningClients(plan, ports('pipelining clients'));
-    this.expiryClients = new ExpiryClients(plan, ports('expiry clients'));
-    this.inquiringClients = new InquiringClients(plan, ports('inquiring clients'));
+    this.judging = new JudgingClients(plan, ports);
     this.connections = plan.connections
       ? new Connections(
           plan,
@@ -192,9 +176,7 @@ export class Simulation {
       committed: this.checker.committedCount,
       operations: this.clients.history.length,
       delivered: this.subscriptions.reduce((count, { messages }) => count + messages.length, 0),
-      grants: this.lockClients?.grantCount ?? 0,
-      watched: this.watchClients?.changeCount ?? 0,
-      cached: this.cacheClients?.hitCount ?? 0,
+      ...this.judging.counts,
       idleFaults: plan.faults.flatMap((fault, at) =>
         fault.words !== undefined || this.nemesis.struck.has(fault) ? [] : at,
       ),
@@ -276,9 +258,7 @@ export class Simulation {
     const frontEnd = new FrontEnd(engine, host, this.plan, locks, (answer) =>
       this.noRequestFails.watch(node, answer),
     );
-    this.watchClients?.opened(node, engine, host);
-    this.cacheClients?.opened(node, engine, host);
-    this.pipeliningClients.opened(node, frontEnd, host);
+    this.judging.opened(node, engine, frontEnd, host);
     if (!publishes(this.plan.workload) || this.nowMs >= this.outages.firstMs) return frontEnd;
     frontEnd.subscribe(() => {
       const messages: string[] = [];
@@ -341,8 +321,7 @@ export class Simulation {
       notify: (phase, fault, struck) => this.faultChanged(phase, fault, struck),
       recoveryBegins: (intact) => {
         this.outages.recoveryBegins(intact);
-        this.lockClients?.abandon();
-        this.stopAtOutage();
+        this.judging.recoveryBegins();
       },
     });
   }
@@ -357,17 +336,8 @@ export class Simulation {
     this.outages.faultChanged(phase, fault);
     if (phase === 'ends' || fault.name !== 'power-loss' || !this.plan.syncsInBackground) return;
     this.outages.powerFails();
-    this.lockClients?.lostPower();
+    this.judging.losePower();
     this.connections?.losePower();
-    this.stopAtOutage();
-  }
-
-  /** These clients judge each reply by earlier ones, which an outage may have undone. */
-  private stopAtOutage(): void {
-    this.watchClients?.stop();
-    this.cacheClients?.stop();
-    this.expiryClients.stop();
-    this.inquiringClients.stop();
   }
 
   private send(from: NodeId, to: NodeId, message: ReplicaMessage): boolean {
@@ -411,7 +381,7 @@ export class Simulation {
     if (node.replica === null) return;
     this.checker.stepped(node.id, node.replica);
     this.options.sabotage?.afterStep?.(node.replica, node.groups);
-    this.watchClients?.stepped(node.replica);
+    this.judging.stepped(node.replica);
   }
 
   private observeMessage(from: NodeId, message: ReplicaMessage): void {
@@ -422,9 +392,7 @@ export class Simulation {
   /** From now on, the cluster has to recover on its own. */
   private calmDown(): void {
     this.clients.stop();
-    this.lockClients?.stop();
-    this.pipeliningClients.stop();
-    this.stopAtOutage();
+    this.judging.stop();
     this.connections?.stop();
     for (const node of this.nodes) {
       node.resume();
@@ -440,13 +408,13 @@ export class Simulation {
   }
 
   private get endingRun(): EndingRun {
-    const { clientObserver, clients, engine, lockClients, nodes, plan, queue, subscriptions } = this;
+    const { clientObserver, clients, engine, nodes, plan, queue, subscriptions } = this;
     return {
       clientObserver,
       clients,
       connections: this.connections,
       engine,
-      lockClients,
+      lockClients: this.judging.locks,
       network: this.network,
       nodes,
       outages: this.outages,
