@@ -3,11 +3,8 @@ import { expect, test } from 'vitest';
 import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
 import { PROGRAM_NAMES } from '../../../../src/verify/sim/connections/programs/programs.js';
 import { promisesOf } from '../../../../src/verify/sim/connections/promises.js';
-import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
 import type { Plan, PlanChoices } from '../../../../src/verify/sim/plan.js';
-import { TEST_SEED } from '../../../seed.js';
-
-type Trait = (plan: Plan) => boolean;
+import { plansWith as allPlansWith, type Trait } from '../plans-with.js';
 
 const DURATION_MS = 9000;
 /** With more nodes than replicas, the changes of some shard come from another node. */
@@ -33,20 +30,30 @@ const SITUATIONS: [title: string, runs: number, choices: PlanChoices, trait: Tra
   ['nodes stop under locks and subscribers', 1, {}, gentle, ['locks', 'subscribers']],
   ['clients pause their node', 2, { faults: [] }, gentle, ['pauses', 'rude clients']],
   ['tools look for an application', 1, { faults: [] }, gentle, ['inspector', 'keys']],
-  ['keys are decided by Paxos', 1, { engine: 'paxos', faults: [] }, gentle, ['keys']],
+  ['keys are decided by Paxos', 1, { engine: 'paxos', faults: [] }, gentle, ['keys', 'databases', 'ballots']],
+  [
+    'databases and scripts cover several shards',
+    1,
+    { ...SHARDS, faults: [] },
+    gentle,
+    ['databases', 'scripts'],
+  ],
 ];
 
-function* plansWith(choices: PlanChoices, has: Trait, programs: readonly string[]): Generator<Plan, never> {
-  for (let seed = TEST_SEED; ; seed += 1) {
-    const plan = drawPlan(seed, {
-      nodeCount: 3,
-      ...choices,
-      workload: 'connections',
-      durationMs: DURATION_MS,
-    });
-    const alone = { applications: [], tools: [], deafClients: 0, operations: undefined, peers: undefined };
-    if (has(plan)) yield { ...plan, connections: { ...plan.connections!, ...alone, programs } };
-  }
+function plansWith(choices: PlanChoices, has: Trait, programs: readonly string[]): Generator<Plan, never> {
+  const alone = {
+    applications: [],
+    tools: [],
+    deafClients: 0,
+    operations: undefined,
+    peers: undefined,
+    programs,
+  };
+  return allPlansWith(
+    { nodeCount: 3, ...choices, workload: 'connections', durationMs: DURATION_MS },
+    [has],
+    (plan) => ({ ...plan, connections: { ...plan.connections!, ...alone } }),
+  );
 }
 
 test.each(SITUATIONS)('%s', async (_, runs, choices, has, programs) => {

@@ -19,6 +19,8 @@ import { CLUSTER_ID, deployedAddressesOf, ENDPOINT_PORT, Program } from '../mach
 
 export const ENDPOINT: NodeAddress = { id: 'endpoint', host: '127.0.0.1', clientPort: ENDPOINT_PORT };
 export const ANSWER_MS_MAX = 10_000;
+/** Operations flush and swap the databases 1 and 15. */
+export const OTHER_DATABASE = 7;
 const LOOK_MS = 50;
 
 export type Failure = ClientError | UserError;

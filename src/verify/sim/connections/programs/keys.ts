@@ -8,7 +8,7 @@ import type { ClusterKeys } from '../../../../cluster/client/cluster-keys.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import { keyPrefixesOf } from '../../workload/key-prefixes.js';
 import type { Client, ClientWorld } from '../clients/client.js';
-import { Actor, isUnknown } from './actor.js';
+import { Actor, isUnknown, OTHER_DATABASE } from './actor.js';
 import { startStranger } from './stranger.js';
 
 const TRUE = 'replies are true';
@@ -188,7 +188,7 @@ class KeyUser {
     const { plan } = this.actor.world;
     if (plan.sharding !== undefined || !ENGINES[plan.engine].hasSharedLog) return;
     const database = 1 - this.database;
-    if (await this.expectText(['SELECT', `${database}`], 'OK')) this.database = database;
+    if (await this.expectText(['SELECT', `${database * OTHER_DATABASE}`], 'OK')) this.database = database;
   }
 
   /** The name is set again on each new connection. */

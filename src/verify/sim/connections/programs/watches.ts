@@ -8,7 +8,7 @@ import { isOperatingError } from '../../../../cluster/api/client-error.js';
 import type { ClusterKeys } from '../../../../cluster/client/cluster-keys.js';
 import { keyPrefixesOf } from '../../workload/key-prefixes.js';
 import type { Client, ClientWorld } from '../clients/client.js';
-import { Actor, type Failure } from './actor.js';
+import { Actor, type Failure, OTHER_DATABASE } from './actor.js';
 
 const EVERY_CHANGE = 'watchers get every change';
 const PREFIX = 'watched:';
@@ -33,7 +33,7 @@ interface Counters {
 export function startWatches(world: ClientWorld): readonly Client[] {
   const writer = new Actor(world, 'counter');
   const { random } = writer;
-  const database = world.plan.sharding === undefined && random.chance(0.3) ? 1 : 0;
+  const database = world.plan.sharding === undefined && random.chance(0.3) ? OTHER_DATABASE : 0;
   const stems = keyPrefixesOf(world.plan).map((tag) => PREFIX + tag);
   const written = new Map(stems.flatMap((stem) => [`${stem}a`, `${stem}b`]).map((key) => [key, 0]));
   const counters = { database, stems, written, revisions: new Map() };
