@@ -35,7 +35,7 @@ const COMMON = {
 const LONG = ['test/**/*.long.test.ts', 'examples/**/*.test.js'];
 
 /** The campaigns also repeat every test that depends on the seed, itself or through one of these helpers. */
-const SEEDED_IMPORT = /from '(fast-check|.*\/(seed|kill-in-rounds|member-chaos|random-runs)\.js)'/;
+const SEEDED_IMPORT = /from '(fast-check|.*\/(seed|kill-in-rounds|member-chaos|plans-with|random-runs)\.js)'/;
 
 function seededTests(): string[] {
   return readdirSync('test', { recursive: true, encoding: 'utf8' })

@@ -170,6 +170,9 @@ export interface PlannedSchedule {
 /** With those that join later. */
 export const PLAN_NODES_MAX = 99;
 
+/** As in a new cluster. */
+export const PROXY_NAME = 'p1';
+
 export const DEFAULT_DURATION_MS = 20_000;
 
 /** The members at the start, all of them voters. */

@@ -6,31 +6,46 @@ const SHARDS = { sharding: { shards: 4, replicas: 3 } };
 const PAXOS = { engine: 'paxos' } as const;
 const CONNECTIONS = { workload: 'connections' } as const;
 
+/** Runs with connections draw these only if they are named. */
+const OTHER_FAULTS = {
+  ...CONNECTIONS,
+  faults: [
+    'crash',
+    'members',
+    'loss',
+    'duplication',
+    'full-disk',
+    'slow-disk',
+    'delay',
+    'throttle',
+    'failing-disk',
+  ],
+};
+
 const KINDS: readonly PlanChoices[] = [
   OF_INIT,
   { ...OF_INIT, ...CONNECTIONS },
   { ...OF_INIT, keepsConnections: true },
   {},
   CONNECTIONS,
-  {
-    ...CONNECTIONS,
-    faults: ['crash', 'partition', 'members', 'full-disk', 'slow-disk', 'delay', 'duplication'],
-  },
+  OTHER_FAULTS,
   { rareFault: 'recover' },
-  { workload: 'failover' },
-  { workload: 'cache' },
   { rareFault: 'bit-rot' },
-  { ...SHARDS, rareFault: 'bit-rot' },
+  { workload: 'failover', noSync: true },
+  { workload: 'cache' },
   { workload: 'expiry', noSync: true },
-  SHARDS,
   { ...SHARDS, ...CONNECTIONS },
+  { ...SHARDS, ...OTHER_FAULTS },
   { ...SHARDS, keepsConnections: true },
   { ...SHARDS, rareFault: 'recover' },
+  { ...SHARDS, rareFault: 'bit-rot' },
   { ...SHARDS, workload: 'failover' },
   { ...SHARDS, workload: 'cache' },
   PAXOS,
   { ...PAXOS, ...CONNECTIONS },
+  { ...PAXOS, ...OTHER_FAULTS },
   { ...PAXOS, rareFault: 'recover' },
+  { ...CONNECTIONS, noSync: true },
 ];
 
 /** Short runs try more plans in the same time. */

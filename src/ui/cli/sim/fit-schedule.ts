@@ -6,35 +6,46 @@ import { splitList } from '../../../base/text/list.js';
 import { normalSelector, resolveSelector } from '../../../cluster/api/selectors.js';
 import { type CheckedStep, readSchedule } from '../../../cluster/schedule/schedule.js';
 import { isForApplicationsOnly, type StepPlan } from '../../../contracts/faults/plan-fault.js';
+import { PROXY_WORD } from '../../../contracts/faults/proxy-faults.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { reasonAgainstName, SELECTOR_WORDS } from '../../../contracts/report/node-names.js';
 import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import { shardIds } from '../../../contracts/shards/slots.js';
-import { numberedNodes, type PlanChoices, type PlannedSchedule } from '../../../verify/sim/plan.js';
+import {
+  numberedNodes,
+  type PlanChoices,
+  type PlannedSchedule,
+  PROXY_NAME,
+} from '../../../verify/sim/plan.js';
 
 const NODES_MIN = 3;
 
 /** Without a chosen size, the cluster is the smallest one on which every step is valid. Throws usage errors. */
 export async function fitSchedule(
   text: string,
-  { engine = 'raft', nodeCount, sharding }: PlanChoices,
+  { engine = 'raft', keepsConnections, nodeCount, sharding }: PlanChoices,
 ): Promise<PlannedSchedule> {
   const { hasLeader } = ENGINES[engine];
-  const own = await ownNames(text);
-  const read = (members: readonly string[]): Promise<readonly CheckedStep[]> => {
-    const shards = shardIds(sharding?.shards ?? 0).map(() => ({ leader: null, replicas: members }));
+  const proxy = keepsConnections ? PROXY_NAME : undefined;
+  const own = (await ownNames(text)).filter(
+    (name) => !proxy || ![proxy, PROXY_WORD].includes(name.toLowerCase()),
+  );
+  const read = (voters: readonly string[]): Promise<readonly CheckedStep[]> => {
+    const members = proxy ? [...voters, proxy] : voters;
+    const shards = shardIds(sharding?.shards ?? 0).map(() => ({ leader: null, replicas: voters }));
     const cluster = {
       cluster: '',
       shards,
       engine,
       members,
-      voters: members,
-      eligible: members,
+      voters,
+      proxy,
+      eligible: voters,
       leader: null,
     };
     const resolve = async (selector: string): Promise<readonly string[]> =>
-      resolveSelector(normalSelector(selector, members), { ...cluster, random: () => 0 });
-    return readSchedule(text, { members, resolve }, hasLeader);
+      resolveSelector(normalSelector(selector, members, proxy), { ...cluster, random: () => 0 });
+    return readSchedule(text, { members, proxy, resolve }, hasLeader);
   };
   for (let count = nodeCount ?? NODES_MIN; ; count += 1) {
     const founders = [...numberedNodes(count - own.length), ...own].slice(0, count);

@@ -27,8 +27,7 @@ export class KeptConnections {
 
   hasProxyJoined(): boolean {
     const { nodes, plan } = this.machine;
-    const core = nodes.find(({ id }) => id === plan.proxy)?.raft?.core;
-    return core?.committedConfiguration.learners.includes(core.id) === true;
+    return nodes.some(({ hasJoined, id }) => id === plan.proxy && hasJoined);
   }
 
   faultChanged(phase: 'begins' | 'ends', { name, untilMs }: PlannedFault, struck: readonly NodeId[]): void {

@@ -3,9 +3,8 @@
 import { Random } from '../../../base/random/random.js';
 import { RECOVERY_MS } from '../connections/promises.js';
 import { inOrder } from '../faults/draw-faults.js';
-import type { Plan, PlanChoices, PlannedFault } from '../plan.js';
+import { type Plan, type PlanChoices, type PlannedFault, PROXY_NAME } from '../plan.js';
 
-const PROXY = 'p1';
 /** The share of the runs in which one node fails at a time, so that the proxy must keep every connection. */
 const SINGLE_FAILURE_RUNS = 0.6;
 /** The share of the others in which the proxy itself fails, so that the endpoint has to do without it. */
@@ -23,7 +22,7 @@ const KINDS = [
 /** Shorter than an election, long enough for the endpoint to give an ordinary node up, and longer than a request may take. */
 const LENGTHS_MS = [30, 400, 1500, 4000];
 /** The proxy has joined by then. */
-const JOINED_MS = 1500;
+const JOINED_MS = 1000;
 
 export function withProxy(plan: Plan, { faults, keepsConnections, schedule }: PlanChoices): Plan {
   const { connections } = plan;
@@ -35,8 +34,8 @@ export function withProxy(plan: Plan, { faults, keepsConnections, schedule }: Pl
   }));
   const proxied = {
     ...plan,
-    nodes: [...plan.nodes, PROXY],
-    proxy: PROXY,
+    nodes: [...plan.nodes, PROXY_NAME],
+    proxy: PROXY_NAME,
     connections: { ...connections, applications },
   };
   if (faults !== undefined || schedule !== undefined) return proxied;
@@ -55,7 +54,7 @@ export function withProxy(plan: Plan, { faults, keepsConnections, schedule }: Pl
     name: random.pick(['crash', 'pause', 'stop']),
     atMs,
     untilMs,
-    target: [PROXY],
+    target: [PROXY_NAME],
     amount: 0,
   };
   return { ...proxied, faults: inOrder([...plan.faults, failure]) };

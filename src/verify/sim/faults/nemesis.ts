@@ -71,10 +71,11 @@ export class Nemesis {
 
   /** A real cluster is ready when its schedule starts. If the first step was due before that, all are late alike. */
   private startSchedule(): void {
-    const { engine, nodes, queue } = this.ports;
+    const { engine, nodes, proxy, queue } = this.ports;
+    const isJoining = nodes.some((node) => node.id === proxy && !node.hasJoined);
     const isStarting = nodes.some(({ isDeployed, replica }) => isDeployed && replica === null);
     const isElecting = nodes[0]?.groups.some((shard) => leaderAmong(nodes, shard) === undefined);
-    if (ENGINES[engine].hasLeader ? isElecting : isStarting) {
+    if (isJoining || (ENGINES[engine].hasLeader ? isElecting : isStarting)) {
       queue.after(POLL_MS, () => this.startSchedule());
       return;
     }
@@ -113,28 +114,29 @@ export class Nemesis {
 
   /** As on a real cluster, a step that is not possible is reported and skipped. */
   private async takeStep(fault: PlannedFault): Promise<void> {
-    const { engine, notify, proxy, queue, random } = this.ports;
-    const nodes = this.ports.nodes.filter(({ id }) => id !== proxy);
+    const { engine, nodes, notify, proxy, queue, random } = this.ports;
     const members = nodes.filter(({ isDeployed }) => isDeployed).map(({ id }) => id);
+    const voters = members.filter((id) => id !== proxy);
     const running = nodes
-      .filter(({ isPaused, replica }) => replica !== null && !isPaused)
+      .filter(({ id, isPaused, replica }) => replica !== null && !isPaused && id !== proxy)
       .map(({ id }) => id);
     const leader = leaderAmong(nodes.filter(({ isPaused }) => !isPaused))?.id ?? null;
     const cluster = {
       cluster: '',
       engine,
       members,
-      voters: members,
+      voters,
+      proxy,
       leader,
       shards: this.shards,
       random: random.of('selectors').next,
     };
     const resolve = async (typed: string): Promise<readonly string[]> => {
-      const selector = normalSelector(typed, members);
-      const eligible = selector === 'random' && running.length > 0 ? running : members;
+      const selector = normalSelector(typed, members, proxy);
+      const eligible = selector === 'random' && running.length > 0 ? running : voters;
       return resolveSelector(selector, { ...cluster, eligible });
     };
-    const step = await planStep(fault.words ?? [], { members, resolve }).catch((error: unknown) => {
+    const step = await planStep(fault.words ?? [], { members, proxy, resolve }).catch((error: unknown) => {
       if (!(error instanceof UserError)) throw error;
       notify('begins', { ...fault, untilMs: queue.nowMs, refusal: error.message }, []);
     });

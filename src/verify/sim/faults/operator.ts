@@ -22,6 +22,8 @@ const PAUSE_MS_MAX = 200;
 const PATIENCE_MS = 1_000;
 /** How long a removed node may keep running. */
 const FORMER_MS_MAX = 4_000;
+/** The founders have read their disks by then. */
+const STARTED_MS = 100;
 const WEIGHTS: readonly number[] = [0.5, 1, 1, 3];
 
 export interface OperatorPorts {
@@ -46,7 +48,10 @@ export class Operator {
 
   /** As `up` does under `keep-connections`. */
   addProxy(): void {
-    this.ports.queue.at(this.ports.durationMs, this.pursue({ voters: [], leaving: 'kept' }));
+    const { durationMs, queue } = this.ports;
+    queue.after(STARTED_MS, () => {
+      queue.at(Math.max(durationMs, queue.nowMs), this.pursue({ voters: [], leaving: 'kept' }));
+    });
   }
 
   /** Whether the removal of the node was confirmed. It may still be running. */

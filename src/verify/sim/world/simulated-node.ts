@@ -6,6 +6,7 @@
 import type { Witness } from '../../../base/progress/timeouts.js';
 import { groupOf, type ShardId } from '../../../contracts/shards/slots.js';
 import type { ReplicaEvent } from '../../../contracts/trace/events.js';
+import { membersOf } from '../../../protocols/consensus/quorum.js';
 import { type Configuration, GROUP_ID, type NodeId, type Term } from '../../../protocols/consensus/types.js';
 import type { Engine } from '../../../server/replica/contract/engine.js';
 import type { Host } from '../../../server/replica/contract/host.js';
@@ -159,6 +160,12 @@ export class SimulatedNode {
 
   get recoversFrom(): readonly Loss['of'][] {
     return this.ports.recoversFrom;
+  }
+
+  /** Whether it knows that it is a member for good. Only under Raft. */
+  get hasJoined(): boolean {
+    const configuration = this.raft?.core.committedConfiguration;
+    return configuration !== undefined && membersOf(configuration).includes(this.id);
   }
 
   get isRunning(): boolean {

@@ -1,56 +1,59 @@
-/** Runs with the proxy of `keep-connections`. */
+/** Runs with the proxy of `keep-connections`, an application that streams through it, and one fault. */
 import { expect, test } from 'vitest';
+import { fitSchedule } from '../../../../src/ui/cli/sim/fit-schedule.js';
 import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
+import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
 import type { RunOptions } from '../../../../src/verify/sim/driver/simulation.js';
-import type { Plan, PlanChoices } from '../../../../src/verify/sim/plan.js';
-import { leaderFault, plansWith, type Trait } from '../plans-with.js';
+import type { FaultTarget, Plan, PlanChoices } from '../../../../src/verify/sim/plan.js';
+import { TEST_SEED } from '../../../seed.js';
 
-const KEPT = { keepsConnections: true, durationMs: 5000, nodeCount: 3 } as const;
+const KEPT = { keepsConnections: true, nodeCount: 3 } as const;
 const OF_INIT = { noSync: true, leaseReads: true, adaptiveHeartbeat: true } as const;
+const STRIKE_MS = 800;
 
-const streams: Trait = ({ connections }) =>
-  connections!.deafClients === 0 &&
-  connections!.applications.some(({ habit, usesEndpoint }) => habit === 'streams' && usesEndpoint);
-const oneFault: Trait = ({ connections, faults }) =>
-  faults.length === 1 && connections!.endpointStops.length === 0;
-const proxyFault =
-  (name: string, msMin: number): Trait =>
-  ({ durationMs, faults, proxy }) =>
-    faults.some(
-      (each) =>
-        each.name === name &&
-        each.target[0] === proxy &&
-        each.untilMs - each.atMs >= msMin &&
-        each.untilMs < durationMs,
-    );
+function planOf(choices: PlanChoices, faults: Plan['faults']): Plan {
+  const plan = drawPlan(TEST_SEED, { ...KEPT, durationMs: 3000, faults: [], ...choices });
+  const applications = [{ habit: 'streams', usesEndpoint: true } as const];
+  const others = { deafClients: 0, operations: undefined, programs: [], tools: [] };
+  return { ...plan, faults, connections: { ...plan.connections!, ...others, applications } };
+}
 
-test.each<[title: string, choices: PlanChoices, traits: Trait[]]>([
-  ['the leader is killed, with the settings of init', OF_INIT, [oneFault, leaderFault('crash', 1400)]],
-  ['the leader is paused', {}, [oneFault, leaderFault('pause', 1400)]],
-  [
-    'a leader of shards is cut off',
-    { sharding: { shards: 2, replicas: 3 } },
-    [oneFault, leaderFault('partition', 1400)],
-  ],
-  ['the proxy is killed, and returns', {}, [proxyFault('crash', 1400)]],
-])('%s', async (_, choices, traits) => {
-  const { plan, violation } = await simulate(
-    plansWith({ ...KEPT, ...choices }, [streams, ...traits]).next().value,
-  );
-  expect(violation, `seed ${plan.seed}`).toBeNull();
+const strike = (name: string, target: FaultTarget) => [
+  { name, atMs: STRIKE_MS, untilMs: 2400, target, amount: 0 },
+];
+
+test.each<[title: string, choices: PlanChoices, faults: Plan['faults']]>([
+  ['the leader is killed, with the settings of init', OF_INIT, strike('crash', 'leader')],
+  ['the leader is paused', {}, strike('pause', 'leader')],
+  ['a leader of shards is cut off', { sharding: { shards: 2, replicas: 3 } }, strike('partition', 'leader')],
+  ['the proxy is killed, and returns', {}, strike('crash', ['p1'])],
+])('%s', async (_, choices, faults) => {
+  expect((await simulate(planOf(choices, faults))).violation).toBeNull();
 });
 
 test('a closed connection is caught, unless the faults were too much', async () => {
-  const plan: Plan = plansWith(KEPT, [streams, oneFault, leaderFault('crash', 1400)]).next().value;
-  const outcome = async (faults: Plan['faults']) => {
+  const outcome = async (target: FaultTarget) => {
     let isClosed = false;
     const onLook: RunOptions['onLook'] = (timeMs, node) => {
-      if (isClosed || timeMs < plan.faults[0]!.atMs + 100 || node.id !== plan.proxy) return;
+      if (isClosed || timeMs < STRIKE_MS + 100 || node.id !== 'p1') return;
       isClosed = true;
       node.plan(0, () => node.kill());
     };
-    return (await simulate({ ...plan, faults }, { onLook })).violation?.invariant;
+    const plan = { ...planOf({}, strike('crash', target)), durationMs: 1200 };
+    return (await simulate(plan, { onLook })).violation?.invariant;
   };
-  expect(await outcome(plan.faults)).toBe('connections stay open');
-  expect(await outcome([{ ...plan.faults[0]!, target: ['n1', 'n2'] }])).toBeUndefined();
+  expect(await outcome(['n1'])).toBe('connections stay open');
+  expect(await outcome(['n1', 'n2'])).toBeUndefined();
+});
+
+test('a schedule strikes the proxy only by its name', async () => {
+  const schedule = await fitSchedule('400ms kill all\n500ms start all\n600ms kill proxy\n', KEPT);
+  const killed: string[] = [];
+  const { violation } = await simulate(
+    planOf({ durationMs: 700 }, drawPlan(1, { ...KEPT, schedule }).faults),
+    {
+      onStep: (step) => step.type === 'process' && step.change === 'killed' && killed.push(step.node),
+    },
+  );
+  expect([violation, killed]).toEqual([null, ['n1', 'n2', 'n3', 'p1']]);
 });

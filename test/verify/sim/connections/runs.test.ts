@@ -2,11 +2,8 @@
 import { expect, test } from 'vitest';
 import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
 import { FEW_DEAF_CLIENTS, promisesOf } from '../../../../src/verify/sim/connections/promises.js';
-import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
 import type { Habit, Plan, PlanChoices } from '../../../../src/verify/sim/plan.js';
-import { TEST_SEED } from '../../../seed.js';
-
-type Trait = (plan: Plan) => boolean;
+import { plansWith as allPlansWith, fault, leaderFault, type Trait } from '../plans-with.js';
 
 const DURATION_MS = 8000;
 const SHARDS = { sharding: { shards: 2, replicas: 3 } };
@@ -14,14 +11,6 @@ const PAXOS = { engine: 'paxos' } as const;
 
 const gentle: Trait = (plan) => promisesOf(plan).failsNoRequest;
 const singleFailures: Trait = (plan) => promisesOf(plan).knowsOutcomes && plan.faults.length > 2;
-const fault =
-  (name: string, msMin = 0): Trait =>
-  ({ faults }) =>
-    faults.some((each) => each.name === name && each.untilMs - each.atMs >= msMin);
-const leaderFault =
-  (name: string, msMin = 0): Trait =>
-  (plan) =>
-    fault(name, msMin)({ ...plan, faults: plan.faults.filter(({ target }) => target === 'leader') });
 const application =
   (habit: Habit, usesEndpoint?: boolean): Trait =>
   ({ connections }) =>
@@ -88,18 +77,19 @@ const SITUATIONS: [title: string, runs: number, choices: PlanChoices, traits: Tr
   ['nodes are paused under Paxos', 1, PAXOS, [fault('pause', 2200), application('streams', true)]],
 ];
 
-function* plansWith(choices: PlanChoices, traits: readonly Trait[]): Generator<Plan, never> {
-  for (let seed = TEST_SEED; ; seed += 1) {
-    const plan = drawPlan(seed, {
-      ...choices,
-      workload: 'connections',
-      durationMs: DURATION_MS,
-      nodeCount: 3,
-    });
-    // Their long replies would take most of the time.
-    const hasDeafClients = plan.connections!.deafClients > 0;
-    if (hasDeafClients === (choices.faults !== undefined) && traits.every((has) => has(plan))) yield plan;
-  }
+function plansWith(choices: PlanChoices, traits: readonly Trait[]): Generator<Plan, never> {
+  // Their long replies would take most of the time.
+  const deafIfWanted: Trait = ({ connections }) =>
+    connections!.deafClients > 0 === (choices.faults !== undefined);
+  return allPlansWith(
+    { ...choices, workload: 'connections', durationMs: DURATION_MS, nodeCount: 3 },
+    [deafIfWanted, ...traits],
+    // Peers, programs and operations have short runs of their own.
+    (plan) => ({
+      ...plan,
+      connections: { ...plan.connections!, operations: undefined, peers: undefined, programs: [] },
+    }),
+  );
 }
 
 test.each(SITUATIONS)('%s', async (_, runs, choices, traits) => {

@@ -23,8 +23,8 @@ describe('a run', () => {
   it('has 1 to 7 founders and any kind of fault, depending on the seed', () => {
     const plans = Array.from({ length: 300 }, (_, seed) => drawPlan(seed));
     expect(new Set(plans.map((plan) => plan.founders)).size).toBe(7);
-    expect(new Set(plans.flatMap((plan) => plan.faults.map((fault) => fault.name))).size).toBe(
-      VARIANT_NAMES.length,
+    expect(new Set(plans.flatMap((plan) => plan.faults.map((fault) => fault.name)))).toEqual(
+      new Set([...VARIANT_NAMES, 'recover', 'long-log', 'bit-rot']),
     );
   });
 });

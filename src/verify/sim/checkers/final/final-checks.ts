@@ -53,9 +53,13 @@ function checkOrder(history: readonly Operation[], violated: EndingRun['violated
   return result.verdict;
 }
 
-async function checkConnections({ connections, hasViolation, runUntil, violated }: EndingRun): Promise<void> {
-  if (hasViolation()) return;
-  await connections?.finish(runUntil).catch((error: unknown) => {
+async function checkConnections(run: EndingRun): Promise<void> {
+  const { connections, engine, nodes, runUntil, violated } = run;
+  if (run.hasViolation() || connections === null) return;
+  // As the manager would. The clients of a node that never joined would get nothing but timeouts.
+  const members = engine.membersAmong(nodes);
+  for (const node of nodes) if (!members.includes(node)) node.retire();
+  await connections.finish(runUntil).catch((error: unknown) => {
     if (!(error instanceof ViolationError)) throw error;
     violated(error);
   });
