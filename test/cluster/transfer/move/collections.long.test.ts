@@ -6,9 +6,7 @@ import type { Keys } from '../../../../src/cluster/api/keys.js';
 import { wholeCopies } from '../../../../src/cluster/transfer/backup/copied-keys.js';
 import { KeyLoader } from '../../../../src/cluster/transfer/backup/key-loader.js';
 import { PartialKeys } from '../../../../src/cluster/transfer/backup/partial-keys.js';
-import { Fingerprinter } from '../../../../src/cluster/transfer/move/fingerprint.js';
 import { type Moved, runMove } from '../../../../src/cluster/transfer/move/run-move.js';
-import { type CollectionType, packElement } from '../../../../src/contracts/archive/elements.js';
 import { type ArchivedKey, readRecords } from '../../../../src/contracts/archive/record.js';
 import { ClusterInProcess } from '../../api/in-process/cluster.js';
 import { fillSample, SAMPLE_KEY_COUNT, type Send, viewSample } from '../sample-keys.js';
@@ -108,22 +106,4 @@ test('a restore that continues replaces half a collection, and keeps what client
   expect(await to.send(['SMISMEMBER', 'integers', '7', '1'])).toEqual([1, 0]);
   for (const { send } of [from, to]) await send(['DEL', 'integers']);
   expect(await viewSample(to.send)).toEqual(await viewSample(from.send));
-});
-
-test('a fingerprint depends on the order only for a list, and never on where parts are cut', () => {
-  const fingerprint = (type: CollectionType, ...parts: readonly string[]): unknown => {
-    const fingerprinter = new Fingerprinter();
-    return parts
-      .map((members, at) => {
-        const part = { type, isFirst: at === 0, isLast: at === parts.length - 1 };
-        const value = [...members].map((member) => packElement([member])).join('');
-        return fingerprinter.add({ database: 0, key: 'key', expiresAtMs: null, value, part });
-      })
-      .at(-1);
-  };
-  expect(fingerprint('set', 'c', 'ab')).toEqual(fingerprint('set', 'abc'));
-  expect(fingerprint('list', 'a', 'bc')).toEqual(fingerprint('list', 'abc'));
-  expect(fingerprint('list', 'acb')).not.toEqual(fingerprint('list', 'abc'));
-  expect(fingerprint('set', 'x', 'bc')).not.toEqual(fingerprint('set', 'abc'));
-  expect(fingerprint('set', 'a')).not.toEqual(fingerprint('list', 'a'));
 });

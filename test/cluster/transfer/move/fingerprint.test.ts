@@ -3,10 +3,12 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   type Fingerprint,
+  Fingerprinter,
   fingerprintOf,
   KeyDigest,
 } from '../../../../src/cluster/transfer/move/fingerprint.js';
 import { FingerprintTable } from '../../../../src/cluster/transfer/move/fingerprint-table.js';
+import { type CollectionType, packElement } from '../../../../src/contracts/archive/elements.js';
 import type { ArchivedKey } from '../../../../src/contracts/archive/record.js';
 
 const KEY: ArchivedKey = { database: 0, key: 'key', value: 'value', expiresAtMs: null };
@@ -76,4 +78,22 @@ test('a table returns each fingerprint once, and those that expire when they are
     }),
     { numRuns: 10 },
   );
+});
+
+test('a fingerprint depends on the order only for a list, and never on where parts are cut', () => {
+  const fingerprint = (type: CollectionType, ...parts: readonly string[]): unknown => {
+    const fingerprinter = new Fingerprinter();
+    return parts
+      .map((members, at) => {
+        const part = { type, isFirst: at === 0, isLast: at === parts.length - 1 };
+        const value = [...members].map((member) => packElement([member])).join('');
+        return fingerprinter.add({ database: 0, key: 'key', expiresAtMs: null, value, part });
+      })
+      .at(-1);
+  };
+  expect(fingerprint('set', 'c', 'ab')).toEqual(fingerprint('set', 'abc'));
+  expect(fingerprint('list', 'a', 'bc')).toEqual(fingerprint('list', 'abc'));
+  expect(fingerprint('list', 'acb')).not.toEqual(fingerprint('list', 'abc'));
+  expect(fingerprint('set', 'x', 'bc')).not.toEqual(fingerprint('set', 'abc'));
+  expect(fingerprint('set', 'a')).not.toEqual(fingerprint('list', 'a'));
 });

@@ -6,7 +6,7 @@ import { EntryKind, LogEntry } from '../../../../../src/protocols/consensus/type
 import { isBarrier } from '../../../../../src/server/replica/engines/raft/background-sync.js';
 import { encodeCommand } from '../../../../../src/server/store/codec/command-codec.js';
 import { single } from '../../virtual-cluster.js';
-import { BackgroundCluster } from './power-failures.js';
+import { BackgroundCluster } from './background-cluster.js';
 
 async function started(nodes = 3): Promise<BackgroundCluster> {
   return new BackgroundCluster(nodes).restart();
