@@ -87,7 +87,7 @@ export class Connections {
       queue.after(LOOK_MS, () => this.startClients(world));
       return;
     }
-    this.endpoint.refresh();
+    if (this.kept !== null) this.endpoint.refresh();
     const behindEndpoint = this.kept?.promise(world) ?? world;
     this.clients = [
       ...connections.applications.map((each, at) =>
@@ -131,9 +131,8 @@ export class Connections {
       const waiting = clients.find(({ isIdle }) => !isIdle);
       return waiting === undefined ? null : `${waiting.name} still waited for a reply`;
     });
-    const judging = new Set(clients);
-    for (const client of clients)
-      void Promise.resolve(client.judge?.()).finally(() => judging.delete(client));
+    const judging = new Set(clients.filter((client) => client.judge !== undefined));
+    for (const client of judging) void client.judge?.().finally(() => judging.delete(client));
     await this.expect(runUntil, 'liveness', () => {
       const [first] = judging;
       return first === undefined ? null : `${first.name} did not finish its last checks`;

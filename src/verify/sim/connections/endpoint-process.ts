@@ -81,7 +81,8 @@ export class EndpointProcess {
       sharding: plan.sharding && { ...plan.sharding, redirects: false },
       nodes: deployedAddressesOf(this.machine),
       proxy: plan.proxy,
-      adaptiveHeartbeat: plan.idleHeartbeatMs !== undefined,
+      // The endpoint of an older plan did not know, and that plan must take the same steps.
+      adaptiveHeartbeat: plan.idleHeartbeatMs !== undefined && plan.sleeps === true,
       password: null,
       electionTimeoutMs: plan.electionTimeoutTicks * plan.tickMs,
       requestTimeoutMs: plan.requestTimeoutMs,
