@@ -134,6 +134,7 @@ export const BARRIERS = [
     to: ['server/redis'],
     reason: 'the transport carries messages, and knows no clients',
   },
+  { from: ['server/redis'], to: ['server/peers'], reason: 'the front end knows only the interface Engine' },
   { from: ['verify/check'], to: CONSENSUS, reason: 'the checker must not share a bug with a protocol' },
   {
     from: ['cluster', 'verify'],
