@@ -71,9 +71,10 @@ export const planFlags = {
     description:
       'Let idle leaders send fewer heartbeats, and give the clients long quiet times; only under raft, and without shards.',
   }),
-  'no-sync': boolean({
+  sync: boolean({
+    allowNo: true,
     description:
-      'Let nodes sync in the background, so that a power loss strikes all of them and may lose the last writes; only under raft, and without shards.',
+      'Sync each write before acknowledging it (default). With --no-sync, a power loss strikes all nodes and may lose the last writes; only under raft, and without shards.',
   }),
   'keep-connections': boolean({
     description:
@@ -115,7 +116,7 @@ export interface PlanFlags {
   readonly replicas?: number | undefined;
   readonly 'lease-reads'?: boolean | undefined;
   readonly 'adaptive-heartbeat'?: boolean | undefined;
-  readonly 'no-sync'?: boolean | undefined;
+  readonly sync?: boolean | undefined;
   readonly 'keep-connections'?: boolean | undefined;
   readonly workload?: SimulatedWorkload | undefined;
   readonly schedule?: string | undefined;
@@ -150,8 +151,8 @@ export function parsePlanFlags(flags: PlanFlags): PlanRequest {
     'adaptive-heartbeat': adaptiveHeartbeat,
     'keep-connections': keepsConnections,
     'lease-reads': leaseReads,
-    'no-sync': noSync,
   } = flags;
+  const noSync = flags.sync === false;
   if (keepsConnections) requireProxy(chosen.engine ?? 'raft', workload);
   requireSettings(
     { 'adaptive-heartbeat': adaptiveHeartbeat, 'lease-reads': leaseReads, sync: !noSync },
