@@ -125,6 +125,8 @@ describe('demo', () => {
           expect(screen).not.toContain(': get dashboard:1');
         }
         terminal.send('\r');
+        // The end of the duel withdraws the suggestion until the nodes have reported again, and an Enter in that moment does nothing.
+        await terminal.waitFor('the duel is over');
         await accept(terminal, 'kill n1', 'get dashboard:1');
         await terminal.waitFor(/accept "[^"]+" +down +accepted +accepted +chosen/);
         await accept(terminal, 'ring lookup dashboard:1', 'start n1');
