@@ -24,10 +24,10 @@ const MODULES = [
 /** These only wrap real sockets, files or processes, for which the simulator has its own. */
 const REAL = [
   'cluster/endpoint/process/**',
-  'server/past/main.js',
+  'server/past/process/**',
   'server/wal/{clock,examine-data,newer-data}.js',
   'server/wal/wipe-last-batch.js',
-  'server/wal/files/{boot-id,counted-syncs,folder-lock,node-file-system}.js',
+  'server/wal/files/{boot-id,counted-syncs,folder-lock,node-file-system,node-machine-disk}.js',
 ];
 /** Under Vitest's own loader, the simulator would be several times slower. */
 const COMPILED = 'dist/modules';
