@@ -7,6 +7,7 @@ import type { Random } from '../../../base/random/random.js';
 import { findFault } from '../../../server/wal/find-fault.js';
 import { BATCHES_START } from '../../../server/wal/log/durable-mark.js';
 import { segmentSequence } from '../../../server/wal/log/segment-header.js';
+import { LOSS_FILE } from '../../../server/wal/loss.js';
 import { snapshotPosition } from '../../../server/wal/snapshots/snapshot-format.js';
 import type { SimulatedNode } from '../world/simulated-node.js';
 import type { Executor } from './simulated-executor.js';
@@ -19,6 +20,8 @@ const FRAME_BYTES = 64;
 export const bitRot: Executor = ({ nodes, random: streams, standStill, struck: [node] }, isLive) => {
   // Two kinds of damage may hide each other.
   if (!node?.replica || node.isDamaged || !mayLoseData(node, nodes)) return () => {};
+  // A new replica of a shard counts as having lost everything, so its node would not notice any more.
+  if ([...node.disk.names.keys()].some((path) => path.endsWith(`/${LOSS_FILE}`))) return () => {};
   const random = streams.of(`rot of ${node.id}`);
   const paths = [...node.disk.names.keys()].filter((path) => {
     const name = path.slice(path.lastIndexOf('/') + 1);

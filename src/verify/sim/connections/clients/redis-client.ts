@@ -57,7 +57,10 @@ export class RedisClient implements Client {
   ) {
     this.program = new Program(world, name);
     this.random = world.random.of(name);
-    if (world.failsNoRequest) this.watchReplies();
+    // On a starved machine, a client that reads nothing may only be starved too, so it keeps a node's reserve for up to two minutes.
+    const isStarved = world.plan.faults.some(({ name }) => name === 'slow-node');
+    const mayLackReserve = isStarved && world.connections.deafClients > FEW_DEAF_CLIENTS;
+    if (world.failsNoRequest && !mayLackReserve) this.watchReplies();
   }
 
   get isIdle(): boolean {

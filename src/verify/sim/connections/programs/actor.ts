@@ -77,7 +77,13 @@ export class Actor implements Client {
   /** A new one of conclave's own clients. */
   openKeys(options: Partial<ClusterClientOptions> = {}): ClusterKeys {
     const usual = ownClientOptions(this.world, this.host, this.random);
-    const keys = new ClusterKeys({ ...usual, ...options }, ENGINES[this.world.plan.engine]);
+    const first = usual.members();
+    // A real client reads the members again, so it outlasts all those that it began with.
+    const members = (): readonly NodeAddress[] => [
+      ...first,
+      ...this.access.members.filter(({ id }) => first.every((known) => known.id !== id)),
+    ];
+    const keys = new ClusterKeys({ ...usual, members, ...options }, ENGINES[this.world.plan.engine]);
     this.opened.push(keys);
     return keys;
   }

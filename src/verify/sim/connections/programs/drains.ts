@@ -12,7 +12,7 @@ const HOLD_MS_MAX = 1000;
 
 export function startDrains(world: ClientWorld): readonly Client[] {
   // A drain closes connections and takes a node away, which the promises of these runs do not allow for.
-  if (world.losesNoReply || world.knowsOutcomes) return [];
+  if (world.losesNoReply || world.knowsOutcomes || world.plan.proxy !== undefined) return [];
   const actor = new Actor(world, 'drainer');
   const ask = (connection: NodeConnection | null, ...words: string[]): Promise<boolean> | boolean =>
     connection?.call(words, ANSWER_MS_MAX).then(

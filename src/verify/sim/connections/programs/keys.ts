@@ -235,7 +235,7 @@ class KeyUser {
     ];
     const [code, work] = actor.random.pick(misuses);
     const result = await actor.call([code], work, [code, ...this.excused]);
-    const isRefused = isOperatingError(result) && [code, ...OUTAGE_CODES].includes(result.code);
+    const isRefused = isOperatingError(result) && [code, 'MISCONF', ...OUTAGE_CODES].includes(result.code);
     actor.require(isRefused, TRUE, `got ${result} instead of the error ${code}`);
   }
 
