@@ -110,6 +110,23 @@ describe('a table of registers', () => {
   });
 });
 
+it('a snapshot keeps the ages required of proposers, so that a late message cannot bring back a deleted value', () => {
+  const table = new RegisterTable();
+  const state = new DurableState(table);
+  state.apply({
+    type: 'agesRaised',
+    ages: [
+      { nodeId: 'n2', age: 3 },
+      { nodeId: 'n3', age: 5 },
+    ],
+  });
+  const restored = new DurableState(new RegisterTable());
+  const loader = new RegisterSnapshotLoader(restored);
+  for (const slice of freezeRegisters(state, table).slices) loader.add(slice);
+  loader.finish();
+  expect(['n1', 'n2', 'n3'].map((id) => restored.ageRequiredOf(id))).toEqual([0, 3, 5]);
+});
+
 describe('the marks of a register', () => {
   it('apply to one acceptance and one promise', () => {
     const table = new RegisterTable();
