@@ -203,6 +203,20 @@ describe('segments', () => {
     expect(indexes((await openOn(disk, { index: 2, term: 2 })).recovered.entries)).toEqual(['3/2']);
   });
 
+  test('the entries after a snapshot are kept although its last entry is gone with its segment', async () => {
+    const disk = new SimulatedDisk();
+    const { wal } = await openOn(disk, null);
+    await append(wal, [entry(1), entry(2), entry(3)], { currentTerm: 2, votedFor: null });
+    await new Promise<void>((done) => wal.beginSegment(done));
+    // The header of the new segment names the replaced entry 3, so nothing there has the term of entry 2.
+    await append(wal, [entry(3, 2), entry(4, 2)]);
+    wal.truncatePrefix(2);
+    await wal.close();
+    expect([...disk.files().keys()].filter((path) => path.endsWith('.wal'))).toHaveLength(1);
+    const { recovered } = await openOn(disk, { index: 2, term: 1 });
+    expect(indexes(recovered.entries)).toEqual(['3/2', '4/2']);
+  });
+
   test('a log that ends before the snapshot, or differs from it, is dropped when it is opened', async () => {
     for (const snapshot of [
       { index: 9, term: 1 },
