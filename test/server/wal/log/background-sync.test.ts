@@ -200,6 +200,27 @@ test('batches wait for a disk that has not ended one sync when the next is due',
   expect(await appended).toBe('acknowledged');
 });
 
+test('batches that were written during a sync may be lost with the power, which is no damage', async () => {
+  const lengths = new Set<number>();
+  for (let seed = 1; seed <= 20; seed += 1) {
+    const disk = new SimulatedDisk();
+    const openFile = disk.open.bind(disk);
+    let duringSync = async () => {};
+    disk.open = async (path, mode) => {
+      const file = await openFile(path, mode);
+      const sync = file.sync.bind(file);
+      return Object.assign(file, { sync: () => sync().then(duringSync) });
+    };
+    const { append, passSecond } = await open(disk);
+    await append(5);
+    duringSync = () => append(5);
+    await passSecond();
+    lengths.add(await entriesAfter(disk.afterPowerLoss(seeded(seed))));
+  }
+  expect(Math.min(...lengths)).toBe(5);
+  expect(lengths.size).toBeGreaterThan(1);
+});
+
 test('without a boot id, every batch is synced', async () => {
   const disk = new SimulatedDisk();
   disk.bootId = async () => null;
