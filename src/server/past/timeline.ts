@@ -161,6 +161,11 @@ export class Timeline {
     return null;
   }
 
+  /** The newest revision that has a time. That of an election has none. Throws `RefusedError`. */
+  async lastWrite(): Promise<number> {
+    return this.lastBy(Number.MAX_VALUE, await this.entryTimes());
+  }
+
   /** Refuses a time whose revision a step of the clock has left in doubt. */
   private async revisionAt(timeMs: number): Promise<number> {
     const times = await this.entryTimes();

@@ -80,8 +80,9 @@ export class Timelines {
     for (const pin of await this.pins()) {
       try {
         const place = await placeIn(this.open(pin), point);
-        // A time after the last entry of a pin may also be after entries that are gone.
-        if ('revision' in point || place.revision < pin.commitIndex) return { ...place, pin };
+        // A time after the last write of a pin may also be after entries that are gone.
+        if ('revision' in point || place.revision < (await place.timeline.lastWrite()))
+          return { ...place, pin };
       } catch (error) {
         if (!isRefusal(error, 'too old', 'too new', 'damaged')) throw error;
       }

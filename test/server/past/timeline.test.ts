@@ -141,6 +141,16 @@ test('points before a restore are refused, although the log has them', async () 
   expect(await valuesIn(past)).toEqual(['4', '5', '6']);
 });
 
+test('a pin that ends with an election does not answer for the time after its last write', async () => {
+  const node = new NodeFiles(false);
+  const history = new History().write('SET k 1', 'SET k 2').elect();
+  expect(await (await history.past([await node.follow(history)])).pin(1)).toBeNull();
+  await node.snapshot(history.write('SET k 3', 'SET k 4', 'SET k 5'));
+  const past = await history.past([node]);
+  const afterThird = { timeMs: at(4).timeMs + 500 };
+  expect(await refusalOf(valueAt(past, afterThird))).toMatchObject({ kind: 'too old', pinnedUntil: 3 });
+});
+
 test('a key that has expired since the last write does not come back with an election', async () => {
   const history = new History().write('SET k 1 PX 500').elect();
   const past = await history.past([await new NodeFiles().follow(history)]);
