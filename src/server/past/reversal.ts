@@ -25,6 +25,7 @@ const LASTING_MS = 60_000;
 /** After more conflicts than these, or one in more ranges, clients are so busy that all keys get spares. */
 const CONFLICTS_MAX = 3;
 const CONFLICTING_RANGES_MAX = RANGE_COUNT / 2;
+const REPEATS_MAX = 10;
 
 interface Step extends KeyName {
   readonly kind: Exclude<StepKind, typeof StepKind.Entries>;
@@ -37,6 +38,8 @@ export class Reversal {
   /** The names of the keys whose steps do not depend on the present. */
   private decided: ReadonlySet<string> | null = null;
   private conflicts = 0;
+  /** The conflicts that no further spare could resolve. */
+  private repeats = 0;
 
   constructor(
     private readonly comparison: KeyComparison,
@@ -59,13 +62,16 @@ export class Reversal {
     return this.parts.next().value ?? null;
   }
 
-  /** The next parts have spares for these ranges. A range with spares has no conflict again, so a rewind always ends. */
+  /** The next parts have spares for these ranges. A range with spares has only a passing conflict again, so a rewind always ends. */
   addSpares(ranges: readonly number[]): void {
     this.conflicts += 1;
     const isBusy = this.conflicts > CONFLICTS_MAX || ranges.length > CONFLICTING_RANGES_MAX;
     const wanted = isBusy ? Array.from({ length: RANGE_COUNT }, (_, range) => range) : ranges;
     const added = new Set(wanted.filter((range) => !this.rangesWithSpares.has(range)));
-    if (added.size === 0) throw new Error('the keys of the nodes differ from those that their files give');
+    // The commit's own entry may sweep a due field out of a hash, which then counts as changed although it has a spare.
+    if (added.size === 0) this.repeats += 1;
+    if (this.repeats > REPEATS_MAX)
+      throw new Error('the keys of the nodes differ from those that their files give');
     for (const range of added) this.rangesWithSpares.add(range);
     this.parts = this.write([...added].flatMap((range) => [...this.sparesIn(range)]));
   }
