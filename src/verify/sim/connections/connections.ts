@@ -58,7 +58,15 @@ export class Connections {
   ) {
     const { queue, random } = ports;
     const loopback = new Loopback(queue, random.of('links'), connections.links);
-    this.machine = { ...ports, plan, connections, loopback, generations: new Map(), allowManyListeners };
+    this.machine = {
+      ...ports,
+      plan,
+      connections,
+      loopback,
+      generations: new Map(),
+      programs: new Set(),
+      allowManyListeners,
+    };
     this.peers = connections.peers && new PeerNetwork(this.machine, connections.peers, network);
     const promises = promisesOf(plan);
     this.kept = plan.proxy === undefined ? null : new KeptConnections(this.machine);
@@ -117,6 +125,7 @@ export class Connections {
     for (const client of this.clients) client.end();
     this.clients = [];
     this.endpoint.retire();
+    for (const program of this.machine.programs) program.end();
   }
 
   /** The clients finish what they have begun. */
@@ -132,6 +141,10 @@ export class Connections {
       return waiting === undefined ? null : `${waiting.name} still waited for a reply`;
     });
     const judging = new Set(clients.filter((client) => client.judge !== undefined));
+    // Nodes that stop together still answer each other, so they can seem to have recovered.
+    await this.expect(runUntil, 'liveness', () =>
+      judging.size === 0 || this.areNodesServing ? null : 'a node did not serve',
+    );
     for (const client of judging) void client.judge?.().finally(() => judging.delete(client));
     await this.expect(runUntil, 'liveness', () => {
       const [first] = judging;

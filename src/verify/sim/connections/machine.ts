@@ -25,6 +25,8 @@ export interface Machine extends ClientPorts {
   readonly loopback: Loopback;
   /** The files of `contracts/liveness/generations.ts`. */
   readonly generations: Map<NodeId, number>;
+  /** The processes that are no nodes, until they end. */
+  readonly programs: Set<Program>;
   readonly allowManyListeners: ClientHost['allowManyListeners'];
 }
 
@@ -103,6 +105,7 @@ export class Program {
       names: () => nodes.map(({ id }) => id),
       look: (node) => (nodes.some(({ id, isStarved }) => id === node && isStarved) ? 'starvation' : null),
     });
+    machine.programs.add(this);
     this.process = new SimulatedProcess({ plan, run }, this.clock, timeouts);
     this.host = {
       ...this.process.scheduler,
@@ -128,6 +131,7 @@ export class Program {
 
   end(): void {
     this.isOver = true;
+    this.machine.programs.delete(this);
     this.process.closeLinks();
   }
 

@@ -336,6 +336,7 @@ export class Simulation {
     this.outages.faultChanged(phase, fault);
     if (phase === 'ends' || fault.name !== 'power-loss' || !this.plan.syncsInBackground) return;
     this.outages.powerFails();
+    this.network.losePower();
     this.judging.losePower();
     this.connections?.losePower();
   }

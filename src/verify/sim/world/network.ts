@@ -50,6 +50,8 @@ export class Network {
   private readonly links = new Map<NodeId, Map<NodeId, FaultyLink>>();
   private readonly clogged: Transmission[] = [];
   private count = 0;
+  /** The messages up to this number were on their way when the machine lost power. */
+  private lostCount = 0;
 
   constructor(
     private readonly queue: EventQueue,
@@ -91,6 +93,11 @@ export class Network {
     return [...this.faults].flatMap((fault) => (fault.concerns(from, to) ? (fault.rules ?? []) : []));
   }
 
+  /** All nodes are on one machine, so no message outlasts its power. */
+  losePower(): void {
+    this.lostCount = this.count;
+  }
+
   /** Returns a function that ends the fault. */
   add(fault: LinkFault): () => void {
     this.faults.add(fault);
@@ -128,7 +135,8 @@ export class Network {
 
   private arrive(transmission: Transmission): void {
     const { from, to } = transmission;
-    if (this.isClogged(from, to)) this.clogged.push(transmission);
+    if (transmission.number <= this.lostCount) this.observer.dropped(transmission, 'lost');
+    else if (this.isClogged(from, to)) this.clogged.push(transmission);
     else if (this.link(from, to).isCut) this.observer.dropped(transmission, 'the link is cut');
     else this.observer.arrived(transmission);
   }

@@ -1,7 +1,7 @@
 /** A program that follows the ballots of a Paxos node, as the dashboard does, while it writes a key there. */
 
 import type { Reply } from '../../../../base/resp/reply.js';
-import { unanswered } from '../../../../cluster/api/client-error.js';
+import { TEMPORARY_CODES, unanswered } from '../../../../cluster/api/client-error.js';
 import { followFeed } from '../../../../cluster/client/follow-feed.js';
 import { parseBallotFact } from '../../../../cluster/client/parse-event.js';
 import type { BallotFact } from '../../../../contracts/trace/ballots/ballot-fact.js';
@@ -31,7 +31,11 @@ export function startBallots(world: ClientWorld): readonly Client[] {
       actor.spawn(feed.catch(unanswered).then(() => resolve(false)));
     });
     const keys = actor.openKeys({ members: () => [member] });
-    const isDone = await keys.put('balloted', value, {}).catch(unanswered);
+    const isDone = await actor.call(
+      ['SET', 'balloted'],
+      () => keys.put('balloted', value, {}),
+      TEMPORARY_CODES,
+    );
     await actor.sleep(PAUSE_MS_MAX);
     // Under load, a node reports only a sample.
     const isOwed = (): boolean =>
