@@ -84,6 +84,17 @@ test('a holder that is cut off learns it before its lease can end, counted from 
   expect(calls.map(([, , subcommand]) => subcommand)).not.toContain('RELEASE');
 });
 
+test('a renewed lease counts from when the renewal was sent, however late its reply is', async () => {
+  const { keys } = await clusterOf(([, subcommand]) => {
+    if (subcommand === 'RENEW') vi.advanceTimersByTime(300);
+    return 7;
+  });
+  const lock = await held(keys);
+  vi.advanceTimersByTime(1000);
+  await until(() => lock.remainingMs() > ttlMs - 1000);
+  expect(lock.remainingMs()).toBe(ttlMs - 300);
+});
+
 test('a holder leaves a node that hangs, and keeps its lock', async () => {
   const { keys, calls } = await clusterOf(answering({ ACQUIRE: 7 }), answering({ RENEW: 7 }));
   const lock = await held(keys);
