@@ -128,6 +128,21 @@ test('if snapshots overtake the present of a reader, it is told the oldest point
   expect(await refusalOf(valueAt(past, 5))).toEqual({ kind: 'too old', oldest: at(7) });
 });
 
+test('a time after the last entry of a pin is refused, because later entries may be gone', async () => {
+  const node = new NodeFiles(false);
+  const history = new History().write('SET k 1', 'SET k 2');
+  expect(await (await history.past([await node.follow(history)])).pin(1)).toBeNull();
+  await node.snapshot(history.write('SET k 3', 'SET k 4'));
+  const past = await history.past([node]);
+  for (const point of [1, { timeMs: at(1).timeMs + 500 }]) expect(await valueAt(past, point)).toBe('1');
+  expect(await valueAt(past, 2)).toBe('2');
+  expect(await refusalOf(valueAt(past, { timeMs: at(3).timeMs + 500 }))).toEqual({
+    kind: 'too old',
+    oldest: at(4),
+    pinnedUntil: 2,
+  });
+});
+
 test('points before a restore are refused, although the log has them', async () => {
   const node = new NodeFiles();
   const past = await (await counted(node)).past([node], { beginning: { revision: 3, after: 'restore' } });
