@@ -239,6 +239,18 @@ it('completes a message that a throttled link was carrying before it sends the n
   await until('the last message', () => b.frames.length === 3);
 });
 
+it('completes a message that a throttled link was carrying before it sends a sighting', async () => {
+  const [a, b] = await pair();
+  const group = { database: 0, key: 's', group: 'g' };
+  a.transport.faults.set([linkFault('out', 'n2', { type: 'throttle', bytesPerSecond: 10_000 })]);
+  a.transport.send('n2', forward(1, 3000));
+  await until('a part of the message', () => b.partialFrames.length > 0);
+  a.transport.sightings.see({ ...group, consumer: 'c' }, 1000);
+  await until('the message', () => b.frames.length > 0);
+  expect(b.frames).toEqual([{ from: 'n1', frame: forward(1, 3000) }]);
+  await until('the sighting', () => [...b.transport.sightings.timesIn(group)].length > 0);
+});
+
 const SLOWING: readonly LinkRule[] = [
   { type: 'delay', delayMs: 3_600_000, jitterMs: 0 },
   { type: 'reorder', withinMs: 3_600_000 },
