@@ -363,6 +363,18 @@ describe('a proven peer that misbehaves', () => {
     expect(a.hasLogged(/middle of a frame/)).toBe(true);
   });
 
+  it('sends a frame slowly but steadily: stays connected, however long the frame takes', async () => {
+    const all = await members('n1', 'n2');
+    const a = await start('n1', all, { limits: { halfFrameMs: 50 } });
+    const { socket, closed } = await proveAs('n2', a.address);
+    for (const byte of encodedFrame(forward(1, 10))) {
+      socket.write(Buffer.of(byte));
+      await sleep(20);
+    }
+    expect(closed()).toBe(false);
+    expect(a.frames).toEqual([{ from: 'n2', frame: forward(1, 10) }]);
+  });
+
   it('stops in the middle of a length: disconnected', async () => {
     const all = await members('n1', 'n2');
     const a = await start('n1', all, { limits: { halfFrameMs: 50 } });
