@@ -53,6 +53,17 @@ test('a client that only writes learns that its node has reset the connection', 
   await eventually(() => expect(client.destroyed).toBe(true));
 });
 
+test('a client still gets the replies that had arrived when its node reset the connection', async () => {
+  const { client, node, relayed } = await relayedClient(false);
+  const link = await node.accepted;
+  // The reply stays in the endpoint, as it does for a client that reads slowly.
+  relayed.cork();
+  link.write(':1\r\n');
+  while (relayed.writableLength === 0) await nextTurn();
+  link.resetAndDestroy();
+  expect((await client.toArray()).join('')).toBe(':1\r\n');
+});
+
 test('what a client sends after its node has closed is dropped, and does not reset the connection', async () => {
   const { client, node, relayed } = await relayedClient(true);
   // The time for the client to close its side never ends.
