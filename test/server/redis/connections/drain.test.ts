@@ -398,6 +398,17 @@ describe('DRAIN', () => {
     expect(await (await host.connect()).call('INCR n')).toBe(2);
   });
 
+  it('does not end the drain of a stopping node when its connection closes', async () => {
+    const host = await start();
+    const [holder, tool] = [await host.connect(), await served(host, AS_TOOL)];
+    expect(await holder.call('DRAIN')).toBe('OK');
+    await host.server.drain();
+    holder.socket.end();
+    await until(() => holder.closed);
+    await turns();
+    expect(await tool.call('INCR n')).toBe(`-${DRAINING.message}`);
+  });
+
   it('ENDPOINT ends only the connections that have come through the endpoint', async () => {
     const host = await start();
     const [direct, relayed] = [await served(host), await served(host, 'ENDPOINT CLUSTER 7400')];
