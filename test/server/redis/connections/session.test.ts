@@ -1,4 +1,6 @@
+import { Socket } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { useFakeClock } from '../../../steady-clock.js';
 import { startHost, turns, until } from '../harness.js';
 import { LocalEngine } from '../local-engine.js';
 
@@ -205,6 +207,31 @@ describe('order', () => {
     const client = await (await startHost()).connect();
     client.raw('set k "a b"\r\nget k\n');
     expect(await client.next(2)).toEqual(['OK', 'a b']);
+  });
+});
+
+describe('a half request', () => {
+  it('is not charged with the time in which the node did not read', async () => {
+    useFakeClock();
+    const host = await startHost({ engine: new LocalEngine('manually'), limits: { halfRequestMs: 5000 } });
+    // The server needs real timers to close.
+    onTestFinished(() => void vi.useRealTimers());
+    const client = await host.connect();
+    client.send('SET a 1', 'GET a');
+    await until(() => host.engine.open === 1);
+    const pause = vi.spyOn(Socket.prototype, 'pause');
+    onTestFinished(() => pause.mockRestore());
+    // The last byte makes the node stop reading, so nothing arrives when it reads again.
+    client.raw('*3\r\n$3\r\nSET\r\n$1\r\nb\r\n$70000\r\n'.padEnd(64 * 1024 + 1, 'x'));
+    await until(() => pause.mock.calls.length > 0);
+    vi.advanceTimersByTime(6000);
+    host.engine.answers = 'at once';
+    host.engine.release();
+    expect(await client.next(2)).toEqual(['OK', '1']);
+    vi.advanceTimersByTime(4000);
+    expect(host.warnings).toEqual([]);
+    vi.advanceTimersByTime(6000);
+    expect(host.warnings).toEqual([expect.stringContaining('did not finish a request')]);
   });
 });
 
