@@ -7,6 +7,8 @@ import { isFailure } from '../../../../contracts/faults/single-fault.js';
 import { noteSent, takeReply } from '../clients/client.js';
 import { type Actor, ANSWER_MS_MAX } from './actor.js';
 
+/** The disk or the memory is full, or the cluster version has not risen yet. */
+const REFUSALS = ['MISCONF', 'OOM', 'NOTSUPPORTED'] as const;
 const NO_REPLY = new ErrorReply('UNKNOWNOUTCOME no reply has come');
 
 /** Ends a round of a program. Only `isInDoubt` admits that the command may take effect. */
@@ -47,7 +49,7 @@ export class OneNodeClient {
     noteSent(actor.world, actor.name, this.node, command);
     const reply = await connection.call(words, ANSWER_MS_MAX).catch((error) => unanswered(error) ?? NO_REPLY);
     const hasFailed =
-      reply instanceof ErrorReply && (isFailure(reply) || isError(reply, 'MISCONF') || isError(reply, 'OOM'));
+      reply instanceof ErrorReply && (isFailure(reply) || REFUSALS.some((code) => isError(reply, code)));
     takeReply(actor.world, actor.name, command, reply, true);
     if (hasFailed) throw new Interrupted(isError(reply, 'UNKNOWNOUTCOME'));
     return reply;
