@@ -11,6 +11,8 @@
  *
  * In version 8, a consumer that finds nothing is noted in its stream. Since version 9, a third mark makes such a request quiet: it
  * changes no key, and the nodes remember the consumer (`replica/contract/sightings.ts`).
+ *
+ * Since version 12, the commit of a rewind has the first mark, and then also takes back a hash from which its own entry sweeps a field.
  */
 
 import { COMMON_COMMANDS_VERSION, NEWER_REDIS_VERSION } from '../../base/resp/catalog/description.js';
@@ -19,9 +21,11 @@ import { replyBytes, replyBytesMax } from '../../base/resp/reply-size.js';
 import type { SingleCommand } from './command.js';
 import { newerComparisonIn } from './commands/conditions.js';
 import { RewordedError } from './errors.js';
+import { RewindCommand } from './rewind/names.js';
 
 const TRUE_SIZES_VERSION = 5;
 export const QUIET_POLLS_VERSION = 9;
+const SWEPT_HASHES_VERSION = 12;
 const COUNTING_TRUE_SIZES: ReadonlySet<string> = new Set([
   ...['MGET', 'SORT', 'SORT_RO'],
   ...['HGETALL', 'HGETDEL', 'HGETEX', 'HKEYS', 'HMGET', 'HRANDFIELD', 'HSCAN', 'HVALS'],
@@ -75,6 +79,7 @@ export function needsSecondMark(words: readonly BinaryString[], clusterVersion: 
 export function needsMark(words: readonly BinaryString[], clusterVersion: number): boolean {
   const name = words[0] ?? '';
   if (COUNTING_TRUE_SIZES.has(name)) return clusterVersion >= TRUE_SIZES_VERSION;
+  if (name === RewindCommand.Commit) return clusterVersion >= SWEPT_HASHES_VERSION;
   const isRevised = name === 'SET' ? newerComparisonIn(words) !== null : name === 'XADD' || name === 'XTRIM';
   return isRevised && clusterVersion >= COMMON_COMMANDS_VERSION;
 }

@@ -3,16 +3,37 @@ import { singleCommand } from '../../../src/server/store/command.js';
 import { History } from './histories.js';
 import { RewoundCluster } from './rewound-cluster.js';
 
-test('a field that expires just before each commit does not fail a rewind', async () => {
-  const history = new History().write('HSET hash kept 1', 'SET added 1');
+/** Rewinds to the first of two writes. Before each of the first two commits, a client writes, and one of its fields becomes due. */
+async function rewindBesideExpiry(first: string, meanwhile: string[], clusterVersion: number) {
+  const history = new History().write(first, 'SET added 1');
   const cluster = new RewoundCluster(history);
+  cluster.clusterVersion = clusterVersion;
   let commits = 0;
   cluster.beforeRequest = (subcommand) => {
     if (subcommand !== 'COMMIT' || ++commits > 2) return;
-    history.write('HSETEX hash PX 5000 FIELDS 1 brief 1');
+    history.write(...meanwhile, 'HSETEX hash PX 5000 FIELDS 1 brief 1');
     history.nowMs += 10_000;
   };
   await cluster.rewind({ point: { revision: 1 } });
   const read = (...words: string[]) => history.store.read(singleCommand(words), history.nowMs, Math.random);
-  expect([read('KEYS', '*'), read('HKEYS', 'hash'), commits]).toEqual([['hash'], ['kept'], 3]);
+  return { keys: (read('KEYS', '*') as string[]).sort(), fields: read('HKEYS', 'hash'), commits };
+}
+
+test.each([
+  [11, 3],
+  [12, 2],
+])('a field that expires just before each commit does not fail a rewind, in version %i', async (version, commits) => {
+  expect(await rewindBesideExpiry('HSET hash kept 1', ['HSET hash later 1'], version)).toEqual({
+    keys: ['hash'],
+    fields: ['kept'],
+    commits,
+  });
+});
+
+test('a hash that a client creates during a rewind is deleted, although the commit sweeps one of its fields', async () => {
+  expect((await rewindBesideExpiry('SET a 1', ['HSET hash later 1'], 12)).keys).toEqual(['a']);
+});
+
+test('the commit of an earlier version keeps that hash, so that its log gives the same keys as ever', async () => {
+  expect((await rewindBesideExpiry('SET a 1', ['HSET hash later 1'], 11)).keys).toEqual(['a', 'hash']);
 });

@@ -11,6 +11,7 @@ import {
   type Rewound,
   runRewind,
 } from '../../../src/cluster/transfer/in-place/run-rewind.js';
+import { FORMATS } from '../../../src/contracts/versions/formats.js';
 import { RefusedError } from '../../../src/server/past/timeline.js';
 import { stageCommand } from '../../../src/server/redis/node-commands/stage.js';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
@@ -29,6 +30,7 @@ export class RewoundCluster {
   dataBytesMax = 2 ** 30;
   operations: Operation[] = [];
   syncsInBackground = false;
+  clusterVersion: number = FORMATS.clusterVersion.version;
   /** The subcommands of STAGE, the names of other commands, and the changes of operations. */
   readonly requests: string[] = [];
   readonly interruption = new AbortController();
@@ -59,7 +61,7 @@ export class RewoundCluster {
   /** As a node answers STAGE. */
   answer(words: readonly string[]): Reply {
     const { dataBytesMax, history } = this;
-    const command = stageCommand(words, { dataBytes: history.store.dataBytes, dataBytesMax });
+    const command = stageCommand(words, { dataBytes: history.store.dataBytes, dataBytesMax }, this.clusterVersion);
     if (command instanceof ErrorReply) return command;
     const reply = history.append(encodeCommand(command, history.nowMs));
     if (reply === history.revision) this.commit = { revision: reply, timeMs: history.nowMs };

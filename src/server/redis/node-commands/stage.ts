@@ -4,6 +4,7 @@ import { upperCase } from '../../../base/resp/upper-case.js';
 import { ENGINES, hasPast } from '../../../contracts/report/engines.js';
 import type { DataMemory } from '../../replica/contract/engine.js';
 import { type SingleCommand, singleCommand } from '../../store/command.js';
+import { commandFor } from '../../store/revised-commands.js';
 import { RewindCommand } from '../../store/rewind/names.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import type { UsesServer } from '../context/server-context.js';
@@ -14,8 +15,8 @@ const HOLD_MS = 2000;
 const NO_PAST = new ErrorReply('NOTSUPPORTED only Raft without shards keeps a key history');
 const TOO_MUCH = new ErrorReply("OOM after the rewind, the keys would take more than 'maxmemory'");
 
-export const stage: NodeBehaviour<UsesServer<'engine' | 'pause' | 'sightings'>> = {
-  run: ({ server: { engine, pause, sightings } }, words, answer) => {
+export const stage: NodeBehaviour<UsesServer<'engine' | 'information' | 'pause' | 'sightings'>> = {
+  run: ({ server: { engine, information, pause, sightings } }, words, answer) => {
     if (upperCase(words[1] ?? '') === 'HOLD') {
       pause.holdWrites(words[2] === 'ON' ? HOLD_MS : 0);
       answer(OK);
@@ -23,7 +24,7 @@ export const stage: NodeBehaviour<UsesServer<'engine' | 'pause' | 'sightings'>> 
     }
     const { kind, memory, shards } = engine;
     const canStage = hasPast({ traits: ENGINES[kind], sharding: shards }) && memory !== null;
-    const command = canStage ? stageCommand(words, memory) : NO_PAST;
+    const command = canStage ? stageCommand(words, memory, information.clusterVersion()) : NO_PAST;
     if (command instanceof ErrorReply) answer(command);
     else
       engine.write(command, (reply) => {
@@ -42,6 +43,7 @@ export const stage: NodeBehaviour<UsesServer<'engine' | 'pause' | 'sightings'>> 
 export function stageCommand(
   [, subcommand = '', id = '', number = '', ...rest]: readonly BinaryString[],
   { dataBytes, dataBytesMax }: DataMemory,
+  clusterVersion: number,
 ): SingleCommand | ErrorReply {
   switch (upperCase(subcommand)) {
     case 'BEGIN':
@@ -53,7 +55,7 @@ export function stageCommand(
       return singleCommand([RewindCommand.Part, id, number, String(stageBytesMax), rest.join('')]);
     }
     case 'COMMIT':
-      return singleCommand([RewindCommand.Commit, id, number, ...rest]);
+      return commandFor(0, [RewindCommand.Commit, id, number, ...rest], clusterVersion);
     default:
       return singleCommand([RewindCommand.Cancel, id]);
   }

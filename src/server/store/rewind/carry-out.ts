@@ -7,6 +7,7 @@
  * spare copies of the keys in question.
  */
 
+import { asBuffer } from '../../../base/bytes/as-buffer.js';
 import { countStep } from '../../../base/progress/work-meter.js';
 import { compileNameGlob } from '../../../base/resp/glob.js';
 import { EXPIRY_MS_MAX } from '../../../base/resp/limits.js';
@@ -26,6 +27,15 @@ const KEYS_BETWEEN_PAUSES = 512;
 
 export interface Plan extends PlanHeader {
   readonly parts: readonly Buffer[];
+}
+
+/** A plan while it is carried out. */
+interface Progress extends Plan {
+  /**
+   * The hashes from which this entry has swept due fields, and that no step has put since. They have the version of the entry, like the
+   * keys that it puts. A commit without the mark of `revised-commands.ts` takes them for such keys, as it always has.
+   */
+  readonly swept: Set<string>;
 }
 
 interface Census {
@@ -59,8 +69,14 @@ export function* takeCensus(keyspace: Keyspace, base: Base, nowMs: number): Long
 }
 
 /** Returns the ranges that have a conflict. If there are none, the keys are those of the point. */
-export function* carryOut(execution: Execution, plan: Plan): LongTask<readonly number[]> {
-  const { counts, written } = yield* takeCensus(execution.keyspace, plan.base, execution.nowMs);
+export function* carryOut(execution: Execution, staged: Plan): LongTask<readonly number[]> {
+  const { isRevised } = execution;
+  const { counts, written } = yield* takeCensus(execution.keyspace, staged.base, execution.nowMs);
+  const plan: Progress = { ...staged, swept: new Set() };
+  for (const [database, key] of isRevised ? written : []) {
+    const bytes = KeyBytes.of(key);
+    if (isKept(execution, plan, database, bytes)) plan.swept.add(nameOf(database, bytes));
+  }
   const isShort = (range: number): boolean => counts[range] !== plan.counts[range];
   if (plan.counts.some((_, range) => isShort(range))) {
     yield* forEachStep(plan, ({ database, keyBytes, kind }) => {
@@ -86,7 +102,7 @@ export function* carryOut(execution: Execution, plan: Plan): LongTask<readonly n
 }
 
 /** Each key and each field gets the time to live that it had at the point. */
-function takeSteps(execution: Execution, plan: Plan): LongTask<void> {
+function takeSteps(execution: Execution, plan: Progress): LongTask<void> {
   const shiftMs = execution.nowMs - plan.pointMs;
   let entries: Collection | null = null;
   return forEachStep(plan, (step) => {
@@ -103,6 +119,7 @@ function takeSteps(execution: Execution, plan: Plan): LongTask<void> {
       const record = isKept(execution, plan, database, keyBytes) ? execution.find(key, database) : null;
       if (record !== null) execution.put(key, record.copy(), expiresAtMs, record.encoding, database);
     } else if (kind !== StepKind.Spare || !isKept(execution, plan, database, keyBytes)) {
+      if (plan.swept.size > 0) plan.swept.delete(nameOf(database, keyBytes));
       const content = putBytes(execution, step, expiresAtMs) ? null : contentOf(step, entries);
       if (content !== null)
         execution.put(step.key, shifted(content, step, shiftMs), expiresAtMs, step.encoding, database);
@@ -154,7 +171,7 @@ function* forEachStep(plan: Plan, visit: (step: StepReader) => void): LongTask<v
 }
 
 /** Whether a key exists, and is either as in the base or was put by this entry. */
-function isKept(execution: Execution, { base }: Plan, database: number, key: KeyBytes): boolean {
+function isKept(execution: Execution, { base, swept }: Progress, database: number, key: KeyBytes): boolean {
   const { keys, swappedAtVersion } = execution.keyspace.database(database);
   const address = keys.find(key);
   countStep();
@@ -162,7 +179,12 @@ function isKept(execution: Execution, { base }: Plan, database: number, key: Key
   const expiresAtMs = keys.memory.expiresAtMs(address);
   const version = Math.max(keys.memory.version(address), swappedAtVersion);
   if (isDue(expiresAtMs, execution.nowMs)) return false;
-  return version === execution.version || isOfBase(base, version, expiresAtMs);
+  if (version !== execution.version) return isOfBase(base, version, expiresAtMs);
+  return swept.size === 0 || !swept.has(nameOf(database, key));
+}
+
+function nameOf(database: number, { bytes, length, start }: KeyBytes): string {
+  return `${database} ${asBuffer(bytes).toString('latin1', start, start + length)}`;
 }
 
 /** The time of the base can be ahead of the store's clock, and the base lacks the keys that were due by then. */

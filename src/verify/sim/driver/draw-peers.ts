@@ -11,6 +11,7 @@ import { foundersOf, type PeerPlan, type Plan } from '../plan.js';
 
 /** What earlier releases offered, the latest first. */
 const OLDER_OFFERS: readonly Offer[] = [
+  { protocol: 8, clusterVersion: 11 },
   { protocol: 7, clusterVersion: 11 },
   { protocol: 7, clusterVersion: 10 },
   { protocol: 6, clusterVersion: 9 },
