@@ -1,7 +1,8 @@
-/** Draws the clients, links and faults of a run with connections. Drains and the endpoint have fixed times, so the nodes get real ones. */
+/** Draws the clients, programs, links and faults of a run with connections. Drains and the endpoint have fixed times, so the nodes get real ones. */
 
 import { Random } from '../../../base/random/random.js';
 import { RECEIPT_MS } from '../../../server/store/receipts/receipt-table.js';
+import { programsFor } from '../connections/programs/programs.js';
 import { FEW_DEAF_CLIENTS, RECOVERY_MS, STARVED_MS_MAX, TOGETHER } from '../connections/promises.js';
 import { withRealTimes } from '../faults/slowness.js';
 import { VARIANTS } from '../faults/variants.js';
@@ -41,6 +42,8 @@ const REAL_LEASES = { leaseMs: 225, proofMsMax: 10 };
 const IDLE_HEARTBEAT_MS = 1000;
 /** A node may need this long to stop, and then to catch up. */
 const STOP_MS = 5000;
+/** Each run has only a few programs, which keeps it cheap and varies what they meet. */
+const PROGRAM_COUNTS = [1, 1, 2];
 
 export function withConnections(drawn: Plan, { faults, nodeCount, schedule }: PlanChoices): Plan {
   const random = new Random(drawn.seed, 'connections');
@@ -63,6 +66,13 @@ export function withConnections(drawn: Plan, { faults, nodeCount, schedule }: Pl
     workload: { ...plan.workload, sessions: 1, readers: 0, pauseMsMax: 2000 },
     connections: isFree ? connections : { ...connections, endpointStops: [] },
   };
+}
+
+export function withPrograms(plan: Plan): Plan {
+  if (plan.connections === undefined) return plan;
+  const random = new Random(plan.seed, 'programs');
+  const programs = random.sample(programsFor(plan), random.pick(PROGRAM_COUNTS));
+  return { ...plan, connections: { ...plan.connections, programs } };
 }
 
 function drawConnections(random: Random, { durationMs, engine }: Plan, isGentle: boolean): ConnectionPlan {

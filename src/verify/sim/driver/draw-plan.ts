@@ -24,11 +24,10 @@ import {
   type PlannedSchedule,
   type PlannedSharding,
 } from '../plan.js';
-import { withConnections } from './draw-connections.js';
+import { withConnections, withPrograms } from './draw-connections.js';
 import { withOperations } from './draw-operations.js';
 import { withoutSyncs, withRareFault } from './draw-outages.js';
 import { withPeers } from './draw-peers.js';
-import { withPrograms } from './draw-programs.js';
 import { withProxy } from './draw-proxy.js';
 
 const FOUNDERS: readonly number[] = [1, 2, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];
