@@ -19,7 +19,7 @@ const FRAME_BYTES = 64;
 /** With an amount, the node keeps running, and may send the damaged snapshot to another. */
 export const bitRot: Executor = ({ nodes, random: streams, standStill, struck: [node] }, isLive) => {
   // Two kinds of damage may hide each other.
-  if (!node?.replica || node.isDamaged || !mayLoseData(node, nodes)) return () => {};
+  if (!node?.replica || node.storage.isDamaged || !mayLoseData(node, nodes)) return () => {};
   // A new replica of a shard counts as having lost everything, so its node would not notice any more.
   if ([...node.disk.names.keys()].some((path) => path.endsWith(`/${LOSS_FILE}`))) return () => {};
   const random = streams.of(`rot of ${node.id}`);
@@ -34,9 +34,9 @@ export const bitRot: Executor = ({ nodes, random: streams, standStill, struck: [
     node.kill();
     rot(node, path, random);
     standStill(async () => {
-      const fault = await findFault(node.files, `/${node.id}`, () => {});
-      if (fault !== null) node.noteDamage(path);
-      if (fault instanceof Error) node.refusal = 'required';
+      const fault = await findFault(node.storage.files, `/${node.id}`, () => {});
+      if (fault !== null) node.storage.noteDamage(path);
+      if (fault instanceof Error) node.storage.refusal = 'required';
     });
   }
   return () => node.start();
@@ -47,8 +47,8 @@ function rotWhileRunning(node: SimulatedNode, path: string, random: Random): voi
   const inode = node.disk.names.get(path);
   if (inode === undefined) return;
   inode.write({ position: drawPosition(inode.current, random), data: Uint8Array.of(random.integer(0, 255)) });
-  node.refusal = 'allowed';
-  node.noteDamage(path);
+  node.storage.refusal = 'allowed';
+  node.storage.noteDamage(path);
 }
 
 function rot({ disk }: SimulatedNode, path: string, random: Random): void {

@@ -142,7 +142,7 @@ export class Operator {
    * recover, since that takes a decision of the others. The leader refuses such changes too, once it knows of the loss.
    */
   private needsDamaged(configuration: Configuration): boolean {
-    const damaged = this.ports.nodes.filter(({ isDamaged }) => isDamaged).map(({ id }) => id);
+    const damaged = this.ports.nodes.filter(({ storage }) => storage.isDamaged).map(({ id }) => id);
     const sharding = this.ports.nodes[0]?.sharding;
     if (sharding !== undefined && damaged.length > 0 && !hasSpareVoter(configuration, sharding)) return true;
     return !isQuorum(configuration, (id) => !damaged.includes(id));

@@ -47,7 +47,8 @@ export const lengthenLog: Executor = once(({ struck }, entries) => {
 
 /** Under Paxos, a node without a vote may still have keys that were deleted long ago. */
 function isIntact(node: SimulatedNode, { engine, operator }: FaultContext): boolean {
-  const { configuration, id, isDamaged, replica } = node;
+  const { configuration, id, replica, storage } = node;
+  const { isDamaged } = storage;
   if (replica === null || isDamaged || operator.hasRemoved(node)) return false;
   return ENGINES[engine].hasSharedLog || isVoter(configuration, id);
 }
@@ -55,6 +56,6 @@ function isIntact(node: SimulatedNode, { engine, operator }: FaultContext): bool
 async function withNewestLog(intact: readonly SimulatedNode[]): Promise<SimulatedNode> {
   const copies: { readonly node: SimulatedNode; readonly end: LogPosition }[] = [];
   for (const node of intact)
-    copies.push({ node, end: (await readLogEnd(node.files, `/${node.id}`)) ?? EMPTY_LOG });
+    copies.push({ node, end: (await readLogEnd(node.storage.files, `/${node.id}`)) ?? EMPTY_LOG });
   return copies.reduce((best, copy) => (compareEnds(copy.end, best.end) > 0 ? copy : best)).node;
 }

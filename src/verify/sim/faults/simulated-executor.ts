@@ -141,7 +141,7 @@ function damage(of: Loss['of']): Executor {
   return ({ struck: [node], nodes, random }) => {
     if (node === undefined || !node.recoversFrom.includes(of) || !mayLoseData(node, nodes)) return () => {};
     node.kill();
-    node.damage(of, random.of(`damage of ${node.id}`).next);
+    node.storage.damage(of, random.of(`damage of ${node.id}`).next);
     return () => node.start();
   };
 }

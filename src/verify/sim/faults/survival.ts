@@ -20,12 +20,12 @@ export function hasSpareVoter({ voters }: Configuration, { replicas }: PlannedSh
 
 /** Consensus survives only while other nodes still have the data. So only one node at a time may lose it, and only if the others are a majority. */
 export function mayLoseData(node: SimulatedNode, nodes: readonly SimulatedNode[]): boolean {
-  if (!node.isDeployed || node.survivesWith !== null) return false;
+  if (!node.isDeployed || node.storage.survivesWith !== null) return false;
   const others = nodes.filter((other) => other.isDeployed && other !== node);
   const areOthersEnough = [node, ...others].every(({ configuration }) =>
     isQuorum(configuration, (id) => id !== node.id),
   );
-  if (!areOthersEnough || others.some(({ isDamaged }) => isDamaged)) return false;
+  if (!areOthersEnough || others.some(({ storage }) => storage.isDamaged)) return false;
   return node.sharding === undefined || shardsSurviveLossOf(node, nodes, node.sharding);
 }
 
@@ -54,7 +54,7 @@ export function hasRecoveredShards(
 ): boolean {
   return shardIds(shards).every((shard) => {
     const members = currentConfigurations(coresOf(nodes, shard)).flatMap(membersOf);
-    const isWhole = replicaOf(node.lastReplica, shard)?.core.lost === null && !node.keepsLoss(shard);
+    const isWhole = replicaOf(node.lastReplica, shard)?.core.lost === null && !node.storage.keepsLoss(shard);
     return isWhole || !members.includes(node.id);
   });
 }

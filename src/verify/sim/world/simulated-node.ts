@@ -4,10 +4,10 @@
  */
 
 import type { Witness } from '../../../base/progress/timeouts.js';
-import { groupOf, type ShardId } from '../../../contracts/shards/slots.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { ReplicaEvent } from '../../../contracts/trace/events.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
-import { type Configuration, GROUP_ID, type NodeId, type Term } from '../../../protocols/consensus/types.js';
+import type { Configuration, NodeId, Term } from '../../../protocols/consensus/types.js';
 import type { Engine } from '../../../server/replica/contract/engine.js';
 import type { Host } from '../../../server/replica/contract/host.js';
 import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
@@ -19,18 +19,15 @@ import {
   DiskFailureError,
   LostWritesError,
 } from '../../../server/wal/errors.js';
-import type { FileSystem, ReadOnlyFileSystem } from '../../../server/wal/files/file-system.js';
-import { decodeLoss, encodeLoss, LOSS_FILE, type Loss } from '../../../server/wal/loss.js';
-import { groupFolder } from '../../../server/wal/shared/group-folders.js';
+import type { FileSystem } from '../../../server/wal/files/file-system.js';
+import type { Loss } from '../../../server/wal/loss.js';
 import type { PlannedSharding } from '../plan.js';
 import { ViolationError } from '../violation.js';
 import { NodeClock } from './clock.js';
-import { damageLastBatch } from './disk/damage.js';
+import { NodeStorage } from './disk/node-storage.js';
 import { SimulatedDisk } from './disk/simulated-disk.js';
-import type { DiskOperation, DiskPorts } from './disk/simulated-file.js';
 import type { EventQueue } from './event-queue.js';
 import type { FrontEnd } from './front-end.js';
-import { withMounts } from './mounts.js';
 import { NodeFaults } from './node-faults.js';
 import type { NodeProcess, Server } from './node-process.js';
 import type { RandomStreams } from './random-streams.js';
@@ -91,23 +88,17 @@ export class SimulatedNode {
   slownessMs = 0;
   readonly faults: NodeFaults;
   readonly disk = new SimulatedDisk();
+  readonly storage: NodeStorage;
   /** Spare nodes are not part of the cluster yet, and retired ones no longer. */
   isDeployed = false;
   /** That of the running process, or else of the last one. */
   lastReplica: SimulatedReplica | null = null;
   /** The last term that the running process, or else the last one, has led; 0 if none. */
   ledTerm: Term = 0;
-  /** As the note of a survivor: the other intact nodes. Null once it has made itself the only voter. */
-  survivesWith: readonly SimulatedNode[] | null = null;
-  /** Whether a fault has left a file for which the node may or must refuse to start. An operator then rebuilds it. */
-  refusal: 'never' | 'allowed' | 'required' = 'never';
   private incarnation: Incarnation | null = null;
   /** The actions that slowness has delayed may be due after it has ended. */
   private delayedUntilMs = 0;
   private paused = false;
-  private damaged = false;
-  /** The node has recovered, but a crash before this is on disk would undo the recovery. */
-  private hasRecovered = false;
 
   constructor(
     readonly id: NodeId,
@@ -120,6 +111,13 @@ export class SimulatedNode {
     this.faults = new NodeFaults(ports.queue, this.clock, () =>
       this.plan(0, () => this.replica?.checkDisk()),
     );
+    this.storage = new NodeStorage(id, this.disk, this.faults, {
+      random: ports.random,
+      isSharded: ports.sharding !== undefined,
+      hasRecoveredShards: () => ports.hasRecoveredShards?.(this) ?? true,
+      answered: () => ports.diskAnswered?.(),
+      damaged: (what) => ports.changed(this, 'damaged', what),
+    });
   }
 
   /** Null while the process is down or still reading its disk. */
@@ -144,18 +142,6 @@ export class SimulatedNode {
   /** The members as this node last knew them. */
   get configuration(): Configuration {
     return this.lastReplica?.engine.configuration ?? this.founders;
-  }
-
-  /** The node may have lost acknowledged data and has not recovered yet. */
-  get isDamaged(): boolean {
-    // Replicas that the node gets after its recovery are new, not damaged.
-    this.damaged &&= !this.hasForgottenLoss;
-    return this.damaged;
-  }
-
-  /** The disk as the manager reads it: at once, and without faults. */
-  get files(): ReadOnlyFileSystem {
-    return this.disk.mount({ isAlive: () => true, perform: async () => {}, broken: () => {} });
   }
 
   get recoversFrom(): readonly Loss['of'][] {
@@ -202,7 +188,7 @@ export class SimulatedNode {
   /** At its next start, the node takes what is newer from the disks of the others, and becomes the only voter. */
   continueAlone(others: readonly SimulatedNode[]): void {
     this.isDeployed = true;
-    this.survivesWith = others;
+    this.storage.survivesWith = others.map(({ storage }) => storage);
   }
 
   /** Does nothing if the process is running, or if the node is not deployed. A process that is leaving ends first. */
@@ -220,20 +206,24 @@ export class SimulatedNode {
     this.ledTerm = 0;
     this.ports.changed(this, 'started', '');
     const { wrapDisk } = this.sabotage;
-    const disk = this.mount(incarnation);
+    const disk = this.storage.mount({
+      isAlive: () => this.incarnation === incarnation,
+      plan: (delayMs, action) => this.planIn(incarnation, delayMs, action),
+      failed: (error) => this.failed(incarnation, error),
+    });
     const plain = this.host(incarnation, wrapDisk?.(disk) ?? disk);
     incarnation.server = this.ports.openServer?.(this, this.processOf(incarnation), plain);
     const host = incarnation.server?.host ?? plain;
-    const intactFolders = this.survivesWith?.map(({ id }) => `/${id}`);
+    const intactFolders = this.storage.survivesWith?.map(({ id }) => `/${id}`);
     this.openReplica(host, this.clock, intactFolders && { isSoleSurvivor: true, intactFolders })
       .then((replica) => {
         if (this.incarnation !== incarnation) return;
-        if (this.refusal === 'required')
+        if (this.storage.refusal === 'required')
           throw new ViolationError(
             'damage is noticed',
             `${this.id} started, although the manager finds its data damaged`,
           );
-        this.survivesWith = null;
+        this.storage.survivesWith = null;
         incarnation.replica = replica;
         this.lastReplica = replica;
         this.run(incarnation, () => {
@@ -264,36 +254,13 @@ export class SimulatedNode {
     this.disk.losePower(random);
   }
 
-  /** The process must be down. */
-  damage(of: Loss['of'], random: () => number): void {
-    if (of === 'tail' && !damageLastBatch(this.disk, random)) return;
-    if (of === 'disk') {
-      this.disk.wipe();
-      this.refusal = 'never';
-      const note = encodeLoss({ of, reason: 'its disk was lost' });
-      this.disk.put(`/${this.id}/${LOSS_FILE}`, Buffer.from(note));
-    }
-    this.noteDamage(of === 'tail' ? 'end of log' : 'entire disk');
-  }
-
-  /** The node may have lost acknowledged data. */
-  noteDamage(what: string): void {
-    this.damaged = true;
-    this.hasRecovered = false;
-    this.ports.changed(this, 'damaged', what);
-  }
-
   /**
    * Restarts the node on the assumption that the end of its log held no acknowledged data, as an operator can
    * decide. This is correct unless the node was damaged.
    */
   acceptLoss(groups: readonly (ShardId | null)[] = this.groups): void {
     this.kill();
-    for (const path of groups.map((shard) => `${this.folderOf(shard)}/${LOSS_FILE}`)) {
-      const loss = decodeLoss(Buffer.from(this.disk.names.get(path)?.current ?? []).toString());
-      // A new replica has such a record, too.
-      if (this.sharding === undefined || loss?.of === 'torn') this.disk.delete(path);
-    }
+    this.storage.forgetTornEnds(groups);
     this.start();
   }
 
@@ -369,25 +336,6 @@ export class SimulatedNode {
     return groupsOf(this.sharding?.shards ?? 0);
   }
 
-  /** Whether a group's record of a loss would survive a power loss. */
-  keepsLoss(shard: ShardId | null): boolean {
-    return this.disk.keeps(`${this.folderOf(shard)}/${LOSS_FILE}`);
-  }
-
-  hasFilesOf(shard: ShardId): boolean {
-    const prefix = `${this.folderOf(shard)}/`;
-    return [...this.disk.names.keys()].some((path) => path.startsWith(prefix));
-  }
-
-  private get hasForgottenLoss(): boolean {
-    return this.hasRecovered && !this.keepsLoss(null) && (this.ports.hasRecoveredShards?.(this) ?? true);
-  }
-
-  private folderOf(shard: ShardId | null): string {
-    if (this.sharding === undefined) return `/${this.id}`;
-    return groupFolder(`/${this.id}`, shard === null ? GROUP_ID : groupOf(shard));
-  }
-
   private run(incarnation: Incarnation, action: () => void): void {
     if (this.incarnation !== incarnation) return;
     if (this.paused) {
@@ -421,8 +369,7 @@ export class SimulatedNode {
   private end(change: ProcessChange | null, why: string): void {
     const { incarnation } = this;
     if (incarnation === null) return;
-    // Data torn by a later power loss does not count as damage.
-    this.damaged = this.isDamaged;
+    this.storage.processEnded();
     this.incarnation = null;
     this.paused = false;
     incarnation.server?.ended();
@@ -438,11 +385,11 @@ export class SimulatedNode {
     // A single-node cluster cannot recover lost data from other nodes, so an operator has to decide.
     else if (error instanceof LostWritesError) this.acceptLoss();
     else if (
-      this.refusal !== 'never' &&
+      this.storage.refusal !== 'never' &&
       (error instanceof DamagedLogError || error instanceof DamagedSnapshotError)
     ) {
       this.end('failed', error.message);
-      this.damage('disk', () => 0);
+      this.storage.damage('disk', () => 0);
       this.start();
     } else {
       const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
@@ -450,36 +397,6 @@ export class SimulatedNode {
         new ViolationError('no internal errors', `${this.id} failed with an internal error: ${message}`),
       );
     }
-  }
-
-  private mount(incarnation: Incarnation): FileSystem {
-    const ports: DiskPorts = {
-      isAlive: () => this.incarnation === incarnation,
-      hasFault: (type) => this.faults.has(type),
-      perform: (operation, path) => this.perform(incarnation, operation, path),
-      broken: (error) => this.failed(incarnation, error),
-    };
-    const own = this.disk.mount(ports);
-    const others = this.survivesWith?.map(({ disk, id }) => [`/${id}`, disk.mount(ports)] as const);
-    return others === undefined ? own : withMounts(own, new Map(others));
-  }
-
-  private perform(incarnation: Incarnation, operation: DiskOperation, path: string): Promise<void> {
-    const { faults, ports } = this;
-    // The names of segments and snapshots depend on the run, so those of one folder share a stream.
-    const files = path.replace(/\/[\da-f-]+\./, '/*.');
-    const delayMs = ports.random.of(operation).of(files).between(0, faults.diskLatencyMsMax);
-    return new Promise((resolve, reject) => {
-      const complete = (): void =>
-        this.planIn(incarnation, delayMs, () => {
-          const error = faults.errorOf(operation);
-          ports.diskAnswered?.();
-          if (error === null) resolve();
-          else reject(error);
-        });
-      if (operation === 'sync' || operation === 'syncFolder') faults.delay('slow', complete);
-      else complete();
-    });
   }
 
   private host(incarnation: Incarnation, fileSystem: FileSystem): ReturnType<typeof simulatedHost> {
@@ -496,7 +413,7 @@ export class SimulatedNode {
       send: (to, message) => this.incarnation === incarnation && ports.send(id, to, message),
       record: (event) => {
         if (this.incarnation !== incarnation) return;
-        if (event.type === 'recoveryEnded' && event.shard === undefined) this.hasRecovered = true;
+        if (event.type === 'recoveryEnded' && event.shard === undefined) this.storage.noteRecovery();
         if (event.type === 'roleChanged' && event.to === 'leader') this.ledTerm = event.term;
         ports.record(id, event);
       },

@@ -135,6 +135,6 @@ function acceptHarmlessLosses(nodes: readonly SimulatedNode[], shard: ShardId | 
   const hasQuorum = replicas.every((each) => each === null || isQuorum(each.engine.configuration, hasVote));
   if (hasQuorum || !lost.some((each) => each === 'tail' || each === 'disk')) return;
   nodes.forEach((node, place) => {
-    if (lost[place] === 'torn' && !node.isDamaged) node.acceptLoss([shard]);
+    if (lost[place] === 'torn' && !node.storage.isDamaged) node.acceptLoss([shard]);
   });
 }

@@ -75,7 +75,8 @@ function problemOf(
     return `did not move from ${membersOf(configuration).join(', ')} to ${planned.join(', ')}`;
   const former = members.find(
     (node) =>
-      !planned.includes(node.id) && (replicaOf(node.replica, shard) !== null || node.hasFilesOf(shard)),
+      !planned.includes(node.id) &&
+      (replicaOf(node.replica, shard) !== null || node.storage.hasFilesOf(shard)),
   );
   if (former !== undefined) return `was not deleted on ${former.id}`;
   const isComplete = replicas.length === planned.length && leader.commitIndex === leader.lastLogIndex;
