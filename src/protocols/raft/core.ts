@@ -7,7 +7,7 @@ import type { Effects, RefusalReason } from '../consensus/effects.js';
 import { invariant } from '../consensus/invariant.js';
 import type { MemberChange } from '../consensus/member-change.js';
 import type { LogIndex, NodeId, SnapshotMetadata, Term } from '../consensus/types.js';
-import { sendHeartbeats, wake, wakeForWork } from './adaptive/idling.js';
+import { isResting, sendHeartbeats, wake, wakeForWork } from './adaptive/idling.js';
 import { handleDisconnected } from './adaptive/lost-leader.js';
 import { CoreView } from './core-view.js';
 import { campaign, handleRequestVoteResponse } from './election.js';
@@ -58,6 +58,11 @@ export class RaftCore extends CoreView {
    */
   get quietTicks(): number {
     return quietTicks(this.state);
+  }
+
+  /** Whether this node leads, and all its followers have agreed to wait `idleHeartbeatTicks` for its next heartbeat. */
+  get isResting(): boolean {
+    return isResting(this.state);
   }
 
   /**
@@ -217,10 +222,10 @@ export class RaftCore extends CoreView {
 
   /**
    * The connection on which `id` sends has closed, after the last of its messages. With `idleHeartbeatTicks`, a follower of `id` then
-   * starts a PreVote without waiting for its election timeout.
+   * starts a PreVote without waiting for its election timeout. The followers take turns, beginning with `successor` if all name the same.
    */
-  peerDisconnected(id: NodeId): void {
-    handleDisconnected(this.state, id);
+  peerDisconnected(id: NodeId, successor?: NodeId): void {
+    handleDisconnected(this.state, id, successor);
   }
 
   /**

@@ -65,16 +65,14 @@ async function openEngine(
   if (engine === 'paxos') return PaxosReplica.open({ ...paxosSettings(configuration), ...survivor }, host);
   if (engine === 'raft') {
     const settings = { ...raftSettings(configuration), ...survivor };
-    if (sharding !== undefined)
-      return ShardedReplica.open({ ...settings, firstPlacementAlgorithm, sharding }, host);
-    const leaseMs = configuration.leaseReads ? LEASE_SHARE * configuration.electionTimeoutMs : undefined;
-    const fileSystem = await fileSystemWithPast(configuration, host);
-    const idleHeartbeatMs = configuration.adaptiveHeartbeat ? IDLE_HEARTBEAT_MS : undefined;
-    const replica = await RaftReplica.open(
-      { ...settings, idleHeartbeatMs, leaseMs },
-      { ...host, fileSystem },
-    );
-    await outlastEarlierPromise(configuration.dataFolder, leaseMs ?? 0);
+    const replica =
+      sharding === undefined
+        ? await RaftReplica.open(settings, {
+            ...host,
+            fileSystem: await fileSystemWithPast(configuration, host),
+          })
+        : await ShardedReplica.open({ ...settings, firstPlacementAlgorithm, sharding }, host);
+    await outlastEarlierPromise(configuration.dataFolder, settings.leaseMs ?? 0);
     return replica;
   }
   // Its client for gRPC is large, and no other engine needs it.
@@ -118,6 +116,8 @@ export function raftSettings(configuration: NodeConfiguration): RaftReplicaSetti
     ...commonSettings(configuration),
     bootstrap: configurationAtStart(configuration),
     syncsInBackground: configuration.sync === false,
+    leaseMs: configuration.leaseReads ? LEASE_SHARE * electionTimeoutMs : undefined,
+    idleHeartbeatMs: configuration.adaptiveHeartbeat ? IDLE_HEARTBEAT_MS : undefined,
     tickMs,
     raft: {
       electionTimeoutTicksMin,

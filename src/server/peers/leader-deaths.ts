@@ -1,8 +1,8 @@
 /**
  * Finds proof that the process which led a term has ended, so that its followers need not wait for its read lease.
  *
- * A connection belongs to one process, which names itself first. If that process sends an AppendEntries, it is the leader of that term,
- * and no other process ever is. So the proof is about a term, and cannot be mistaken for one about a later process of the same node.
+ * A connection belongs to one process, which names itself first. If that process sends an AppendEntries, it is the leader of that term
+ * in that group, and no other process ever is. So the proof is about a term, and cannot be mistaken for one about a later process of the same node.
  * That the connection closes is only the reason to look.
  *
  * There is no proof if the process is only paused or cut off, runs in another namespace of pids, or may not be inspected. Outside Linux, there
@@ -10,7 +10,8 @@
  */
 import type { ProcessIdentity } from '../../base/host/identity.js';
 import type { Cancel, Scheduler } from '../../base/host/scheduler.js';
-import type { Term } from '../../protocols/consensus/types.js';
+import type { GroupId, Term } from '../../protocols/consensus/types.js';
+import type { RaftMessage } from '../../protocols/raft/messages.js';
 import type { ReplicaMessage } from '../replica/contract/replica-message.js';
 
 /** The first version of the peer protocol in which a process names itself. */
@@ -25,11 +26,16 @@ type EndProof = () => boolean;
 /** The process at the other end of one connection. */
 export class Sender {
   hasEnded: EndProof | null = null;
-  /** The last term in which it has acted as the leader; 0 if none. */
-  ledTerm: Term = 0;
+  /** The last term in which it has acted as the leader of each group. */
+  readonly ledTerms = new Map<GroupId, Term>();
 
   note(frame: ReplicaMessage): void {
-    if (frame.type === 'raft' && frame.message.type === 'appendEntries') this.ledTerm = frame.message.term;
+    if (frame.type === 'raft') this.noteMessage(frame.message);
+    else if (frame.type === 'heartbeats') for (const message of frame.messages) this.noteMessage(message);
+  }
+
+  private noteMessage({ groupId, term, type }: RaftMessage): void {
+    if (type === 'appendEntries') this.ledTerms.set(groupId, term);
   }
 }
 
@@ -48,12 +54,12 @@ export class LeaderDeaths {
     sender.hasEnded = this.own && this.watchEnd(identity, this.own);
   }
 
-  /** Calls `proven` with the term that `sender` led, if its process ends. Looks often at first, because a failover waits for it. */
-  connectionClosed(sender: Sender, proven: (term: Term) => void, waitedMs = 0): void {
-    const { hasEnded, ledTerm } = sender;
-    if (hasEnded === null || ledTerm === 0 || waitedMs > LOOKING_MS_MAX) return;
+  /** Calls `proven` with each term that `sender` led last, if its process ends. Looks often at first, because a failover waits for it. */
+  connectionClosed(sender: Sender, proven: (term: Term, groupId: GroupId) => void, waitedMs = 0): void {
+    const { hasEnded, ledTerms } = sender;
+    if (hasEnded === null || ledTerms.size === 0 || waitedMs > LOOKING_MS_MAX) return;
     if (hasEnded()) {
-      proven(ledTerm);
+      for (const [groupId, term] of ledTerms) proven(term, groupId);
       return;
     }
     const delayMs = 1 + Math.floor(waitedMs / 8);

@@ -51,7 +51,7 @@ export class ReplicaWiring {
       peerConnected: () => this.startFirstElection(),
       peerDisconnected: (peer) => replica.peerDisconnected?.(peer),
       peerDown: (peer) => replica.peerDown(peer),
-      leaderEnded: (term) => replica.leaderEnded?.(term),
+      leaderEnded: (term, groupId) => replica.leaderEnded?.(term, groupId),
       removed: node.removed,
     });
   }

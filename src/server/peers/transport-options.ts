@@ -5,7 +5,7 @@ import type { Connect, Link } from '../../base/host/link.js';
 import type { Log } from '../../base/host/log.js';
 import type { Scheduler } from '../../base/host/scheduler.js';
 import type { MemberAddress } from '../../contracts/configuration/configuration.js';
-import type { NodeId, Term } from '../../protocols/consensus/types.js';
+import type { GroupId, NodeId, Term } from '../../protocols/consensus/types.js';
 import type { GroupRole } from '../replica/contract/node-replica.js';
 import type { ReplicaMessage } from '../replica/contract/replica-message.js';
 import type { ClusterVersion } from './cluster-version.js';
@@ -65,8 +65,8 @@ export interface TransportHandlers {
   peerDown(peer: NodeId): void;
   /** `peer`, which belongs to the cluster, reports that this node was removed from it. */
   removed(peer: NodeId): void;
-  /** The process that led `term` has ended. Only `leaderDeaths` finds such a proof. */
-  leaderEnded(term: Term): void;
+  /** The process that led `term` of a group has ended. Only `leaderDeaths` finds such a proof. */
+  leaderEnded(term: Term, groupId: GroupId): void;
 }
 
 export interface TransportLimits {

@@ -22,13 +22,16 @@ async function rewindBesideExpiry(first: string, meanwhile: string[], clusterVer
 test.each([
   [11, 3],
   [12, 2],
-])('a field that expires just before each commit does not fail a rewind, in version %i', async (version, commits) => {
-  expect(await rewindBesideExpiry('HSET hash kept 1', ['HSET hash later 1'], version)).toEqual({
-    keys: ['hash'],
-    fields: ['kept'],
-    commits,
-  });
-});
+])(
+  'a field that expires just before each commit does not fail a rewind, in version %i',
+  async (version, commits) => {
+    expect(await rewindBesideExpiry('HSET hash kept 1', ['HSET hash later 1'], version)).toEqual({
+      keys: ['hash'],
+      fields: ['kept'],
+      commits,
+    });
+  },
+);
 
 test('a hash that a client creates during a rewind is deleted, although the commit sweeps one of its fields', async () => {
   expect((await rewindBesideExpiry('SET a 1', ['HSET hash later 1'], 12)).keys).toEqual(['a']);

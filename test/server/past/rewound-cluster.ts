@@ -61,7 +61,11 @@ export class RewoundCluster {
   /** As a node answers STAGE. */
   answer(words: readonly string[]): Reply {
     const { dataBytesMax, history } = this;
-    const command = stageCommand(words, { dataBytes: history.store.dataBytes, dataBytesMax }, this.clusterVersion);
+    const command = stageCommand(
+      words,
+      { dataBytes: history.store.dataBytes, dataBytesMax },
+      this.clusterVersion,
+    );
     if (command instanceof ErrorReply) return command;
     const reply = history.append(encodeCommand(command, history.nowMs));
     if (reply === history.revision) this.commit = { revision: reply, timeMs: history.nowMs };

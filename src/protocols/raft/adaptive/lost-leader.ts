@@ -16,13 +16,14 @@ import type { RaftState } from '../state.js';
 
 const REASON = 'the connection to the leader closed';
 
-export function handleDisconnected(state: RaftState, peer: NodeId): void {
+export function handleDisconnected(state: RaftState, peer: NodeId, successor?: NodeId): void {
   const { adaptive, configuration, currentTerm: term, id, options } = state;
   if (adaptive?.isAgreed !== true || peer !== state.leader || peer === id) return;
   if (options.usesPreVote?.() === false) return;
   setLeader(state, null);
   const place = votersOf(configuration)
     .filter((voter) => voter !== peer)
+    .sort((one, other) => Number(other === successor) - Number(one === successor))
     .indexOf(id);
   const turnTicks = Math.ceil(options.heartbeatTicks / 2);
   adaptive.lostLeader = { term, waitTicks: Math.max(0, place) * turnTicks };

@@ -44,8 +44,8 @@ export interface NodeReplica {
   peerDown(peer: NodeId): void;
   /** The connection on which `peer` sends has closed, perhaps because its process has ended. */
   peerDisconnected?(peer: NodeId): void;
-  /** The process that led `term` is proven to have ended. Only a replica with read leases needs to know. */
-  leaderEnded?(term: Term): void;
+  /** The process that led `term` of a group is proven to have ended. Only a replica with read leases needs to know. */
+  leaderEnded?(term: Term, groupId: GroupId): void;
   /** Detects a disk that is full or fails, without waiting for the next write. */
   checkDisk(): void;
   /**

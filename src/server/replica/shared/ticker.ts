@@ -15,8 +15,8 @@ export interface Ticked {
   quietTicks(): number;
   /** This many quiet ticks have passed. */
   passQuietly(ticks: number): void;
-  /** A tick is due that may have work to do. `plan` must follow once it is handled. */
-  tickDue(): void;
+  /** A tick is due that may have work to do. `plan` must follow once it is handled. `wasStalled`: a sleep has ended too late. */
+  tickDue(wasStalled: boolean): void;
 }
 
 /** How many ticks certainly come before a deadline that is `leftMs` away. */
@@ -45,7 +45,7 @@ export class Ticker {
 
   start(): void {
     const { host, replica, tickMs } = this;
-    if (host.alarm === undefined) this.cancel = host.every(tickMs, () => replica.tickDue());
+    if (host.alarm === undefined) this.cancel = host.every(tickMs, () => replica.tickDue(false));
     else {
       this.maySleep = true;
       this.tickedMs = host.nowMs();
@@ -105,7 +105,7 @@ export class Ticker {
     const wasStalled = nowMs - dueMs > tickMs;
     this.tickedMs = wasStalled ? nowMs : dueMs;
     this.alarmMs = Number.POSITIVE_INFINITY;
-    if (wasStalled || !this.isCutShort || this.replica.quietTicks() === 0) this.replica.tickDue();
+    if (wasStalled || !this.isCutShort || this.replica.quietTicks() === 0) this.replica.tickDue(wasStalled);
     else {
       this.replica.passQuietly(1);
       this.plan();

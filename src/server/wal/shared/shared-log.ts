@@ -18,7 +18,7 @@ import { encodeCheckpoint, partsOfCheckpoint } from './checkpoint.js';
 import { GroupFolders } from './group-folders.js';
 import { GroupImage, groupImages } from './group-images.js';
 import { LogShare } from './log-share.js';
-import { PartWriter, SHARED_TERM } from './part-writer.js';
+import { PartWriter, SHARED_TERM, SharedBarriers } from './part-writer.js';
 import { emptyPart, type Part } from './parts.js';
 
 export interface SharedLogOptions {
@@ -30,6 +30,8 @@ export interface SharedLogOptions {
   logOptions(checkpoint: LogPosition | null): WriteAheadLogOptions;
   /** See `PartWriter`. */
   afterTurn(action: () => void): void;
+  /** As for a log of its own, about the entries of the groups. They share one sync, which covers all that any of them has written. */
+  readonly mustSync?: WriteAheadLogOptions['mustSync'];
 }
 
 export class SharedLog {
@@ -56,12 +58,13 @@ export class SharedLog {
     if (checkpoint !== null) await checkpoints.read((piece) => pieces.push(Buffer.from(piece)));
     const content = Buffer.concat(pieces);
     const parts = checkpoint === null ? content : partsOfCheckpoint(content, `${dataFolder}/snapshots`);
-    const { wal, recovered } = await WriteAheadLog.open(`${dataFolder}/log`, options.logOptions(checkpoint));
-    const writer = new PartWriter(
-      wal,
-      (checkpoint?.index ?? 0) + recovered.entries.length,
-      options.afterTurn,
-    );
+    const barriers = options.mustSync && new SharedBarriers(options.mustSync);
+    const { wal, recovered } = await WriteAheadLog.open(`${dataFolder}/log`, {
+      ...options.logOptions(checkpoint),
+      mustSync: barriers?.has,
+    });
+    const lastIndex = (checkpoint?.index ?? 0) + recovered.entries.length;
+    const writer = new PartWriter(wal, lastIndex, options.afterTurn, barriers);
     const log = new SharedLog(
       options,
       writer,

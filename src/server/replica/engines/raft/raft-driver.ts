@@ -11,11 +11,11 @@ import { isQuickWrite } from '../../../store/long-commands.js';
 import type { GroupLog } from '../../../wal/group-log.js';
 import type { Host } from '../../contract/host.js';
 import type { Turns } from '../../shared/batcher.js';
-import { type Ticked, Ticker, ticksWithin } from '../../shared/ticker.js';
+import { Ticker, ticksWithin } from '../../shared/ticker.js';
 import { DiskWatchdog } from './disk-watchdog.js';
 import { FollowerReads } from './follower-reads.js';
 import type { EngineSettings, RaftEngine } from './raft-engine.js';
-import { APPLY_MS, type NodeShares } from './raft-parts.js';
+import { APPLY_MS, type GroupTicks, type NodeShares, type TickedGroup } from './raft-parts.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
 import { StarvedPeers } from './starved-peers.js';
 
@@ -32,10 +32,10 @@ export interface DriverParts {
   recoveryEnded(): void;
 }
 
-export class RaftDriver implements Ticked {
+export class RaftDriver implements TickedGroup {
   /** While this is set, the messages of the core are dropped. */
   isSilent = false;
-  readonly ticker: Ticker;
+  readonly ticker: GroupTicks;
   private announcedCommit = 0;
   private readonly core: RaftCore;
   private readonly engine: RaftEngine;
@@ -46,6 +46,7 @@ export class RaftDriver implements Ticked {
   private readonly starvedPeers: StarvedPeers;
   private readonly followerReads: FollowerReads;
   private tickIsDue = false;
+  private isHeartbeatDue = false;
   private tickedMs: number;
   private isAnnouncing = false;
   /** Whether requests were waiting at the last tick. */
@@ -68,7 +69,7 @@ export class RaftDriver implements Ticked {
       send: (response) => this.send(response),
       announceCommit: () => engine.proposer.announceCommit(),
     });
-    this.ticker = new Ticker(host, times.tickMs, this, times.idleHeartbeatMs);
+    this.ticker = shares.ticksOf?.(this) ?? new Ticker(host, times.tickMs, this, times.idleHeartbeatMs);
   }
 
   /**
@@ -78,6 +79,14 @@ export class RaftDriver implements Ticked {
   tickDue(): void {
     this.tickIsDue = true;
     this.parts.turns.wake();
+  }
+
+  get isResting(): boolean {
+    return this.core.isResting;
+  }
+
+  heartbeatIsDue(): void {
+    this.isHeartbeatDue = true;
   }
 
   quietTicks(): number {
@@ -142,7 +151,12 @@ export class RaftDriver implements Ticked {
 
   private tick(): void {
     const nowMs = this.host.nowMs();
-    const passed = Math.round((nowMs - this.tickedMs) / this.times.tickMs);
+    const { idleHeartbeatMs = 0, tickMs } = this.times;
+    // A leader's heartbeats follow the time that has passed, so a whole silence makes them due.
+    const passed = this.isHeartbeatDue
+      ? Math.ceil(idleHeartbeatMs / tickMs)
+      : Math.round((nowMs - this.tickedMs) / tickMs);
+    this.isHeartbeatDue = false;
     this.tickIsDue = false;
     this.tickedMs = nowMs;
     this.diskHangs = this.disk.hangs();

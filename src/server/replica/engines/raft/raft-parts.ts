@@ -10,6 +10,7 @@ import type { GroupLog } from '../../../wal/group-log.js';
 import type { Host } from '../../contract/host.js';
 import type { CommonSettings } from '../../contract/node-replica.js';
 import { GroupBatcher, type Turns } from '../../shared/batcher.js';
+import type { Ticked, Ticker } from '../../shared/ticker.js';
 import type { LogClock } from './log-clock.js';
 
 export interface RaftParts {
@@ -46,6 +47,15 @@ export interface RaftParts {
 /** How long a node applies entries in one turn. */
 export const APPLY_MS = 10;
 
+export type GroupTicks = Pick<Ticker, 'catchUp' | 'plan' | 'start' | 'stop'>;
+
+export interface TickedGroup extends Ticked {
+  /** See `RaftCore.isResting`. */
+  readonly isResting: boolean;
+  /** A leader sends its heartbeats at the next tick, even if they are not due yet. */
+  heartbeatIsDue(): void;
+}
+
 /** What a Raft group shares with the other groups of its node. A node without shards is the case of one group, which gets everything. */
 export interface NodeShares {
   /** How long the group may apply entries in this turn. */
@@ -56,6 +66,8 @@ export interface NodeShares {
   readonly receipts: ReceiptBudget;
   /** Runs `action` ahead of the next tick if ticks are rare, together with those of the other groups. */
   aheadOfTick(action: () => void): void;
+  /** Left out: the group has a timer of its own. */
+  ticksOf?(group: TickedGroup): GroupTicks;
 }
 
 export function soleShares(
@@ -86,7 +98,7 @@ export interface RaftReplicaSettings extends CommonSettings {
   readonly leaseMs?: number | undefined;
   /** How rarely a leader with nothing to do sends heartbeats. Default: a fixed interval. */
   readonly idleHeartbeatMs?: number | undefined;
-  /** The same on all nodes, and not with shards: see `background-sync.ts`. */
+  /** The same on all nodes: see `background-sync.ts`. */
   readonly syncsInBackground?: boolean;
   /** Default: the metadata group. */
   readonly groupId?: GroupId;

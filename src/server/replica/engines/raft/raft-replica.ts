@@ -227,10 +227,11 @@ export class RaftReplica implements NodeReplica {
     this.turns.wake();
   }
 
-  peerDisconnected(peer: NodeId): void {
+  /** See `RaftCore.peerDisconnected` for `successor`. */
+  peerDisconnected(peer: NodeId, successor?: NodeId): void {
     if (!this.core.usesAdaptiveHeartbeat) return;
     this.driver.ticker.catchUp();
-    this.core.peerDisconnected(peer);
+    this.core.peerDisconnected(peer, successor);
     this.turns.wake();
   }
 
@@ -238,6 +239,17 @@ export class RaftReplica implements NodeReplica {
     this.driver.ticker.catchUp();
     this.core.leaderEnded(term);
     this.turns.wake();
+  }
+
+  /** Call this before the core gets an input from outside this replica. A turn then carries out its effects. */
+  expectInput(): void {
+    this.driver.ticker.catchUp();
+    this.turns.wake();
+  }
+
+  /** Requests may be waiting that have not passed through this replica, so it must not sleep over their ticks. */
+  planTicks(): void {
+    this.driver.ticker.plan();
   }
 
   checkDisk(): void {

@@ -113,7 +113,12 @@ export class SnapshotKeeper {
   async writeIfNew(): Promise<void> {
     const { core, files, store } = this.parts;
     if (core.snapshotIndex >= store.lastApplied) this.uncompacted ??= files.latest();
-    else if (this.mayWrite) await this.write();
+    else if (this.mayWrite && !this.cannotCommitBarrier) await this.write();
+  }
+
+  /** Whether the last snapshot was thrown away because its barrier was not committed, or the next one would be. */
+  get lacksBarrier(): boolean {
+    return this.refusal !== null || this.cannotCommitBarrier;
   }
 
   /** Resolves once no snapshot is being installed. */
@@ -145,6 +150,10 @@ export class SnapshotKeeper {
     if (isAhead() || !this.hasValuesInReceipts || store.receipts.hasValues) return;
     this.parts.writeEmptyEntry();
     await waitUntil(isAhead, READY_MS_MAX, host);
+  }
+
+  private get cannotCommitBarrier(): boolean {
+    return this.parts.barriers !== undefined && this.parts.core.leader === null;
   }
 
   private get mayWrite(): boolean {

@@ -102,7 +102,10 @@ export class LogTrimmer {
     if (this.isStopped) return;
     for (const { keeper } of this.groups()) keeper.compact();
     // The next snapshot of such a group frees its entries. Writing them again could take as long as the whole log has taken.
-    const spared = this.groups().filter(({ core }) => core.appliedIndex > core.snapshotIndex);
+    // But without syncs, a group that has no majority can take none.
+    const spared = this.groups().filter(
+      ({ core, keeper }) => core.appliedIndex > core.snapshotIndex && !keeper.lacksBarrier,
+    );
     try {
       await this.log.trim(
         coveredIndex,

@@ -8,12 +8,14 @@ import { withRemedy } from '../../../wal/errors.js';
 import { SharedLog } from '../../../wal/shared/shared-log.js';
 import type { Host } from '../../contract/host.js';
 import { logOptions } from '../../shared/data-folder.js';
+import { isBarrier } from '../raft/background-sync.js';
 import { type MakeRaftCore, RaftReplica, type SharedNode } from '../raft/raft-replica.js';
 import type { WriteRouter } from '../raft/writes/write-router.js';
 import { ShardMover } from './moving/shard-mover.js';
 import {
   clusterGroupSettings,
   firstPlacement,
+  SETTINGS_VERSION,
   type ShardedSettings,
   shardSettings,
 } from './sharded-settings.js';
@@ -44,7 +46,7 @@ export class NodeGroups {
     hooks: TurnHooks,
     makeCore?: MakeRaftCore,
   ): Promise<NodeGroups> {
-    const turns = new SharedTurns(host, clusterGroupSettings(settings).tickMs, settings.tickMs, hooks);
+    const turns = new SharedTurns(host, clusterGroupSettings(settings), settings.tickMs, hooks);
     const founders = firstPlacement(settings);
     const own = founders.flatMap((nodes, shard) => (nodes.includes(settings.id) ? groupOf(shard) : []));
     const log = await SharedLog.open({
@@ -53,6 +55,9 @@ export class NodeGroups {
       firstGroups: [GROUP_ID, ...own],
       logOptions: (checkpoint) => logOptions(settings, host, checkpoint),
       afterTurn: (action) => turns.afterTurn(action),
+      mustSync: settings.syncsInBackground
+        ? (entry) => host.clusterVersion() < SETTINGS_VERSION || isBarrier(entry)
+        : undefined,
     }).catch((error: unknown) => {
       throw withRemedy(error, damageRemedy('raft', settings.bootstrap.voters.length));
     });

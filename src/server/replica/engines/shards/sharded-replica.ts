@@ -19,6 +19,7 @@ import { Placements } from './moving/placements.js';
 import { NodeGroups } from './node-groups.js';
 import { Directory, routingUpdateOf } from './routing/directory.js';
 import { ShardRoute } from './routing/shard-route.js';
+import { spreadShardsOf } from './routing/spread-leaders.js';
 import { ShardedEngine } from './sharded-engine.js';
 import type { ShardedSettings } from './sharded-settings.js';
 import { becomeSoleSurvivor } from './sole-survivor.js';
@@ -43,7 +44,7 @@ export class ShardedReplica implements NodeReplica {
   private readonly peers = new Set<NodeId>();
   private announcedMs = 0;
   private isHandingOver = false;
-  private stopTicking: (() => void) | null = null;
+  private isRunning = false;
 
   private constructor(
     private readonly settings: ShardedSettings,
@@ -61,12 +62,16 @@ export class ShardedReplica implements NodeReplica {
       host,
       open: async (shard) =>
         this.engine.add(await groups.openShard(shard, (this.routes[shard] as ShardRoute).writes)),
-      dropped: () => this.trimmer.groupDropped(),
+      dropped: () => {
+        groups.turns.groupDropped();
+        this.trimmer.groupDropped();
+      },
       hasLeft: rules.hasLeft ?? hasLeft,
     });
     this.directory = new Directory((update) => {
       this.held.follow(update);
       this.routes[update.shard]?.update();
+      if (this.held.hasLeaving) groups.turns.ticks.awaitTick();
     });
     this.placements = new Placements(cluster.core, sharding, this.directory, host);
     const sources = new Sources(host);
@@ -97,6 +102,7 @@ export class ShardedReplica implements NodeReplica {
       await runOffline(host, (host) => becomeSoleSurvivor(settings, host));
     let replica: ShardedReplica | null = null;
     const hooks = {
+      tick: () => replica?.tick(),
       beforeFlush: () => replica?.announceChanges(),
     };
     const groups = await NodeGroups.open(settings, host, hooks, rules.makeCore);
@@ -119,8 +125,8 @@ export class ShardedReplica implements NodeReplica {
   }
 
   start(): void {
-    const { turns } = this.groups;
-    this.stopTicking = turns.onTick(() => turns.defer(() => this.tick()));
+    this.isRunning = true;
+    this.groups.turns.ticks.start();
     for (const replica of this.replicas) replica.start();
   }
 
@@ -163,6 +169,17 @@ export class ShardedReplica implements NodeReplica {
     for (const route of this.routes) route.peerLost(peer);
     for (const { streams } of this.routes) streams.peerLost(peer);
     for (const [shard, mover] of this.groups.movers) mover.peerLost(peer, this.placements.targetOf(shard));
+    this.groups.turns.ticks.awaitTick();
+  }
+
+  peerDisconnected(peer: NodeId): void {
+    const successors = spreadShardsOf(peer, this.directory.all);
+    this.cluster.peerDisconnected(peer);
+    for (const [shard, replica] of this.held.all) replica.peerDisconnected(peer, successors.get(shard));
+  }
+
+  leaderEnded(term: Term, groupId: GroupId): void {
+    this.replicaOf(groupId)?.leaderEnded(term);
   }
 
   checkDisk(): void {
@@ -179,8 +196,8 @@ export class ShardedReplica implements NodeReplica {
   }
 
   stop(): void {
-    this.stopTicking?.();
-    this.stopTicking = null;
+    this.isRunning = false;
+    this.groups.turns.ticks.stop();
     this.trimmer.stop();
     this.held.stop();
     this.cluster.stop();
@@ -216,6 +233,7 @@ export class ShardedReplica implements NodeReplica {
       serving: () => held.serving(shard),
       known: () => directory.get(shard),
       beforeTurn: (action) => groups.turns.beforeTurn(action),
+      awaitTick: () => groups.turns.ticks.awaitTick(),
       sources,
       planned: () => placements.targetOf(shard).nodes,
       send: (to, message) => groups.turns.sendAbout(shard, to, message),
@@ -232,30 +250,35 @@ export class ShardedReplica implements NodeReplica {
     return shard === null ? this.cluster : this.held.all.get(shard);
   }
 
-  /** Runs in the same turn as the ticks of the groups, before them. */
+  /** See `TurnHooks`. It also runs in each round of idle heartbeats, which is soon enough for whatever asks for no tick here. */
   private tick(): void {
-    if (this.stopTicking === null) return;
-    const { directory, groups, held, host, placements } = this;
-    for (const route of this.routes) route.update();
-    for (const { streams } of this.routes) streams.tick();
+    if (!this.isRunning) return;
+    const { directory, groups, held, host, routes } = this;
+    for (const route of routes) route.update();
+    for (const { streams } of routes) streams.tick();
     held.dropLeaving((shard) => directory.get(shard));
-    if (!this.isHandingOver) {
-      for (const [shard, replica] of held.all)
-        groups.movers
-          .get(shard)
-          ?.tick(
-            replica,
-            this.routes[shard] as ShardRoute,
-            placements.targetOf(shard),
-            this.rules.nextChange,
-          );
-    }
+    const isMoving = !this.isHandingOver && this.moveReplicas();
     groups.measureData(held.all);
     this.trimmer.tick();
+    let quietMs = isMoving || held.hasLeaving ? 0 : Number.POSITIVE_INFINITY;
+    for (const route of routes) quietMs = Math.min(quietMs, route.quietMs);
+    groups.turns.ticks.awaitTick(quietMs);
     // Routing updates may get lost, so they are repeated.
     if (host.nowMs() - this.announcedMs < 2 * this.electionMs) return;
     this.announcedMs = host.nowMs();
     this.announce(this.routingUpdates());
+  }
+
+  /** Returns whether a move needs the next tick. */
+  private moveReplicas(): boolean {
+    const { groups, held, placements, routes, rules } = this;
+    let isMoving = false;
+    for (const [shard, replica] of held.all) {
+      const mover = groups.movers.get(shard);
+      if (mover?.tick(replica, routes[shard] as ShardRoute, placements.targetOf(shard), rules.nextChange))
+        isMoving = true;
+    }
+    return isMoving;
   }
 
   private announceChanges(): void {
@@ -276,7 +299,7 @@ export class ShardedReplica implements NodeReplica {
     to: Iterable<NodeId> = [...this.peers, ...membersOf(this.engine.configuration)],
   ): void {
     const { id } = this.settings;
-    if (shards.length === 0 || this.stopTicking === null) return;
+    if (shards.length === 0 || !this.isRunning) return;
     for (const peer of new Set(to)) if (peer !== id) this.host.send(peer, { type: 'news', shards });
     this.learn(id, shards);
   }

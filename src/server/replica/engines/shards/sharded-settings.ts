@@ -5,6 +5,12 @@ import { newConfiguration } from '../../../../protocols/consensus/configuration.
 import { HISTORY_BYTES_MAX } from '../../../store/changes/change-ring.js';
 import type { RaftReplicaSettings } from '../raft/raft-parts.js';
 
+/**
+ * Nodes of earlier releases ignore `sync`, `lease-reads` and `adaptive-heartbeat` if they have shards. So these take effect only from this
+ * cluster version on. Above all, such a node would keep a snapshot without waiting for a barrier: see `raft/background-sync.ts`.
+ */
+export const SETTINGS_VERSION = 12;
+
 /** With fewer heartbeats in an election timeout, ticks of a whole heartbeat would be too coarse to separate candidates. */
 const HEARTBEATS_PER_TIMEOUT_MIN = 4;
 /** A few shards may get most of the writes, so each has at least this share of a budget of the node. */
@@ -23,8 +29,8 @@ export function firstPlacement(settings: ShardedSettings): ShardPlacement {
 }
 
 /**
- * For the metadata group. All groups tick together, once for each heartbeat: an idle node then wakes up less often than
- * without shards, and has all its heartbeats for a peer in the same turn.
+ * For the metadata group. All groups tick together, once for each heartbeat: a node then has fewer ticks to pass on to each
+ * group, and has all its heartbeats for a peer in the same turn.
  */
 export function clusterGroupSettings(settings: ShardedSettings): RaftReplicaSettings {
   const { bootstrap, firstPlacementAlgorithm: algorithm, raft, tickMs } = settings;

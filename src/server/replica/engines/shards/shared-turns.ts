@@ -10,7 +10,9 @@ import type { RaftMessage } from '../../../../protocols/raft/messages.js';
 import type { Host } from '../../contract/host.js';
 import type { GroupMessage, ReplicaMessage } from '../../contract/replica-message.js';
 import { GroupBatcher } from '../../shared/batcher.js';
-import { APPLY_MS, type NodeShares } from '../raft/raft-parts.js';
+import { APPLY_MS, type NodeShares, type RaftReplicaSettings } from '../raft/raft-parts.js';
+import { SETTINGS_VERSION } from './sharded-settings.js';
+import { SharedTicks } from './shared-ticks.js';
 
 /** Work that is left after this waits for the next turn. */
 const TURN_MS = 25;
@@ -18,11 +20,14 @@ const TURN_MS = 25;
 const APPLY_MS_MIN = 0.2;
 
 export interface TurnHooks {
+  /** Runs in the turn of each tick that the node does not sleep over, before the ticks of the groups. */
+  tick(): void;
   /** Runs in every turn, after the work of the groups. */
   beforeFlush(): void;
 }
 
 export class SharedTurns {
+  readonly ticks: SharedTicks;
   private due: (() => void)[] = [];
   private readonly opening: (() => void)[] = [];
   private readonly closing: (() => void)[] = [];
@@ -32,13 +37,11 @@ export class SharedTurns {
   private hasBatch = false;
   private isScheduled = false;
   private beganMs = 0;
-  private readonly ticked = new Set<() => void>();
-  private cancelTick: (() => void) | null = null;
   private readonly heartbeats = new Map<NodeId, RaftMessage[]>();
 
   constructor(
     private readonly host: Host,
-    private readonly tickMs: number,
+    { idleHeartbeatMs, tickMs }: Pick<RaftReplicaSettings, 'idleHeartbeatMs' | 'tickMs'>,
     /** The delay of `soon`. */
     private readonly soonMs: number,
     private readonly hooks: TurnHooks,
@@ -48,6 +51,10 @@ export class SharedTurns {
       this.wake();
     };
     this.batcher = new GroupBatcher(host, wake, false);
+    this.ticks = new SharedTicks(host, tickMs, idleHeartbeatMs, {
+      beforeTick: () => this.defer(hooks.tick),
+      afterTick: () => this.runSoonDue(),
+    });
   }
 
   /** The host of one group. `shard` is null for the metadata group. */
@@ -61,10 +68,6 @@ export class SharedTurns {
       steps: shard === null ? host.steps : host.steps.about(shard),
       defer: (action) => this.defer(action),
       soon: undefined,
-      // The groups tick together, and usually once for each heartbeat, so there is no tick to sleep over.
-      alarm: undefined,
-      every: (intervalMs, action) =>
-        intervalMs === this.tickMs ? this.onTick(action) : host.every(intervalMs, action),
       send: (to, message) => this.send(to, message, shard),
       flush: () => {},
       // What is the same for all groups is reported once, by the metadata group.
@@ -81,7 +84,13 @@ export class SharedTurns {
       applyMs: () => Math.max(this.beganMs + APPLY_MS - this.host.nowMs(), APPLY_MS_MIN),
       batcher: this.batcher,
       aheadOfTick: (action) => this.soon(action),
+      ticksOf: (group) => this.ticks.ticksOf(group),
     };
+  }
+
+  /** A group has left the node. */
+  groupDropped(): void {
+    this.batcher.forget();
   }
 
   defer(action: () => void): void {
@@ -101,25 +110,10 @@ export class SharedTurns {
     this.wake();
   }
 
-  /** Runs `action` at every tick, until the returned function is called. */
-  onTick(action: () => void): () => void {
-    this.ticked.add(action);
-    this.cancelTick ??= this.host.every(this.tickMs, () => {
-      for (const each of this.ticked) each();
-      this.runSoonDue();
-    });
-    return () => {
-      this.ticked.delete(action);
-      this.batcher.forget();
-      if (this.ticked.size > 0) return;
-      this.cancelTick?.();
-      this.cancelTick = null;
-    };
-  }
-
-  /** Like `Host.send`, for a message about a shard that does not come from its core. */
+  /** Like `Host.send`, for a message about a shard that does not come from its core. Ticks repeat it if no answer comes. */
   sendAbout(shard: ShardId, to: NodeId, message: GroupMessage): boolean {
     this.wake();
+    this.ticks.awaitTick();
     return this.host.send(to, { type: 'shard', shard, message });
   }
 
@@ -133,8 +127,9 @@ export class SharedTurns {
 
   /** Under load it is left to the tick, because the next batch usually comes before that and does the same for free. */
   private soon(action: () => void): void {
-    if (this.soonDue.push(action) === 1 && !this.batcher.isLoaded)
-      this.host.after(this.soonMs, () => this.runSoonDue());
+    if (this.soonDue.push(action) > 1) return;
+    if (this.batcher.isLoaded) this.ticks.awaitTick();
+    else this.host.after(this.soonMs, () => this.runSoonDue());
   }
 
   private runSoonDue(): void {
@@ -148,9 +143,11 @@ export class SharedTurns {
         : this.sendAbout(shard, to, message as GroupMessage);
     }
     if (!isBundled(message.message)) return this.host.send(to, message);
+    const sent =
+      this.host.clusterVersion() < SETTINGS_VERSION ? withoutSupport(message.message) : message.message;
     const bundle = this.heartbeats.get(to);
-    if (bundle === undefined) this.heartbeats.set(to, [message.message]);
-    else bundle.push(message.message);
+    if (bundle === undefined) this.heartbeats.set(to, [sent]);
+    else bundle.push(sent);
     return true;
   }
 
@@ -175,6 +172,7 @@ export class SharedTurns {
     host.flush();
     for (const action of this.closing.splice(0)) action();
     this.isScheduled = false;
+    this.ticks.plan();
     if (this.hasBatch || this.opening.length + this.due.length + this.closing.length > 0) this.wake();
   };
 
@@ -192,4 +190,11 @@ function isBundled(message: RaftMessage): boolean {
   return message.type === 'appendEntries'
     ? message.entries.length === 0
     : message.type === 'appendEntriesResponse';
+}
+
+/** The answer of a follower that knows neither leases nor the adaptive heartbeat. Its leader then uses neither. */
+function withoutSupport(message: RaftMessage): RaftMessage {
+  if (message.type !== 'appendEntriesResponse') return message;
+  const { adapts: _, promises: __, ...plain } = message;
+  return plain;
 }

@@ -17,6 +17,7 @@ it('passes on nothing after a lost message, and opens again on another replica',
     host: { defer: () => {}, nowMs: () => 0 },
     route: { leader: 'n2', replicas: ['n2', 'n3'], local: null },
     silenceMs: 1000,
+    awaitTick: () => {},
     sources: { newStreamId: () => ++streamId } as Sources,
     send: (to, { step }) => {
       sent.push(`${step} ${to}`);

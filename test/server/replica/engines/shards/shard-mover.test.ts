@@ -24,7 +24,11 @@ test.each([
   for (let tick = 0; tick < 10; tick += 1) {
     const configuration = tick === 0 ? configurationOf(version, voters) : configurationOf(2, TARGET.nodes);
     mover.tick(
-      { engine, core: { ...leader, configuration, committedConfiguration: configuration } } as never,
+      {
+        engine,
+        expectInput: () => {},
+        core: { ...leader, configuration, committedConfiguration: configuration },
+      } as never,
       { askIfApplied: (_, done) => done(true) },
       TARGET,
     );
@@ -45,7 +49,11 @@ test.each([
     const configuration = configurationOf(2, [...TARGET.nodes, 'n4']);
     const leader = { id: 'n4', role: 'leader', term: 5, commitIndex: 9, followers };
     new ShardMover(2).tick(
-      { engine, core: { ...leader, configuration, committedConfiguration: configuration } } as never,
+      {
+        engine,
+        expectInput: () => {},
+        core: { ...leader, configuration, committedConfiguration: configuration },
+      } as never,
       { askIfApplied: (node, done) => done(applied.includes(node)) },
       TARGET,
     );

@@ -57,6 +57,10 @@ export class HeldReplicas {
     }
   }
 
+  get hasLeaving(): boolean {
+    return this.leaving.size > 0;
+  }
+
   /** The replica, unless it may be far behind its group. */
   serving(shard: ShardId): RaftReplica | null {
     const replica = this.all.get(shard);

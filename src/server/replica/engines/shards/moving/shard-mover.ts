@@ -1,6 +1,7 @@
 /** While this node leads a shard: moves its replicas to where the ring places them, and its leadership to the first of them. */
 
 import type { RaftEvent } from '../../../../../protocols/consensus/events.js';
+import type { MemberChange } from '../../../../../protocols/consensus/member-change.js';
 import type { LogIndex, NodeId, Term } from '../../../../../protocols/consensus/types.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
 import type { ShardRoute } from '../routing/shard-route.js';
@@ -32,14 +33,15 @@ export class ShardMover {
     if (peer === target.nodes[0]) this.preferredIsAway();
   }
 
-  /** The turn of this tick carries out what is begun here. */
+  /** Returns false if nothing is left to do until the leader, its followers or the placement change. */
   tick(
-    { core, engine }: RaftReplica,
+    replica: RaftReplica,
     route: Pick<ShardRoute, 'askIfApplied'>,
     target: Target,
     changeToward = nextChange,
-  ): void {
-    if (core.role !== 'leader') return;
+  ): boolean {
+    const { core, engine } = replica;
+    if (core.role !== 'leader') return false;
     const leading = this.leading(core);
     const [preferred] = target.nodes;
     const isVoter = preferred !== undefined && core.configuration.voters.includes(preferred);
@@ -66,16 +68,22 @@ export class ShardMover {
       this.applying.clear();
     const change = changeToward(leading, target);
     // A refusal is temporary, or the next tick finds another step.
-    if (change !== null && !('refused' in core.changeMembers(change))) return;
+    if (change !== null && this.begin(replica, change)) return true;
     const successor = candidates.find((node) => this.hasApplied(route, node));
     if (successor === undefined || core.configuration !== core.committedConfiguration || this.isHandingOver)
-      return;
+      return change !== null || candidates.length > 0 || (this.owesLeadership && preferred !== core.id);
     this.isHandingOver = true;
     this.readyTicks = 0;
     this.applying.clear();
     engine.transferLeadership(successor, () => {
       this.isHandingOver = false;
     });
+    return true;
+  }
+
+  private begin(replica: RaftReplica, change: MemberChange): boolean {
+    replica.expectInput();
+    return !('refused' in replica.core.changeMembers(change));
   }
 
   /** A node that has restarted has all entries long before it has applied them, and as leader it would hold up the shard until then. */

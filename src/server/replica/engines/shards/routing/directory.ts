@@ -24,6 +24,11 @@ export class Directory {
     return this.known.get(shard) ?? null;
   }
 
+  /** In the order of their ids. */
+  get all(): readonly KnownShard[] {
+    return [...this.known.values()].sort((one, other) => one.shard - other.shard);
+  }
+
   learn(leader: NodeId, update: RoutingUpdate): void {
     const known = this.known.get(update.shard);
     const isOlder =

@@ -17,6 +17,8 @@ import type { RouterDependencies } from '../../raft/writes/write-router.js';
 
 export interface RelayDependencies extends Omit<RouterDependencies, 'flushSoon' | 'replica' | 'serving'> {
   send(to: NodeId, message: GroupMessage): boolean;
+  /** Keeps the node from sleeping over its next tick. */
+  awaitTick(): void;
 }
 
 interface Read {
@@ -43,6 +45,10 @@ export class RelayedReads {
     this.lastRequest = randomFirstNumber(parts.host);
   }
 
+  get isIdle(): boolean {
+    return this.reads.size === 0;
+  }
+
   read(command: ReadCommand, consistency: Consistency, answer: Answer, only: NodeId | null = null): void {
     const startedMs = this.parts.host.nowMs();
     const { steps } = this.parts.host;
@@ -58,6 +64,7 @@ export class RelayedReads {
     };
     this.lastRequest += 1;
     this.reads.set(this.lastRequest, read);
+    this.parts.awaitTick();
     steps.forwarded(steps.origin, this.lastRequest);
     this.ask(this.lastRequest, read, startedMs);
   }

@@ -59,7 +59,7 @@ export class ShardRoute implements Shard {
       replica: () => options.replica()?.engine ?? null,
       serving: () => this.local,
       read: (command, answer) => this.reads.read(command, 'linearizable', answer),
-      flushSoon: () => options.beforeTurn(() => this.writes.flush()),
+      flushSoon: () => options.beforeTurn(() => this.flush()),
     });
     this.reads = new RelayedReads(options, this);
     const silenceMs = 2 * CONFIRM_MS + 2 * options.electionMs;
@@ -96,7 +96,14 @@ export class ShardRoute implements Shard {
     return configuration === undefined ? planned() : votersOf(configuration);
   }
 
+  /** For how long ticks have nothing to do here, unless an input arrives. */
+  get quietMs(): number {
+    const { reads, replicaCounts, streams, writes } = this;
+    return writes.isIdle && !writes.mustWait && reads.isIdle && replicaCounts.isIdle ? streams.quietMs : 0;
+  }
+
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
+    this.options.awaitTick();
     this.writes.write(
       this.local?.renewed(command) ?? command,
       (reply) => answer(this.named(reply)),
@@ -155,6 +162,12 @@ export class ShardRoute implements Shard {
     this.writes.update();
     this.reads.update();
     this.replicaCounts.tick();
+  }
+
+  /** A replica whose leader is idle has to notice that writes wait for it. */
+  private flush(): void {
+    this.writes.flush();
+    this.options.replica()?.planTicks();
   }
 
   private answerRead(from: NodeId, { isStale, payload, requestId }: RelayedRead): void {

@@ -40,6 +40,14 @@ export class FollowedStream implements Stream {
     private readonly closed: () => void,
   ) {}
 
+  /** For how long `update` has nothing to do, unless an input arrives. */
+  get quietMs(): number {
+    const { parts, remote } = this;
+    if (this.endLocal !== null) return Number.POSITIVE_INFINITY;
+    if (remote === null || this.reader.isFull?.() === true) return 0;
+    return remote.confirmedMs + CONFIRM_MS - parts.host.nowMs();
+  }
+
   /** Call it at the start and at every tick. */
   update(): void {
     const { host, route, silenceMs } = this.parts;
@@ -72,6 +80,7 @@ export class FollowedStream implements Stream {
     }
     for (const item of items) if (this.remote === remote) reader.item(item);
     if (this.remote === remote) this.confirm(remote, remote.heardMs);
+    if (items.length > 0) this.parts.awaitTick();
   }
 
   peerLost(peer: NodeId): void {
@@ -152,6 +161,7 @@ export class FollowedStream implements Stream {
     const { endLocal, remote } = this;
     this.endLocal = null;
     this.remote = null;
+    this.parts.awaitTick();
     endLocal?.();
     this.reader.interrupted?.();
     if (remote === null) return;

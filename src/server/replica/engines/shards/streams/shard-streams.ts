@@ -22,6 +22,7 @@ export class ShardStreams {
     );
     followed.add(stream);
     stream.update();
+    parts.awaitTick();
     return stream;
   }
 
@@ -42,6 +43,13 @@ export class ShardStreams {
   peerLost(peer: NodeId): void {
     for (const stream of this.followed) stream.peerLost(peer);
     for (const stream of this.served.values()) if (stream.reader === peer) stream.end();
+  }
+
+  /** A source only answers its reader, so it can notice a round later that this is gone. */
+  get quietMs(): number {
+    let quietMs = Number.POSITIVE_INFINITY;
+    for (const stream of this.followed) quietMs = Math.min(quietMs, stream.quietMs);
+    return quietMs;
   }
 
   tick(): void {

@@ -16,6 +16,8 @@ export interface StreamParts {
   readonly sources: Sources;
   /** See `Host.send`. */
   send(to: NodeId, message: StreamMessage): boolean;
+  /** Keeps the node from sleeping over its next tick. */
+  awaitTick(): void;
 }
 
 export function streamMessage(
