@@ -12,9 +12,9 @@ export interface ClusterOptions {
   readonly keepConnections?: boolean | undefined;
   /** Sync each write to disk before acknowledging it. Without this, writes survive killed nodes but not a power failure. */
   readonly sync?: boolean | undefined;
-  /** The leader answers reads without asking the followers while it has a lease. Ignored except under Raft without shards. Default: false. */
+  /** The leader answers reads without asking the followers while it has a lease. Ignored except under Raft. Default: false. */
   readonly leaseReads?: boolean | undefined;
-  /** Fewer heartbeats while nothing happens, and a quicker failover after a kill. Ignored except under Raft without shards. Default: false. */
+  /** Fewer heartbeats while nothing happens, and a quicker failover after a kill. Ignored except under Raft. Default: false. */
   readonly adaptiveHeartbeat?: boolean | undefined;
   /** Adds the endpoint, on this port of `localhost`. If the port is taken, the start fails with `PORT_TAKEN`. By default a free one. */
   readonly port?: number | undefined;

@@ -19,11 +19,11 @@ export interface EngineTraits {
   readonly hasOwnData: boolean;
   /** Its keys can be split into shards, each with a log of its own. */
   readonly canShard: boolean;
-  /** Without shards, its nodes can acknowledge a write before they sync it, and still agree after a power failure. */
+  /** Its nodes can acknowledge a write before they sync it, and still agree after a power failure. */
   readonly canSyncInBackground: boolean;
-  /** Without shards, its leader can answer reads under a lease. */
+  /** Its leader can answer reads under a lease. */
   readonly canLeaseReads: boolean;
-  /** Without shards, its leader can send fewer heartbeats while it is idle, and is replaced as soon as its process ends. */
+  /** Its leader can send fewer heartbeats while it is idle, and is replaced as soon as its process ends. */
   readonly canAdaptHeartbeat: boolean;
   /** Without shards, the files of a node give the keys at an earlier revision. */
   readonly canReplay: boolean;

@@ -2,7 +2,7 @@
  * The settings of a cluster. The flags of every command that starts one, the keys of a project's file and their schema, the options of
  * `startCluster`, the stored record, the configuration of a node, and the table in the manual are all made from this table.
  */
-import { ENGINE_NAMES, ENGINES, type EngineName, type EngineTraits } from '../report/engines.js';
+import { ENGINE_NAMES, ENGINES, type EngineName, type EngineTraits, hasPast } from '../report/engines.js';
 import { DEFAULT_REPLICAS, SHARDS_MAX } from '../shards/slots.js';
 
 /** They all run on one machine. */
@@ -59,7 +59,7 @@ export interface Setting {
   readonly notFor?: Readonly<Partial<Record<Setter, string>>>;
   /** The engines that refuse it, each with its message. */
   readonly refusedBy?: Readonly<Partial<Record<EngineName, string>>>;
-  /** The trait that any value but the default needs. A cluster that lacks it, or has shards, runs as if the setting were left out. */
+  /** The trait that any value but the default needs. A cluster that lacks it runs as if the setting were left out. */
   readonly needs?: keyof EngineTraits;
   /** The commands whose flag also reads a variable, such as `CONCLAVE_TEMPO` for `tempo`. */
   readonly hasVariable?: 'all' | 'except run';
@@ -228,9 +228,9 @@ const TABLE = {
   sync: {
     value: { type: 'switch', isNegatable: true },
     description:
-      'Sync each write to disk before acknowledging it (default). With --no-sync, nodes sync in the background, so writes are faster, but a power failure can lose about the last second. Only under Raft without shards.',
+      'Sync each write to disk before acknowledging it (default). With --no-sync, nodes sync in the background, so writes are faster, but a power failure can lose about the last second. Only under Raft.',
     descriptionFor: {
-      file: 'Sync each write to disk before acknowledging it (default: true). If false, nodes sync in the background, so writes are faster, but a power failure can lose about the last second. Only under Raft without shards.',
+      file: 'Sync each write to disk before acknowledging it (default: true). If false, nodes sync in the background, so writes are faster, but a power failure can lose about the last second. Only under Raft.',
       run: 'Sync each write to disk before acknowledging it, as a cluster of "conclave up" does (default: never sync).',
     },
     default: true,
@@ -241,7 +241,7 @@ const TABLE = {
   'lease-reads': {
     value: { type: 'switch', isNegatable: true },
     description:
-      'Let the leader answer reads without asking the followers while it has a read lease. Reads stay linearizable, but rely on the clock of this machine. Only under Raft without shards.',
+      'Let the leader answer reads without asking the followers while it has a read lease. Reads stay linearizable, but rely on the clock of this machine. Only under Raft.',
     default: false,
     changes: 'restart',
     field: 'leaseReads',
@@ -250,7 +250,7 @@ const TABLE = {
   'adaptive-heartbeat': {
     value: { type: 'switch', isNegatable: true },
     description:
-      'Send heartbeats only once a second while nothing happens, and replace a leader as soon as its process ends. An idle cluster notices a leader that hangs up to a second later. Only under Raft without shards.',
+      'Send heartbeats only once a second while nothing happens, and replace a leader as soon as its process ends. An idle cluster notices a leader that hangs up to a second later. Only under Raft.',
     default: false,
     changes: 'restart',
     field: 'adaptiveHeartbeat',
@@ -320,10 +320,10 @@ export function lackingSettings(
   engine: EngineName,
   hasShards: boolean,
 ): readonly ClusterSettingName[] {
+  const traits = ENGINES[engine];
+  const own = { ...traits, canReplay: hasPast({ traits, sharding: hasShards ? {} : null }) };
   return settingsFor().flatMap(([name, { default: usual, needs }]) =>
-    needs !== undefined && (settings[name] ?? usual) !== usual && (hasShards || !ENGINES[engine][needs])
-      ? [name]
-      : [],
+    needs !== undefined && (settings[name] ?? usual) !== usual && !own[needs] ? [name] : [],
   );
 }
 

@@ -36,7 +36,7 @@ export interface Rewound {
 const REMOVALS_MAX = 100;
 
 export type RewindBackend = StageBackend &
-  Pick<Backend, 'markOperation' | 'operations' | 'past' | 'syncsInBackground'>;
+  Pick<Backend, 'markOperation' | 'operations' | 'past' | 'sharding' | 'syncsInBackground'>;
 
 export function runRewind(
   backend: RewindBackend,

@@ -35,7 +35,7 @@ const PLACEHOLDERS = {
   files: 'FILE',
 };
 
-/** What only Raft without shards has, as messages call it, and the flag that asks for it. */
+/** What only Raft has, as messages call it, and the flag that asks for it. */
 const RAFT_SETTINGS = {
   'lease-reads': { noun: 'read leases', flag: '--lease-reads' },
   'adaptive-heartbeat': { noun: 'an adaptive heartbeat', flag: '--adaptive-heartbeat' },
@@ -47,8 +47,7 @@ const engineOf = ({ clusters, flags }: Invocation): EngineName =>
   (flags.engine as EngineName | undefined) ?? clusters().settings.value('engine');
 const choosesEtcd = (line: Invocation): boolean => engineOf(line) === 'etcd';
 const lacks = (name: RaftSetting, line: Invocation): boolean =>
-  lackingSettings({ [name]: line.flags[name] === true }, engineOf(line), line.flags.shards !== undefined)
-    .length > 0;
+  lackingSettings({ [name]: line.flags[name] === true }, engineOf(line), false).length > 0;
 export const awaitsData = (line: Invocation): boolean =>
   clusterOf(line)?.operations.some(({ kind }) => kind === 'load') ?? true;
 
@@ -64,7 +63,7 @@ function ignoredWhen(name: ClusterSettingName, isTemporary: boolean): readonly R
   // A cluster that lasts says itself what it lacks, and only once.
   if (name === 'sync' && isTemporary) return [['etcd always syncs its writes.', choosesEtcd]];
   if ((name === 'lease-reads' || name === 'adaptive-heartbeat') && isTemporary)
-    return [['it needs Raft without shards.', (line) => lacks(name, line)]];
+    return [['it needs Raft.', (line) => lacks(name, line)]];
   if (name !== 'data' || isTemporary) return [];
   return [
     [
@@ -75,15 +74,11 @@ function ignoredWhen(name: ClusterSettingName, isTemporary: boolean): readonly R
 }
 
 /** For a check, which must not pass without the settings that it was asked to test. Throws a usage error. */
-export function requireSettings(
-  settings: Pick<ClusterSettings, RaftSetting>,
-  engine: EngineName,
-  hasShards: boolean,
-): void {
-  const [lacking] = lackingSettings(settings, engine, hasShards);
+export function requireSettings(settings: Pick<ClusterSettings, RaftSetting>, engine: EngineName): void {
+  const [lacking] = lackingSettings(settings, engine, false);
   if (lacking === undefined) return;
   const { flag, noun } = RAFT_SETTINGS[lacking as RaftSetting];
-  throw usageError('WRONG_ENGINE', `Only Raft without shards has ${noun}.`, `Leave out ${flag}.`);
+  throw usageError('WRONG_ENGINE', `Only Raft has ${noun}.`, `Leave out ${flag}.`);
 }
 
 export function settingFlags<Who extends Setter>(

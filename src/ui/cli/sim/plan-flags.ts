@@ -65,16 +65,16 @@ export const planFlags = {
   replicas: settingFlag('replicas'),
   'lease-reads': boolean({
     description:
-      'Let leaders answer reads under a read lease; only under raft, and without shards. Default: only if the planted bug needs it.',
+      'Let leaders answer reads under a read lease; only under raft. Default: only if the planted bug needs it.',
   }),
   'adaptive-heartbeat': boolean({
     description:
-      'Let idle leaders send fewer heartbeats, and give the clients long quiet times; only under raft, and without shards.',
+      'Let idle leaders send fewer heartbeats, and give the clients long quiet times; only under raft.',
   }),
   sync: boolean({
     allowNo: true,
     description:
-      'Sync each write before acknowledging it (default). With --no-sync, a power loss strikes all nodes and may lose the last writes; only under raft, and without shards.',
+      'Sync each write before acknowledging it (default). With --no-sync, a power loss strikes all nodes and may lose the last writes; only under raft.',
   }),
   'keep-connections': boolean({
     description:
@@ -157,7 +157,6 @@ export function parsePlanFlags(flags: PlanFlags): PlanRequest {
   requireSettings(
     { 'adaptive-heartbeat': adaptiveHeartbeat, 'lease-reads': leaseReads, sync: !noSync },
     chosen.engine ?? 'raft',
-    (sharding ?? planted?.shardRules) !== undefined,
   );
   return {
     choices: {

@@ -146,18 +146,16 @@ export const planSchema: v.GenericSchema<unknown, Plan> = v.pipe(
   anyPlan,
   v.check(({ engine, sharding }) => canShard(engine) || sharding === undefined, 'only Raft can have shards'),
   v.check(
-    ({ engine, leaseMs, sharding }) => leaseMs === undefined || (engine === 'raft' && sharding === undefined),
-    'only Raft without shards can have read leases',
+    ({ engine, leaseMs }) => leaseMs === undefined || engine === 'raft',
+    'only Raft can have read leases',
   ),
   v.check(
-    ({ engine, idleHeartbeatMs, sharding }) =>
-      idleHeartbeatMs === undefined || (engine === 'raft' && sharding === undefined),
-    'only Raft without shards can have an adaptive heartbeat',
+    ({ engine, idleHeartbeatMs }) => idleHeartbeatMs === undefined || engine === 'raft',
+    'only Raft can have an adaptive heartbeat',
   ),
   v.check(
-    ({ engine, sharding, syncsInBackground }) =>
-      !syncsInBackground || (engine === 'raft' && sharding === undefined),
-    'only Raft without shards can sync in the background',
+    ({ engine, syncsInBackground }) => !syncsInBackground || engine === 'raft',
+    'only Raft can sync in the background',
   ),
   v.check(
     ({ connections, engine, founders, nodes, proxy }) =>

@@ -150,11 +150,7 @@ export function planOf(flags: TortureFlags, schedule: string | null): TorturePla
   const { clients, engine = 'raft', keys, nodes = NODES, rate, time, workload } = flags;
   const sharding = shardingOf(flags, { engine, nodes });
   const { 'adaptive-heartbeat': adaptiveHeartbeat, 'lease-reads': leaseReads, sync } = flags;
-  requireSettings(
-    { 'adaptive-heartbeat': adaptiveHeartbeat, 'lease-reads': leaseReads, sync },
-    engine,
-    sharding !== undefined,
-  );
+  requireSettings({ 'adaptive-heartbeat': adaptiveHeartbeat, 'lease-reads': leaseReads, sync }, engine);
   const usual = sharding === undefined ? allKinds(engine) : [...DRAWABLE_KINDS, ...OF_REPLICAS];
   const all = [...(flags.existing ? DRAWN_KINDS : usual), ...PLANNED_STOPS];
   const faults = flags.faults === DRAWN_KINDS ? all : flags.faults;
