@@ -43,6 +43,11 @@ export class LogTrimmer {
     if (this.log.bytes >= RECLAIMED_SHARE_MIN * this.snapshotLogBytes) this.wasteMs = this.host.nowMs();
   }
 
+  /** Whether later ticks have work even if the log does not grow. */
+  get isWaiting(): boolean {
+    return this.isBusy || this.wasteMs !== null;
+  }
+
   tick(): void {
     if (this.isReclaimDue()) {
       this.wasteMs = null;

@@ -22,6 +22,7 @@ import { ShardRoute } from './routing/shard-route.js';
 import { spreadShardsOf } from './routing/spread-leaders.js';
 import { ShardedEngine } from './sharded-engine.js';
 import type { ShardedSettings } from './sharded-settings.js';
+import type { TurnHooks } from './shared-turns.js';
 import { becomeSoleSurvivor } from './sole-survivor.js';
 import { Sources } from './streams/sources.js';
 
@@ -65,6 +66,7 @@ export class ShardedReplica implements NodeReplica {
       dropped: () => {
         groups.turns.groupDropped();
         this.trimmer.groupDropped();
+        groups.turns.ticks.awaitTick();
       },
       hasLeft: rules.hasLeft ?? hasLeft,
     });
@@ -101,8 +103,10 @@ export class ShardedReplica implements NodeReplica {
     if (settings.isSoleSurvivor === true)
       await runOffline(host, (host) => becomeSoleSurvivor(settings, host));
     let replica: ShardedReplica | null = null;
-    const hooks = {
+    const hooks: TurnHooks = {
       tick: () => replica?.tick(),
+      sendPulse: () => replica?.sendPulse(),
+      peerIsSilent: (peer) => replica?.wakeFor(peer),
       beforeFlush: () => replica?.announceChanges(),
     };
     const groups = await NodeGroups.open(settings, host, hooks, rules.makeCore);
@@ -135,8 +139,9 @@ export class ShardedReplica implements NodeReplica {
   }
 
   receive(from: NodeId, message: ReplicaMessage): void {
+    this.groups.turns.ticks.heardFrom(from);
     if (message.type === 'raft') this.step(message.message);
-    else if (message.type === 'heartbeats') for (const each of message.messages) this.step(each);
+    else if (message.type === 'heartbeats') this.takeHeartbeats(message.messages);
     else if (message.type === 'shard') this.routes[message.shard]?.receive(from, message.message);
     else if (message.type === 'news') this.learn(from, message.shards);
     else this.cluster.receive(from, message);
@@ -240,6 +245,27 @@ export class ShardedReplica implements NodeReplica {
     });
   }
 
+  private sendPulse(): void {
+    for (const peer of this.peers) this.host.send(peer, { type: 'heartbeats', messages: [] });
+    this.host.flush();
+  }
+
+  /** A pulse causes no turn, but lets the node sleep longer. */
+  private takeHeartbeats(messages: readonly RaftMessage[]): void {
+    for (const message of messages) this.step(message);
+    if (messages.length === 0) this.groups.turns.ticks.plan();
+  }
+
+  private wakeFor(silentPeer: NodeId): void {
+    for (const replica of this.replicas) {
+      const { configuration, leader, role } = replica.core;
+      if (role === 'leader' ? !membersOf(configuration).includes(silentPeer) : leader !== silentPeer)
+        continue;
+      replica.expectInput();
+      replica.core.wake();
+    }
+  }
+
   /** A message for a replica that does not exist yet is dropped: its leader asks again. */
   private step(message: RaftMessage): void {
     this.replicaOf(message.groupId)?.receive(message.from, { type: 'raft', message });
@@ -250,7 +276,7 @@ export class ShardedReplica implements NodeReplica {
     return shard === null ? this.cluster : this.held.all.get(shard);
   }
 
-  /** See `TurnHooks`. It also runs in each round of idle heartbeats, which is soon enough for whatever asks for no tick here. */
+  /** See `TurnHooks`. */
   private tick(): void {
     if (!this.isRunning) return;
     const { directory, groups, held, host, routes } = this;
@@ -260,13 +286,17 @@ export class ShardedReplica implements NodeReplica {
     const isMoving = !this.isHandingOver && this.moveReplicas();
     groups.measureData(held.all);
     this.trimmer.tick();
-    let quietMs = isMoving || held.hasLeaving ? 0 : Number.POSITIVE_INFINITY;
+    let quietMs = isMoving || held.hasLeaving || this.trimmer.isWaiting ? 0 : Number.POSITIVE_INFINITY;
     for (const route of routes) quietMs = Math.min(quietMs, route.quietMs);
     groups.turns.ticks.awaitTick(quietMs);
-    // Routing updates may get lost, so they are repeated.
-    if (host.nowMs() - this.announcedMs < 2 * this.electionMs) return;
+    if (!this.isAnnouncementDue) return;
     this.announcedMs = host.nowMs();
     this.announce(this.routingUpdates());
+  }
+
+  /** Routing updates may get lost, so they are repeated, but only at ticks that the node does not sleep over. */
+  private get isAnnouncementDue(): boolean {
+    return this.host.nowMs() - this.announcedMs >= 2 * this.electionMs;
   }
 
   /** Returns whether a move needs the next tick. */
@@ -298,13 +328,15 @@ export class ShardedReplica implements NodeReplica {
     shards: readonly RoutingUpdate[],
     to: Iterable<NodeId> = [...this.peers, ...membersOf(this.engine.configuration)],
   ): void {
-    const { id } = this.settings;
-    if (shards.length === 0 || !this.isRunning) return;
+    const { id, idleHeartbeatMs } = this.settings;
+    if (!this.isRunning || (shards.length === 0 && idleHeartbeatMs === undefined)) return;
     for (const peer of new Set(to)) if (peer !== id) this.host.send(peer, { type: 'news', shards });
     this.learn(id, shards);
   }
 
+  /** A node that is awake may be waiting for an update that it has missed, so its own updates, even none, ask the others for theirs. */
   private learn(leader: NodeId, shards: readonly RoutingUpdate[]): void {
+    if (this.isAnnouncementDue) this.groups.turns.ticks.awaitTick();
     for (const update of shards) if (update.shard < this.routes.length) this.directory.learn(leader, update);
   }
 }

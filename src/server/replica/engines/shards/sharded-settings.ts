@@ -4,6 +4,7 @@ import { groupOf, type ShardId, type Sharding } from '../../../../contracts/shar
 import { newConfiguration } from '../../../../protocols/consensus/configuration.js';
 import { HISTORY_BYTES_MAX } from '../../../store/changes/change-ring.js';
 import type { RaftReplicaSettings } from '../raft/raft-parts.js';
+import { PULSES_PER_ROUND } from './pulses.js';
 
 /**
  * Nodes of earlier releases ignore `sync`, `lease-reads` and `adaptive-heartbeat` if they have shards. So these take effect only from this
@@ -33,15 +34,17 @@ export function firstPlacement(settings: ShardedSettings): ShardPlacement {
  * group, and has all its heartbeats for a peer in the same turn.
  */
 export function clusterGroupSettings(settings: ShardedSettings): RaftReplicaSettings {
-  const { bootstrap, firstPlacementAlgorithm: algorithm, raft, tickMs } = settings;
+  const { bootstrap, firstPlacementAlgorithm: algorithm, idleHeartbeatMs, raft, tickMs } = settings;
   const isCoarse = raft.electionTimeoutTicksMin >= HEARTBEATS_PER_TIMEOUT_MIN * raft.heartbeatTicks;
   const ticks = isCoarse ? raft.heartbeatTicks : 1;
+  const pulseTicks = idleHeartbeatMs && Math.ceil(idleHeartbeatMs / (ticks * tickMs));
   return {
     ...settings,
     bootstrap: { ...bootstrap, placement: placementNote(FIRST_PLACEMENT, algorithm) },
     // The groups become its own together: see `sole-survivor.ts`.
     isSoleSurvivor: false,
     tickMs: ticks * tickMs,
+    idleHeartbeatMs: pulseTicks && PULSES_PER_ROUND * pulseTicks * ticks * tickMs,
     // The length of the shared log decides: see `log-trimmer.ts`.
     snapshotLogBytes: Number.POSITIVE_INFINITY,
     raft: {

@@ -3,14 +3,17 @@
  * any of them, and only the groups with work then take a turn. The others get their quiet ticks before their next input, as in `ticker.ts`.
  *
  * Idle leaders send their heartbeats together, in a _round_ at a fixed interval. So each peer is woken once, however many groups it follows.
+ * Between two rounds, an idle node only exchanges `pulses.ts`.
  */
+import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type { Host } from '../../contract/host.js';
 import { type Ticked, Ticker } from '../../shared/ticker.js';
 import type { GroupTicks, TickedGroup } from '../raft/raft-parts.js';
+import { PULSES_PER_ROUND, type PulseHooks, Pulses } from './pulses.js';
 
 /** The work of a node that belongs to none of its groups. */
-export interface TickHooks {
-  /** Runs at each tick that the node does not sleep over, before the groups get theirs. */
+export interface TickHooks extends PulseHooks {
+  /** Runs at each tick that has work for the node or a group, before the groups get theirs. */
   beforeTick(): void;
   afterTick(): void;
 }
@@ -24,26 +27,34 @@ interface Member {
 
 export class SharedTicks implements Ticked {
   private readonly ticker: Ticker;
+  /** Null without the adaptive heartbeat. The node then never sleeps. */
+  private readonly pulses: Pulses | null = null;
   private readonly members = new Set<Member>();
-  /** The ticks from one round to the next. Without the adaptive heartbeat it is 1, and the node never sleeps. */
-  private readonly roundTicks: number;
+  /** The ticks from one round to the next. */
+  private readonly roundTicks: number = 1;
   /** The number of the last tick. */
   private now = 0;
   /** The tick that `awaitTick` has asked for, or that of the next round. */
   private awaited: number;
   /** The tick until which the node sleeps. */
   private planned = 1;
+  /** How far the wall clock was ahead of the monotonic one at the last tick. */
+  private wallOffsetMs = 0;
 
+  /** `idleHeartbeatMs` is that of the groups. */
   constructor(
-    host: Pick<Host, 'alarm' | 'every' | 'nowMs'>,
+    private readonly host: Pick<Host, 'alarm' | 'every' | 'nowMs' | 'wallMs'>,
     private readonly tickMs: number,
     idleHeartbeatMs: number | undefined,
     private readonly hooks: TickHooks,
   ) {
-    const sleeps = idleHeartbeatMs !== undefined && host.alarm !== undefined;
-    this.roundTicks = sleeps ? Math.ceil(idleHeartbeatMs / tickMs) : 1;
+    if (idleHeartbeatMs === undefined) this.ticker = new Ticker({ ...host, alarm: undefined }, tickMs, this);
+    else {
+      this.roundTicks = Math.round(idleHeartbeatMs / tickMs);
+      this.pulses = new Pulses(this.roundTicks / PULSES_PER_ROUND, hooks);
+      this.ticker = new Ticker(host, tickMs, this, idleHeartbeatMs);
+    }
     this.awaited = this.nextRound;
-    this.ticker = new Ticker(sleeps ? host : { ...host, alarm: undefined }, tickMs, this, idleHeartbeatMs);
   }
 
   start(): void {
@@ -77,6 +88,13 @@ export class SharedTicks implements Ticked {
     if (this.awaited < this.planned) this.ticker.plan();
   }
 
+  /** Call this for each message. A peer that was silent may have missed routing updates, which a tick repeats. */
+  heardFrom(peer: NodeId): void {
+    if (this.pulses === null) return;
+    this.ticker.catchUp();
+    if (this.pulses.heardFrom(peer, this.now)) this.awaitTick();
+  }
+
   /** Call this at the end of each turn of the node. */
   plan(): void {
     this.ticker.catchUp();
@@ -84,7 +102,7 @@ export class SharedTicks implements Ticked {
   }
 
   quietTicks(): number {
-    this.planned = this.nextDue;
+    this.planned = Math.min(this.nextDue, this.pulses?.nextDue(this.now) ?? Number.POSITIVE_INFINITY);
     return this.planned - this.now - 1;
   }
 
@@ -92,28 +110,37 @@ export class SharedTicks implements Ticked {
     this.now += ticks;
   }
 
-  /** After a stall, every group looks at the clock, because the ticks have not counted that time. */
+  /** After a stall or a step of the wall clock, every group looks at the time, since its deadlines may have come sooner. */
   tickDue(wasStalled: boolean): void {
-    const hasWork = wasStalled || this.nextDue === this.now + 1;
+    const isForAll = this.pulses === null || this.hasWallClockStepped() || wasStalled;
+    const hasWork = isForAll || this.nextDue === this.now + 1;
     this.now += 1;
     this.planned = this.now + 1;
-    if (!hasWork) {
-      this.ticker.plan();
-      return;
-    }
-    const isRound = this.roundTicks > 1 && this.now % this.roundTicks === 0;
+    if (hasWork) this.tickGroups(isForAll);
+    this.pulses?.tick(this.now);
+    if (!hasWork) this.ticker.plan();
+  }
+
+  private tickGroups(isForAll: boolean): void {
+    const isRound = this.now % this.roundTicks === 0;
     this.awaited = this.nextRound;
     this.hooks.beforeTick();
     for (const member of this.members) {
       const renewsSilence = isRound && member.group.isResting;
-      if (!(wasStalled || renewsSilence || member.due === this.now)) continue;
+      if (!(isForAll || renewsSilence || member.due === this.now)) continue;
       this.passUntil(member, this.now - 1);
       member.passed = this.now;
       member.due = this.now + 1;
       if (renewsSilence) member.group.heartbeatIsDue();
-      member.group.tickDue(wasStalled);
+      member.group.tickDue(false);
     }
     this.hooks.afterTick();
+  }
+
+  private hasWallClockStepped(): boolean {
+    const before = this.wallOffsetMs;
+    this.wallOffsetMs = this.host.wallMs() - this.host.nowMs();
+    return Math.abs(this.wallOffsetMs - before) > this.tickMs;
   }
 
   private get nextRound(): number {
@@ -137,12 +164,10 @@ export class SharedTicks implements Ticked {
     if (ticks > 0) member.group.passQuietly(ticks);
   }
 
-  /** A group without any deadline still looks at the wall clock in each round, since that may have jumped. */
   private planFor(member: Member): void {
-    if (this.roundTicks === 1) return;
+    if (this.pulses === null) return;
     this.catchUp(member);
-    const quietTicks = member.group.quietTicks();
-    this.setDue(member, quietTicks > 2 * this.roundTicks ? this.nextRound : this.now + quietTicks + 1);
+    this.setDue(member, this.now + member.group.quietTicks() + 1);
   }
 
   private setDue(member: Member, due: number): void {

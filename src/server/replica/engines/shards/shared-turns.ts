@@ -11,6 +11,7 @@ import type { Host } from '../../contract/host.js';
 import type { GroupMessage, ReplicaMessage } from '../../contract/replica-message.js';
 import { GroupBatcher } from '../../shared/batcher.js';
 import { APPLY_MS, type NodeShares, type RaftReplicaSettings } from '../raft/raft-parts.js';
+import type { PulseHooks } from './pulses.js';
 import { SETTINGS_VERSION } from './sharded-settings.js';
 import { SharedTicks } from './shared-ticks.js';
 
@@ -19,8 +20,8 @@ const TURN_MS = 25;
 /** Every group makes some progress in each turn. */
 const APPLY_MS_MIN = 0.2;
 
-export interface TurnHooks {
-  /** Runs in the turn of each tick that the node does not sleep over, before the ticks of the groups. */
+export interface TurnHooks extends PulseHooks {
+  /** Runs in the turn of each tick that has work for the node or a group, before the ticks of the groups. */
   tick(): void;
   /** Runs in every turn, after the work of the groups. */
   beforeFlush(): void;
@@ -52,6 +53,7 @@ export class SharedTurns {
     };
     this.batcher = new GroupBatcher(host, wake, false);
     this.ticks = new SharedTicks(host, tickMs, idleHeartbeatMs, {
+      ...hooks,
       beforeTick: () => this.defer(hooks.tick),
       afterTick: () => this.runSoonDue(),
     });

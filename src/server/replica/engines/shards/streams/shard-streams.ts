@@ -45,7 +45,7 @@ export class ShardStreams {
     for (const stream of this.served.values()) if (stream.reader === peer) stream.end();
   }
 
-  /** A source only answers its reader, so it can notice a round later that this is gone. */
+  /** A source only answers its reader, so it may notice late that this is gone. */
   get quietMs(): number {
     let quietMs = Number.POSITIVE_INFINITY;
     for (const stream of this.followed) quietMs = Math.min(quietMs, stream.quietMs);
