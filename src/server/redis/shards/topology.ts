@@ -63,16 +63,19 @@ export class Topology {
     const { all } = this.shards;
     const masters = new Set(all.map((shard) => this.masterOf(shard).id));
     // With enough shards every node is about to lead one, and some clients never forget that they saw it as a replica.
-    const isReplica = (id: NodeId): boolean => all.length < this.members.size && !masters.has(id);
+    const showsReplicas = all.length < this.members.size;
     return all.map((shard) => ({
       slots: slotsOf(shard.id, all.length),
       master: this.masterOf(shard),
-      replicas: [...shard.replicas]
+      replicas: (showsReplicas ? [...shard.replicas] : [])
         .sort()
-        .filter((id) => isReplica(id) && this.linked.has(id))
+        .filter((id) => !masters.has(id) && this.linked.has(id))
         .flatMap((id) => this.members.get(id) ?? []),
       epoch: shard.term,
-      offset: shard.local?.status().commitIndex ?? 0,
+      // A whole status is costly, and CLUSTER INFO, which the endpoint sends ten times a second, does not need it.
+      get offset(): number {
+        return shard.local?.status().commitIndex ?? 0;
+      },
       isUp: this.linked.has(shard.leader ?? '') && this.hasMajority(shard),
     }));
   }

@@ -68,6 +68,12 @@ export class CommandRouter implements Shards {
     else nearestOf(all, this.dependencies.self).read(command, consistency, answer);
   }
 
+  /** See `Engine.readAtOnce`. */
+  readAtOnce(command: ReadCommand, answer: Answer): boolean {
+    const shard = this.shardOf(command);
+    return shard !== null && !(shard instanceof ErrorReply) && shard.readAtOnce(command, answer);
+  }
+
   private refusalOf(command: WriteCommand): ErrorReply | null {
     if (command.kind !== 'transaction') return null;
     for (const each of command.commands) {
@@ -77,8 +83,8 @@ export class CommandRouter implements Shards {
     return null;
   }
 
-  private shardOf(command: WriteCommand): Shard | ErrorReply | null {
-    const { all } = this;
+  private shardOf(command: WriteCommand): ShardRoute | ErrorReply | null {
+    const { all } = this.dependencies;
     const slot = slotOfCommand(command);
     return typeof slot === 'number' ? (all[shardOfSlot(slot, all.length)] ?? null) : slot;
   }

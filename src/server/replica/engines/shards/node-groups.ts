@@ -25,7 +25,7 @@ export class NodeGroups {
   /** By shard; each replica gets a new one. */
   readonly movers = new Map<ShardId, ShardMover>();
   /** The memory of the keys of each shard here, as of the last tick. */
-  private dataBytes: ReadonlyMap<ShardId | null, number> = new Map();
+  private readonly dataBytes = new Map<ShardId | null, number>();
   private totalDataBytes = 0;
   private readonly receipts: ReceiptBudget;
 
@@ -85,9 +85,10 @@ export class NodeGroups {
     return RaftReplica.open(settings, { ...host, record }, this.makeCore, this.sharedWith(shard, router));
   }
 
-  measureData(held: ReadonlyMap<ShardId, RaftReplica>): void {
-    this.dataBytes = new Map([...held].map(([shard, { engine }]) => [shard, engine.memory.dataBytes]));
-    this.totalDataBytes = [...this.dataBytes.values()].reduce((sum, bytes) => sum + bytes, 0);
+  measureData(shard: ShardId, replica: RaftReplica | undefined): void {
+    const bytes = replica?.engine.memory.dataBytes ?? 0;
+    this.totalDataBytes += bytes - (this.dataBytes.get(shard) ?? 0);
+    this.dataBytes.set(shard, bytes);
   }
 
   private sharedWith(shard: ShardId | null, router: WriteRouter | null): SharedNode {

@@ -92,6 +92,10 @@ export class ShardedEngine implements RaftNodeEngine {
     this.shards.read(command, consistency, this.shards.all, answer);
   }
 
+  readAtOnce(command: ReadCommand, answer: Answer): boolean {
+    return this.shards.readAtOnce(command, answer);
+  }
+
   get expiredKeys(): number {
     return [...this.dependencies.held.values()].reduce((count, { engine }) => count + engine.expiredKeys, 0);
   }

@@ -9,7 +9,7 @@ import type { GroupId, LogIndex, NodeId, Term } from '../../../../protocols/cons
 import type { RaftMessage } from '../../../../protocols/raft/messages.js';
 import type { Host } from '../../contract/host.js';
 import { type GroupRole, type NodeReplica, waitUntil } from '../../contract/node-replica.js';
-import type { ReplicaMessage, RoutingUpdate } from '../../contract/replica-message.js';
+import type { ReplicaMessage } from '../../contract/replica-message.js';
 import { runOffline } from '../../shared/data-folder.js';
 import type { MakeRaftCore, RaftReplica } from '../raft/raft-replica.js';
 import { LogTrimmer } from './log-trimmer.js';
@@ -17,7 +17,8 @@ import { HeldReplicas, hasLeft } from './moving/held-replicas.js';
 import type { nextChange } from './moving/next-step.js';
 import { Placements } from './moving/placements.js';
 import { NodeGroups } from './node-groups.js';
-import { Directory, routingUpdateOf } from './routing/directory.js';
+import { Announcer } from './routing/announcer.js';
+import { Directory } from './routing/directory.js';
 import { ShardRoute } from './routing/shard-route.js';
 import { spreadShardsOf } from './routing/spread-leaders.js';
 import { ShardedEngine } from './sharded-engine.js';
@@ -38,12 +39,12 @@ export class ShardedReplica implements NodeReplica {
   readonly held: HeldReplicas;
   readonly routes: readonly ShardRoute[];
   private readonly directory: Directory;
+  private readonly announcer: Announcer;
   private readonly placements: Placements;
   private readonly trimmer: LogTrimmer;
   private readonly electionMs: number;
   /** The peers that this node can send to. */
   private readonly peers = new Set<NodeId>();
-  private announcedMs = 0;
   private isHandingOver = false;
   private isRunning = false;
 
@@ -63,10 +64,9 @@ export class ShardedReplica implements NodeReplica {
       host,
       open: async (shard) =>
         this.engine.add(await groups.openShard(shard, (this.routes[shard] as ShardRoute).writes)),
-      dropped: () => {
-        groups.turns.groupDropped();
+      dropped: (shard) => {
+        groups.turns.groupDropped(shard);
         this.trimmer.groupDropped();
-        groups.turns.ticks.awaitTick();
       },
       hasLeft: rules.hasLeft ?? hasLeft,
     });
@@ -74,6 +74,17 @@ export class ShardedReplica implements NodeReplica {
       this.held.follow(update);
       this.routes[update.shard]?.update();
       if (this.held.hasLeaving) groups.turns.ticks.awaitTick();
+    });
+    this.announcer = new Announcer({
+      self: id,
+      host,
+      shardCount: sharding.shards,
+      directory: this.directory,
+      held: this.held.all,
+      repeatMs: 2 * this.electionMs,
+      peersSleep: settings.idleHeartbeatMs !== undefined,
+      audience: () => (this.isRunning ? [...this.peers, ...membersOf(this.engine.configuration)] : null),
+      awaitTick: () => groups.turns.ticks.awaitTick(),
     });
     this.placements = new Placements(cluster.core, sharding, this.directory, host);
     const sources = new Sources(host);
@@ -104,10 +115,10 @@ export class ShardedReplica implements NodeReplica {
       await runOffline(host, (host) => becomeSoleSurvivor(settings, host));
     let replica: ShardedReplica | null = null;
     const hooks: TurnHooks = {
-      tick: () => replica?.tick(),
+      tick: (active) => replica?.tick(active),
       sendPulse: () => replica?.sendPulse(),
       peerIsSilent: (peer) => replica?.wakeFor(peer),
-      beforeFlush: () => replica?.announceChanges(),
+      worked: (shard) => replica?.announcer.announceChange(shard),
     };
     const groups = await NodeGroups.open(settings, host, hooks, rules.makeCore);
     replica = new ShardedReplica(settings, host, groups, await groups.openCluster(), rules);
@@ -143,7 +154,7 @@ export class ShardedReplica implements NodeReplica {
     if (message.type === 'raft') this.step(message.message);
     else if (message.type === 'heartbeats') this.takeHeartbeats(message.messages);
     else if (message.type === 'shard') this.routes[message.shard]?.receive(from, message.message);
-    else if (message.type === 'news') this.learn(from, message.shards);
+    else if (message.type === 'news') this.announcer.receive(from, message.shards);
     else this.cluster.receive(from, message);
   }
 
@@ -163,7 +174,7 @@ export class ShardedReplica implements NodeReplica {
     this.peers.add(peer);
     for (const replica of this.replicas) replica.peerUp(peer);
     for (const { writes } of this.routes) writes.peerBack(peer);
-    this.announce(this.routingUpdates(), [peer]);
+    this.announcer.peerUp(peer);
     this.groups.turns.wake();
   }
 
@@ -238,7 +249,7 @@ export class ShardedReplica implements NodeReplica {
       serving: () => held.serving(shard),
       known: () => directory.get(shard),
       beforeTurn: (action) => groups.turns.beforeTurn(action),
-      awaitTick: () => groups.turns.ticks.awaitTick(),
+      awaitTick: () => groups.turns.awaitTick(shard),
       sources,
       planned: () => placements.targetOf(shard).nodes,
       send: (to, message) => groups.turns.sendAbout(shard, to, message),
@@ -276,67 +287,29 @@ export class ShardedReplica implements NodeReplica {
     return shard === null ? this.cluster : this.held.all.get(shard);
   }
 
-  /** See `TurnHooks`. */
-  private tick(): void {
+  /** See `TurnHooks`. What a shard still has to do keeps it active. */
+  private tick(active: ReadonlySet<ShardId> | 'all'): void {
     if (!this.isRunning) return;
-    const { directory, groups, held, host, routes } = this;
+    const { directory, groups, held, trimmer } = this;
+    const routes = active === 'all' ? this.routes : this.routes.filter(({ id }) => active.has(id));
     for (const route of routes) route.update();
     for (const { streams } of routes) streams.tick();
     held.dropLeaving((shard) => directory.get(shard));
-    const isMoving = !this.isHandingOver && this.moveReplicas();
-    groups.measureData(held.all);
-    this.trimmer.tick();
-    let quietMs = isMoving || held.hasLeaving || this.trimmer.isWaiting ? 0 : Number.POSITIVE_INFINITY;
-    for (const route of routes) quietMs = Math.min(quietMs, route.quietMs);
-    groups.turns.ticks.awaitTick(quietMs);
-    if (!this.isAnnouncementDue) return;
-    this.announcedMs = host.nowMs();
-    this.announce(this.routingUpdates());
-  }
-
-  /** Routing updates may get lost, so they are repeated, but only at ticks that the node does not sleep over. */
-  private get isAnnouncementDue(): boolean {
-    return this.host.nowMs() - this.announcedMs >= 2 * this.electionMs;
+    for (const route of routes) {
+      const quietMs = this.moveReplicas(route) ? 0 : route.quietMs;
+      if (quietMs < Number.POSITIVE_INFINITY) groups.turns.awaitTick(route.id, quietMs);
+      groups.measureData(route.id, held.all.get(route.id));
+    }
+    trimmer.tick();
+    if (held.hasLeaving || trimmer.isWaiting) groups.turns.ticks.awaitTick();
+    this.announcer.tick();
   }
 
   /** Returns whether a move needs the next tick. */
-  private moveReplicas(): boolean {
-    const { groups, held, placements, routes, rules } = this;
-    let isMoving = false;
-    for (const [shard, replica] of held.all) {
-      const mover = groups.movers.get(shard);
-      if (mover?.tick(replica, routes[shard] as ShardRoute, placements.targetOf(shard), rules.nextChange))
-        isMoving = true;
-    }
-    return isMoving;
-  }
-
-  private announceChanges(): void {
-    for (const [shard, { core }] of this.held.all) {
-      const update =
-        core.role === 'leader' && this.directory.isBehind(shard, core) ? routingUpdateOf(shard, core) : null;
-      if (update !== null) this.announce([update]);
-    }
-  }
-
-  private routingUpdates(): readonly RoutingUpdate[] {
-    return [...this.held.all].flatMap(([shard, { core }]) => routingUpdateOf(shard, core) ?? []);
-  }
-
-  /** Also to guests, since this node may have missed that they are members. */
-  private announce(
-    shards: readonly RoutingUpdate[],
-    to: Iterable<NodeId> = [...this.peers, ...membersOf(this.engine.configuration)],
-  ): void {
-    const { id, idleHeartbeatMs } = this.settings;
-    if (!this.isRunning || (shards.length === 0 && idleHeartbeatMs === undefined)) return;
-    for (const peer of new Set(to)) if (peer !== id) this.host.send(peer, { type: 'news', shards });
-    this.learn(id, shards);
-  }
-
-  /** A node that is awake may be waiting for an update that it has missed, so its own updates, even none, ask the others for theirs. */
-  private learn(leader: NodeId, shards: readonly RoutingUpdate[]): void {
-    if (this.isAnnouncementDue) this.groups.turns.ticks.awaitTick();
-    for (const update of shards) if (update.shard < this.routes.length) this.directory.learn(leader, update);
+  private moveReplicas(route: ShardRoute): boolean {
+    const replica = this.held.all.get(route.id);
+    const mover = this.groups.movers.get(route.id);
+    if (replica === undefined || mover === undefined || this.isHandingOver) return false;
+    return mover.tick(replica, route, this.placements.targetOf(route.id), this.rules.nextChange);
   }
 }

@@ -21,10 +21,13 @@ const TURN_MS = 25;
 const APPLY_MS_MIN = 0.2;
 
 export interface TurnHooks extends PulseHooks {
-  /** Runs in the turn of each tick that has work for the node or a group, before the ticks of the groups. */
-  tick(): void;
-  /** Runs in every turn, after the work of the groups. */
-  beforeFlush(): void;
+  /**
+   * Runs in the turn of each tick that has work for the node or a group, before the ticks of the groups. A shard is active if it
+   * has taken a turn or asked for a tick since the last one. All are if the metadata group has, since that may change their placement.
+   */
+  tick(active: ReadonlySet<ShardId> | 'all'): void;
+  /** Runs after the work of the groups in a turn, for each shard that has had some. */
+  worked(shard: ShardId): void;
 }
 
 export class SharedTurns {
@@ -38,6 +41,8 @@ export class SharedTurns {
   private hasBatch = false;
   private isScheduled = false;
   private beganMs = 0;
+  private active: Set<ShardId> | 'all' = 'all';
+  private readonly worked = new Set<ShardId>();
   private readonly heartbeats = new Map<NodeId, RaftMessage[]>();
 
   constructor(
@@ -54,7 +59,7 @@ export class SharedTurns {
     this.batcher = new GroupBatcher(host, wake, false);
     this.ticks = new SharedTicks(host, tickMs, idleHeartbeatMs, {
       ...hooks,
-      beforeTick: () => this.defer(hooks.tick),
+      beforeTick: () => this.defer(() => this.tick()),
       afterTick: () => this.runSoonDue(),
     });
   }
@@ -71,7 +76,8 @@ export class SharedTurns {
       defer: (action) => this.defer(action),
       soon: undefined,
       send: (to, message) => this.send(to, message, shard),
-      flush: () => {},
+      // A group flushes at the end of each of its turns.
+      flush: () => this.noteWork(shard),
       // What is the same for all groups is reported once, by the metadata group.
       record: (event) => {
         if (shard === null) host.record(event);
@@ -91,8 +97,15 @@ export class SharedTurns {
   }
 
   /** A group has left the node. */
-  groupDropped(): void {
+  groupDropped(shard: ShardId): void {
     this.batcher.forget();
+    this.awaitTick(shard);
+  }
+
+  /** The node has work for the shard at the next tick, or after `quietMs`. */
+  awaitTick(shard: ShardId, quietMs?: number): void {
+    if (this.active !== 'all') this.active.add(shard);
+    this.ticks.awaitTick(quietMs);
   }
 
   defer(action: () => void): void {
@@ -115,7 +128,7 @@ export class SharedTurns {
   /** Like `Host.send`, for a message about a shard that does not come from its core. Ticks repeat it if no answer comes. */
   sendAbout(shard: ShardId, to: NodeId, message: GroupMessage): boolean {
     this.wake();
-    this.ticks.awaitTick();
+    this.awaitTick(shard);
     return this.host.send(to, { type: 'shard', shard, message });
   }
 
@@ -125,6 +138,20 @@ export class SharedTurns {
     this.isScheduled = true;
     if (this.host.soon === undefined) this.host.defer(this.run);
     else this.host.soon(this.run);
+  }
+
+  private noteWork(shard: ShardId | null): void {
+    if (shard === null) this.active = 'all';
+    else {
+      this.worked.add(shard);
+      if (this.active !== 'all') this.active.add(shard);
+    }
+  }
+
+  private tick(): void {
+    const { active } = this;
+    this.active = new Set();
+    this.hooks.tick(active);
   }
 
   /** Under load it is left to the tick, because the next batch usually comes before that and does the same for free. */
@@ -168,7 +195,8 @@ export class SharedTurns {
       if (host.nowMs() - this.beganMs >= TURN_MS) break;
     }
     if (done < due.length) this.due = [...due.slice(done), ...this.due];
-    this.hooks.beforeFlush();
+    for (const shard of this.worked) this.hooks.worked(shard);
+    this.worked.clear();
     this.sendHeartbeats();
     // The peers write to their disks while this node writes to its own.
     host.flush();

@@ -23,7 +23,7 @@ export interface HeldReplicasParts {
   /** Opens the replica of a group that the log has. */
   open(shard: ShardId): Promise<RaftReplica>;
   /** A replica was deleted. */
-  dropped(): void;
+  dropped(shard: ShardId): void;
   /** `hasLeft`, unless the simulator plants a bug. */
   hasLeft(core: RaftCore, update: RoutingUpdate): boolean;
 }
@@ -131,7 +131,7 @@ export class HeldReplicas {
     await replica.keeper.installed();
     await replica.close();
     await this.parts.log.drop(groupOf(shard));
-    this.parts.dropped();
+    this.parts.dropped(shard);
     this.parts.host.freeMemory?.();
     this.parts.host.log.info({ shard }, `shard ${shard}: has moved to other nodes; deleted its data`);
   }

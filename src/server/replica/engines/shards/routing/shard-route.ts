@@ -115,6 +115,11 @@ export class ShardRoute implements Shard {
     (this.local ?? this.reads).read(command, consistency, (reply) => answer(this.named(reply)));
   }
 
+  /** See `Engine.readAtOnce`. */
+  readAtOnce(command: ReadCommand, answer: Answer): boolean {
+    return this.local?.readAtOnce(command, (reply) => answer(this.named(reply))) ?? false;
+  }
+
   /** Asks whether the replica on `node` has applied what is committed now. It says so by answering a read in time. */
   askIfApplied(node: NodeId, done: (hasApplied: boolean) => void): void {
     this.reads.read(CATCH_UP_READ, 'linearizable', (reply) => done(!(reply instanceof ErrorReply)), node);
