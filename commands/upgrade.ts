@@ -5,6 +5,7 @@ import { controlOf } from '../src/cluster/api/backend.js';
 import { clusterOption } from '../src/cluster/api/clusters.js';
 import { describeGateways, listGateways } from '../src/cluster/api/gateways.js';
 import { PREFIX_REQUIREMENT, type UpgradeResult } from '../src/cluster/api/upgrade.js';
+import type { ClusterSettings } from '../src/contracts/settings/cluster-settings.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { ignored, withAny } from '../src/ui/cli/flags/ignored-flags.js';
 
@@ -36,7 +37,8 @@ Safe to interrupt: run it again to finish. An upgraded cluster cannot go back to
   async run(): Promise<UpgradeResult> {
     const { flags } = await this.parse(Upgrade);
     const backend = this.backend(flags);
-    const options = { timeoutMs: this.timeoutMs(flags), keepsLayout: flags['keep-layout'] };
+    const projectSettings = await this.projectSettingsOf(backend.name);
+    const options = { timeoutMs: this.timeoutMs(flags), keepsLayout: flags['keep-layout'], projectSettings };
     const upgrade = (isConfirmed: boolean): Promise<UpgradeResult> =>
       this.context.interruptible((signal) =>
         controlOf(backend).upgrade({ ...options, isConfirmed, signal }, (step) => this.print(`${step}\n`)),
@@ -52,6 +54,19 @@ Safe to interrupt: run it again to finish. An upgraded cluster cannot go back to
     else if (await this.isConfirmed()) return unlessHeldBack(await upgrade(true), remaining);
     this.print(`The prefix is unchanged. Once all gateways are upgraded, run:\n  ${remaining}\n`);
     return { ...result, remaining };
+  }
+
+  /** A mistake in the file must not hold up an upgrade. The next start reports it. */
+  private async projectSettingsOf(cluster: string): Promise<ClusterSettings | undefined> {
+    const { project } = this.clusters.settings;
+    if (project?.cluster !== cluster) return undefined;
+    const { readProject } = await import('../src/ui/cli/project/read-project.js');
+    try {
+      return (await readProject(project)).settings;
+    } catch (error) {
+      if (error instanceof UserError) return undefined;
+      throw error;
+    }
   }
 
   /** The gateway is upgraded by now, so neither a no nor a missing terminal is a failure. */

@@ -1,7 +1,10 @@
 /** `upgrade`, on a computer in memory whose nodes claim to be of another release. */
 
 import { expect, test } from 'vitest';
+import { modeOf } from '../../src/cluster/api/status.js';
+import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { ENDPOINT } from '../../src/cluster/local/registry/endpoint-file.js';
+import { saveClusterRecord } from '../../src/cluster/local/registry/registry.js';
 import { upgradeCluster } from '../../src/cluster/local/upgrade/upgrade.js';
 import { dies, hangs, isDeaf, once } from '../cluster/local/memory/behaviours.js';
 import { Desk } from '../cluster/local/memory/desk.js';
@@ -36,6 +39,19 @@ test('upgrade restarts the endpoint, then nodes that are down, and the leader la
   );
   expect(await desk.output('upgrade')).toContain('already runs');
   expect(desk.pids()).toEqual(after);
+});
+
+test.each([
+  ['all nodes are of an earlier release', [], { backgroundSync: true, leaseReads: true }],
+  ['one node already runs the new release without them', ['node restart n2'], {}],
+])('upgrade and the settings of a project that were ignored beside shards, if %s', async (_, lines, mode) => {
+  const desk = await clusterOf({ ...EARLIER, clusterVersion: 11 }, 'up --shards 2');
+  const record = requireClusterRecord(desk.home, 'default');
+  saveClusterRecord(desk.home, { ...record, lacking: ['sync', 'lease-reads', 'adaptive-heartbeat'] });
+  await desk.output(...lines);
+  const projectSettings = { shards: 2, sync: false, 'lease-reads': true, 'adaptive-heartbeat': false };
+  await upgradeCluster(desk.home, 'default', { timeoutMs: 5000, projectSettings }, () => {});
+  expect(modeOf(requireClusterRecord(desk.home, 'default'))).toEqual(mode);
 });
 
 test('upgrade does not begin while a node is paused or cut off', async () => {

@@ -1,6 +1,7 @@
 /** Processes that run another version of conclave than the installed one, and what an upgrade reports. */
 
 import type { GatewayReport } from '../../contracts/report/etcd-report.js';
+import type { ClusterSettings } from '../../contracts/settings/cluster-settings.js';
 import type { PrefixGateways } from './gateways.js';
 
 export const UNKNOWN_VERSION = 'unknown';
@@ -51,6 +52,8 @@ export interface UpgradeOptions {
   readonly keepsLayout?: boolean | undefined;
   /** The user has confirmed `PREFIX_REQUIREMENT`. Without that, the prefix of an attached cluster keeps its layout. */
   readonly isConfirmed?: boolean | undefined;
+  /** Those of the file of the cluster's project, some of which an earlier release may have ignored. */
+  readonly projectSettings?: ClusterSettings | undefined;
 }
 
 export const PREFIX_REQUIREMENT =

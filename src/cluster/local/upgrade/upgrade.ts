@@ -5,6 +5,7 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { packageVersion } from '../../../base/system/package-version.js';
+import { SHARD_SETTINGS_VERSION } from '../../../contracts/shards/slots.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { NodeActionResult, Patience } from '../../api/control.js';
@@ -37,6 +38,7 @@ import { endpointVersion, otherEndpointVersions, otherVersionsOf } from '../stat
 import { membersAmong, type ObservedNode, observeLocalNodes, reportsOf } from '../state/status.js';
 import { describeProblem, groupTroubles } from '../state/trouble.js';
 import { requirementOf, waitFor } from '../state/wait-for.js';
+import { gainSettings } from './gained-settings.js';
 import { withWritesHeld } from './hold-writes.js';
 import { upgradeLayout } from './upgrade-layout.js';
 
@@ -58,12 +60,16 @@ export async function upgradeCluster(
   const { hasOwnData, ownsNodes } = kindOf(requireClusterRecord(home, cluster));
   const target = new (ownsNodes ? UpgradedNodes : UpgradedGateway)(home, cluster, options);
   return withNodesInSight(home, cluster, 'upgrade', options, async () => {
-    const result = await upgradeNodes(target, onStep);
+    const result = await upgradeNodes(target, options, onStep);
     return hasOwnData || options.keepsLayout ? result : upgradeLayout(home, result, options, onStep);
   });
 }
 
-async function upgradeNodes(target: UpgradedNodes, onStep: OnUpgradeStep): Promise<UpgradeResult> {
+async function upgradeNodes(
+  target: UpgradedNodes,
+  { projectSettings }: UpgradeOptions,
+  onStep: OnUpgradeStep,
+): Promise<UpgradeResult> {
   const { home, record } = target;
   const cluster = record.name;
   const nodes = await observe(target);
@@ -88,6 +94,10 @@ async function upgradeNodes(target: UpgradedNodes, onStep: OnUpgradeStep): Promi
   if (!plan.isAtOnce && plan.absent.length === 0) await target.awaitHealth();
 
   saveOperation(home, record, operation);
+  const isAllEarlier = reportsOf(nodes).every(
+    ({ clusterVersion, id }) => plan.outdated.includes(id) && clusterVersion < SHARD_SETTINGS_VERSION,
+  );
+  if (projectSettings !== undefined && isAllEarlier) gainSettings(home, cluster, projectSettings, onStep);
   if (result.downtime !== null) onStep(`Clients are not served for a moment: ${result.downtime}.`);
   // The endpoint goes first, because a new one understands old nodes, but not always the reverse.
   if (restartsEndpoint) await restartEndpoint(home, cluster, onStep);

@@ -172,6 +172,18 @@ describe('background syncs and lease reads', () => {
   const project = { summary: SUMMARY, usedKeys: Object.keys(settings) };
   const lacking = Object.keys(settings);
 
+  test('a cluster with shards gets them, but flags that an earlier release has ignored fail no start while it runs', () => {
+    const fields = { sync: false, leaseReads: true };
+    expect(planOf('new', { settings: { ...settings, shards: 16 } })).toMatchObject({
+      ignored: [],
+      shape: fields,
+    });
+    const record = { ...SHARDED, lacking };
+    expect(planOf('stopped', { settings }, record).changes).toEqual(fields);
+    expect(planOf('running', { settings }, record)).toEqual(planOf('running', {}, record));
+    expect(planOf('running', { settings, project }, record).unapplied.map(({ key }) => key)).toEqual(lacking);
+  });
+
   test('a stopped cluster can give them up again', () => {
     const back = { settings: { sync: true, 'lease-reads': false } };
     const record = { sync: false, leaseReads: true };
@@ -182,7 +194,6 @@ describe('background syncs and lease reads', () => {
   test.each([
     [{ engine: 'paxos' }, { engine: 'paxos' }],
     [{ engine: 'etcd' }, { engine: 'etcd' }],
-    [{ shards: 16 }, SHARDED],
   ] as const)('a cluster with %j runs without them, and says so once', (kind, record) => {
     const created = planOf('new', { settings: { ...settings, ...kind } });
     expect(created).toMatchObject({ ignored: lacking, changes: { lacking } });

@@ -1,6 +1,6 @@
 /** Opens the Raft groups of a node with shards, on one log and with shared turns. */
 import type { ShardPlacement } from '../../../../contracts/shards/placement.js';
-import { groupOf, type ShardId } from '../../../../contracts/shards/slots.js';
+import { groupOf, SHARD_SETTINGS_VERSION, type ShardId } from '../../../../contracts/shards/slots.js';
 import { GROUP_ID } from '../../../../protocols/consensus/types.js';
 import { ReceiptBudget } from '../../../store/receipts/receipt-budget.js';
 import { damageRemedy } from '../../../wal/damage-remedy.js';
@@ -15,7 +15,6 @@ import { ShardMover } from './moving/shard-mover.js';
 import {
   clusterGroupSettings,
   firstPlacement,
-  SETTINGS_VERSION,
   type ShardedSettings,
   shardSettings,
 } from './sharded-settings.js';
@@ -56,7 +55,7 @@ export class NodeGroups {
       logOptions: (checkpoint) => logOptions(settings, host, checkpoint),
       afterTurn: (action) => turns.afterTurn(action),
       mustSync: settings.syncsInBackground
-        ? (entry) => host.clusterVersion() < SETTINGS_VERSION || isBarrier(entry)
+        ? (entry) => host.clusterVersion() < SHARD_SETTINGS_VERSION || isBarrier(entry)
         : undefined,
     }).catch((error: unknown) => {
       throw withRemedy(error, damageRemedy('raft', settings.bootstrap.voters.length));

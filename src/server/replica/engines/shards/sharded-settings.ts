@@ -6,12 +6,6 @@ import { HISTORY_BYTES_MAX } from '../../../store/changes/change-ring.js';
 import type { RaftReplicaSettings } from '../raft/raft-parts.js';
 import { PULSES_PER_ROUND } from './pulses.js';
 
-/**
- * Nodes of earlier releases ignore `sync`, `lease-reads` and `adaptive-heartbeat` if they have shards. So these take effect only from this
- * cluster version on. Above all, such a node would keep a snapshot without waiting for a barrier: see `raft/background-sync.ts`.
- */
-export const SETTINGS_VERSION = 12;
-
 /** With fewer heartbeats in an election timeout, ticks of a whole heartbeat would be too coarse to separate candidates. */
 const HEARTBEATS_PER_TIMEOUT_MIN = 4;
 /** A few shards may get most of the writes, so each has at least this share of a budget of the node. */

@@ -3,7 +3,7 @@
  * one budget of time, and at the end of a turn one write to each peer and one to the disk.
  */
 
-import type { ShardId } from '../../../../contracts/shards/slots.js';
+import { SHARD_SETTINGS_VERSION, type ShardId } from '../../../../contracts/shards/slots.js';
 import { isAboutNode } from '../../../../contracts/trace/events.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../../../protocols/raft/messages.js';
@@ -12,7 +12,6 @@ import type { GroupMessage, ReplicaMessage } from '../../contract/replica-messag
 import { GroupBatcher } from '../../shared/batcher.js';
 import { APPLY_MS, type NodeShares, type RaftReplicaSettings } from '../raft/raft-parts.js';
 import type { PulseHooks } from './pulses.js';
-import { SETTINGS_VERSION } from './sharded-settings.js';
 import { SharedTicks } from './shared-ticks.js';
 
 /** Work that is left after this waits for the next turn. */
@@ -173,7 +172,7 @@ export class SharedTurns {
     }
     if (!isBundled(message.message)) return this.host.send(to, message);
     const sent =
-      this.host.clusterVersion() < SETTINGS_VERSION ? withoutSupport(message.message) : message.message;
+      this.host.clusterVersion() < SHARD_SETTINGS_VERSION ? withoutSupport(message.message) : message.message;
     const bundle = this.heartbeats.get(to);
     if (bundle === undefined) this.heartbeats.set(to, [sent]);
     else bundle.push(sent);
