@@ -5,8 +5,9 @@ import type { ProcessIdentity } from '../../../src/base/host/identity.js';
 import { watchableIdentity, watchEnd } from '../../../src/base/process/proven-end.js';
 import { processScheduler } from '../../../src/base/system/process-timeouts.js';
 import type { MemberAddress } from '../../../src/contracts/configuration/configuration.js';
+import type { RaftMessage } from '../../../src/protocols/raft/messages.js';
 import { OWN_OFFER } from '../../../src/server/peers/handshake/offer.js';
-import { IDENTITY_PROTOCOL, LeaderDeaths } from '../../../src/server/peers/leader-deaths.js';
+import { IDENTITY_PROTOCOL, LeaderDeaths, Sender } from '../../../src/server/peers/leader-deaths.js';
 import { sleeper } from '../../base/process/sleeper.js';
 import { members, start, type TestTransport, until } from './harness.js';
 
@@ -69,4 +70,19 @@ it('a process does not name itself in an earlier version of the protocol', async
   await leader.kill();
   await leader.close();
   expect(ended).toEqual([]);
+});
+
+it('the proof covers each group that the process has led, also through a bundle of heartbeats', () => {
+  const sender = new Sender();
+  const heartbeat = (groupId: number, term: number, type = 'appendEntries') =>
+    ({ type, groupId, term }) as RaftMessage;
+  sender.note({ type: 'raft', message: heartbeat(1, 7) });
+  sender.note({ type: 'heartbeats', messages: [heartbeat(2, 3), heartbeat(3, 7, 'appendEntriesResponse')] });
+  sender.hasEnded = () => true;
+  const proven: number[][] = [];
+  leaderDeathsOf(null).connectionClosed(sender, (term, groupId) => proven.push([groupId, term]));
+  expect(proven).toEqual([
+    [1, 7],
+    [2, 3],
+  ]);
 });

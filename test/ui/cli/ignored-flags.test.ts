@@ -51,7 +51,7 @@ test.each([
   ['doctor', 'cluster', { fix: true }, { abandon: true }],
   ['run', 'timeout', {}, { explore: true }],
   ['run', 'sync', { engine: 'etcd' }, {}],
-  ['run', 'lease-reads', { 'lease-reads': true, shards: 2 }, { 'lease-reads': true }],
+  ['run', 'lease-reads', { 'lease-reads': true, engine: 'paxos' }, { 'lease-reads': true, shards: 2 }],
   ['up', 'etcd-binary', {}, { engine: 'etcd' }],
   ['down', 'yes', {}, { wipe: true }],
   ['fault:command', 'seed', {}, { probability: '1%' }],

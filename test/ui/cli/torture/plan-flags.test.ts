@@ -35,9 +35,10 @@ it('a plan has the settings of a new project on request, and refuses them where 
     adaptiveHeartbeat: true,
   });
   expect(() => planOf({ ...FLAGS, sync: false, engine: 'paxos' }, null)).toThrow('has background syncs');
-  expect(() => planOf({ ...FLAGS, 'adaptive-heartbeat': true, shards: 4 }, null)).toThrow(
+  expect(() => planOf({ ...FLAGS, 'adaptive-heartbeat': true, engine: 'paxos' }, null)).toThrow(
     'has an adaptive heartbeat',
   );
+  expect(planOf({ ...FLAGS, sync: false, shards: 4 }, null)).toMatchObject({ backgroundSync: true });
 });
 
 it.each([{}, { existing: true }, { shards: 4 }, { engine: 'etcd' as const }])(

@@ -16,6 +16,7 @@ import type { Host } from '../../../../../src/server/replica/contract/host.js';
 import type { ReplicaMessage } from '../../../../../src/server/replica/contract/replica-message.js';
 import { StepFeed } from '../../../../../src/server/replica/contract/step-feed.js';
 import { ShardedReplica } from '../../../../../src/server/replica/engines/shards/sharded-replica.js';
+import type { ShardedSettings } from '../../../../../src/server/replica/engines/shards/sharded-settings.js';
 import { commandTable } from '../../../../../src/server/store/commands/command-table.js';
 import type { Interpreter } from '../../../../../src/server/store/commands/scripts/interpreter.js';
 import type { FileSystem } from '../../../../../src/server/wal/files/file-system.js';
@@ -57,6 +58,10 @@ export class ShardedNodes {
   firstPlacementAlgorithm: number = FORMATS.placement.version;
   clusterVersion: number = FORMATS.clusterVersion.version;
   interpreter: Interpreter | null = null;
+  settings: Pick<ShardedSettings, 'idleHeartbeatMs' | 'leaseMs' | 'syncsInBackground'> = {};
+  /** How often the timers of all nodes have woken them from a sleep. */
+  alarms = 0;
+  wallOffsetMs = 0;
   private readonly queue = new EventQueue();
   private readonly random = new Random(1, 'shards');
   private readonly lives = new Map<string, { isAlive: boolean }>();
@@ -110,6 +115,7 @@ export class ShardedNodes {
     this.disks.set(id, disk);
     const { dataBytesMax, replicas, shards, snapshotLogBytes } = this;
     const settings = {
+      ...this.settings,
       id,
       dataFolder: '/data',
       tickMs: 10,
@@ -195,6 +201,8 @@ export class ShardedNodes {
 
   async pass(durationMs: number): Promise<void> {
     const untilMs = this.nowMs + durationMs;
+    // Nodes that sleep may have no timer for a long time.
+    this.queue.after(durationMs, () => {});
     await this.until(() => this.nowMs >= untilMs);
   }
 
@@ -256,13 +264,19 @@ export class ShardedNodes {
       ...(this.interpreter && { interpreter: this.interpreter }),
       log: { info: ignore, warn: ignore, error: ignore },
       nowMs: () => queue.nowMs,
-      wallMs: () => 1e12 + Math.floor(queue.nowMs),
+      machineMs: () => queue.nowMs,
+      wallMs: () => 1e12 + this.wallOffsetMs + Math.floor(queue.nowMs),
       clusterVersion: () => this.clusterVersion,
       random: () => random.next(),
       randomBytes: (count) => Uint8Array.from({ length: count }, () => 256 * random.next()),
       defer: (action) => void after(0.01, action),
       every,
       after,
+      alarm: (delayMs, action) =>
+        after(Math.max(0, delayMs), () => {
+          this.alarms += 1;
+          action();
+        }),
       send,
       flush: ignore,
       record: ignore,
