@@ -201,7 +201,6 @@ export class ClientServer {
   stopListening(): void {
     this.port?.close();
     this.port = null;
-    this.cancelSweep?.();
   }
 
   /** Ends the connections of applications. Resolves once all that they had begun is answered, or at the bound. */
@@ -221,6 +220,8 @@ export class ClientServer {
     this.context.pause.end();
     while (this.sessions.size > 0) await sleep(scheduler, POLL_MS);
     timeout.cancel();
+    // Replies that wait for memory depend on the sweep, also during a drain.
+    this.cancelSweep?.();
   }
 
   /** Call this after `close`. Once it resolves, the process may end, which closes the sockets that are left. */

@@ -123,3 +123,15 @@ test('clients that leave with reads that are put off leave nothing counted', asy
   for (const client of context.clients()) client.reset();
   expect([memory.inputBytes, memory.outputBytes, memory.expectedBytes]).toEqual([0, 0, 0]);
 });
+
+test('a node that has stopped listening still hurries a client that holds the memory', async () => {
+  const { context, host } = await start();
+  const client = await host.connect();
+  await client.call(['SET', 'long', 'x'.repeat(LIMIT)]);
+  host.server.stopListening();
+  client.socket.pause();
+  client.send(...Array(20).fill('GET long'));
+  await expect
+    .poll(() => [...context.clients()].map(({ output }) => output.isHurried), { timeout: 10_000 })
+    .toEqual([true]);
+});
