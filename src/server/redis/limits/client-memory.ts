@@ -6,6 +6,7 @@
  * same, they wait unencoded until others were read, reads are put off (`requests/put-off-reads.ts`), and of the clients that do not read, the one
  * with the most unread bytes is disconnected. A write cannot run again, so its reply may exceed the limit, up to a ceiling.
  * So may the next reply of a client that has read all earlier ones, which therefore does not wait for those that read nothing.
+ * If even that finds no room, it has a claim on what becomes free.
  *
  * The spools (`replies/reply-spool.ts`) have a separate allowance, so a long pipeline does not delay the replies of other clients.
  */
@@ -70,6 +71,12 @@ export class ClientMemory {
   /** Those that wait for room, and those that only wait for the running requests of others. */
   private readonly waiting = new Set<OutputHolder>();
   private readonly patient = new Set<OutputHolder>();
+  /**
+   * What the clients wait for that have read all their replies. Without these claims, the first few that get room would fill it with their
+   * pipelines, and if they read nothing either, the rest would have to wait for one round of evictions after another.
+   */
+  private readonly claims = new Map<OutputHolder, number>();
+  private claimedBytes = 0;
 
   constructor(
     private readonly limits: Pick<NodeLimits, 'inputBytesTotalMax' | 'outputBytesTotalMax'>,
@@ -83,6 +90,11 @@ export class ClientMemory {
   /** Whether the replies have used up their limit. */
   get isFull(): boolean {
     return this.outputBytes > this.limits.outputBytesTotalMax;
+  }
+
+  /** Whether what is left of the limit, if anything, is claimed. */
+  get isScarce(): boolean {
+    return !this.fits(this.claimedBytes);
   }
 
   get isAtCeiling(): boolean {
@@ -139,10 +151,25 @@ export class ClientMemory {
    */
   hasRoom(holder: OutputHolder, bytes: number): boolean {
     const encodedBytes = this.outputBytes - this.builtBytes;
-    if (this.fits(bytes) || encodedBytes <= ENCODED_SHARE * this.limits.outputBytesTotalMax) return true;
-    if (holder.isCaughtUp && this.fits(bytes - RESERVE_SHARE * this.limits.outputBytesTotalMax)) return true;
+    const { outputBytesTotalMax } = this.limits;
+    const { isCaughtUp } = holder;
+    const neededBytes = isCaughtUp ? bytes - RESERVE_SHARE * outputBytesTotalMax : bytes + this.claimedBytes;
+    if (this.fits(neededBytes) || encodedBytes <= ENCODED_SHARE * outputBytesTotalMax) return true;
     this.waiting.add(holder);
+    if (isCaughtUp && !this.claims.has(holder)) {
+      this.claims.set(holder, bytes);
+      this.claimedBytes += bytes;
+    }
     return false;
+  }
+
+  /** Call this when `holder` sends something. */
+  endClaim(holder: OutputHolder): void {
+    const bytes = this.claims.get(holder);
+    if (bytes === undefined) return;
+    this.claims.delete(holder);
+    this.claimedBytes -= bytes;
+    wake(this.waiting);
   }
 
   /** Whether `bytes` more of replies stay within the limit. */
@@ -166,6 +193,7 @@ export class ClientMemory {
   forget(holder: OutputHolder): void {
     this.waiting.delete(holder);
     this.patient.delete(holder);
+    this.endClaim(holder);
   }
 
   private sweepSpools(): void {

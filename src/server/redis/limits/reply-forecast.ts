@@ -34,7 +34,7 @@ export class ReplyForecast {
 
   /** Never while nothing runs, so a connection waits only for its own replies. */
   get isFull(): boolean {
-    return this.bytes >= OWN_BYTES && (this.memory.isFull || !this.memory.mayExpectMore);
+    return this.bytes >= OWN_BYTES && (this.memory.isScarce || !this.memory.mayExpectMore);
   }
 
   sizeOf(route: Route): ReplySize {

@@ -147,7 +147,7 @@ export class ClientOutput implements OutputHolder {
   /** Whether requests must wait. */
   get isBackedUp(): boolean {
     const { pendingBytes } = this;
-    return pendingBytes > OWN_BYTES && (pendingBytes > UNREAD_BYTES_PAUSE || this.server.memory.isFull);
+    return pendingBytes > OWN_BYTES && (pendingBytes > UNREAD_BYTES_PAUSE || this.server.memory.isScarce);
   }
 
   /** Whether every request that was taken is answered, and every answer was passed to the socket. */
@@ -172,7 +172,7 @@ export class ClientOutput implements OutputHolder {
 
   /** Whether there is room for the reply to a read that could run again. */
   mayKeep(slot: ReplySlot, reply: Reply): boolean {
-    return !this.server.memory.isFull || (this.isDue(slot) && this.mayEncode(replyBytes(reply)));
+    return !this.server.memory.isScarce || (this.isDue(slot) && this.mayEncode(replyBytes(reply)));
   }
 
   /** Whether a read that was put off should run now. If not, a flush follows when that may have changed. */
@@ -256,9 +256,10 @@ export class ClientOutput implements OutputHolder {
     this.isHeld = !this.isLost && this.owner.holdsReplies;
     while (!this.isHeld && this.link.writableLength <= UNREAD_BYTES_PAUSE) {
       // What leaves the spool counts against the limit, and would use up the reserve.
-      if (this.spool.bytes > 0 && this.awaitsReader && this.server.memory.isFull) break;
+      if (this.spool.bytes > 0 && this.awaitsReader && this.server.memory.isScarce) break;
       const piece = this.spool.take() ?? this.nextPiece();
       if (piece.length === 0) break;
+      this.server.memory.endClaim(this);
       if (this.isLost) continue;
       if (this.isCounted) {
         this.server.statistics.bytesSent += piece.length;

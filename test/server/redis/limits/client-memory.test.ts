@@ -59,3 +59,17 @@ test.each([
   memory.sweep();
   expect(hurried()).toEqual(expected);
 });
+
+test.each(['endClaim', 'forget'] as const)(
+  'room that becomes free is kept for a client that has read all, until %s',
+  (end) => {
+    const { memory, outputs } = memoryWith(1.25 * LIMIT, 0);
+    const [behind, caughtUp] = [outputs[0]!, outputs[1]!];
+    expect(memory.hasRoom(caughtUp, LIMIT / 2)).toBe(false);
+    memory.changeOutput(-0.5 * LIMIT, 0);
+    expect([memory.hasRoom(behind, OWN_BYTES), memory.hasRoom(caughtUp, LIMIT / 2)]).toEqual([false, true]);
+    memory[end](caughtUp);
+    expect(behind.flushSoon).toHaveBeenCalledOnce();
+    expect(memory.hasRoom(behind, OWN_BYTES)).toBe(true);
+  },
+);

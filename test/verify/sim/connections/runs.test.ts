@@ -30,6 +30,7 @@ const deaf =
   (count: number): Trait =>
   ({ connections }) =>
     connections!.deafClients === count;
+const smallBuffers: Trait = ({ connections }) => connections!.links.bufferBytes < 20_000;
 
 const SITUATIONS: [title: string, runs: number, choices: PlanChoices, traits: Trait[]][] = [
   [
@@ -71,6 +72,12 @@ const SITUATIONS: [title: string, runs: number, choices: PlanChoices, traits: Tr
   ['two clients read nothing, and fill the spools', 1, { faults: [] }, [deaf(2)]],
   ['a few clients read nothing', 1, { faults: [] }, [deaf(FEW_DEAF_CLIENTS)]],
   ['many clients read nothing, with shards', 1, { ...SHARDS, faults: [] }, [deaf(40)]],
+  [
+    'clients that read nothing wait for the room of others like them',
+    2,
+    { faults: [], leaseReads: true },
+    [deaf(40), smallBuffers],
+  ],
   ['nodes with shards drain', 1, SHARDS, [gentle, tools, application('streams')]],
   ['nodes with shards are paused', 1, SHARDS, [tools, fault('pause', 2200), application('streams', true)]],
   ['nodes drain under Paxos', 1, PAXOS, [gentle, application('waits'), application('streams')]],
