@@ -4,6 +4,7 @@ import type { ClientHost } from '../../../../base/host/client-host.js';
 import type { Random } from '../../../../base/random/random.js';
 import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { ClientError, unanswered } from '../../../../cluster/api/client-error.js';
+import { ConnectionSettings } from '../../../../cluster/api/connection-commands.js';
 import type { CallOptions } from '../../../../cluster/api/keys.js';
 import { ClusterClient } from '../../../../cluster/client/cluster-client.js';
 import type { ClusterClientOptions } from '../../../../cluster/client/failover.js';
@@ -44,6 +45,8 @@ export class Tool implements Client {
   private readonly program: Program;
   private readonly random: Random;
   private readonly ledger: Ledger;
+  /** With shards, its bursts also go to further keys, so that the client uses several lanes. */
+  private readonly otherLedgers: readonly Ledger[];
   private runs = 0;
 
   constructor(
@@ -55,6 +58,7 @@ export class Tool implements Client {
     this.program.clock.jump(plan.clockAheadMs);
     this.random = world.random.of(name);
     this.ledger = world.ledgerOf(name);
+    this.otherLedgers = world.plan.sharding ? ['b', 'c'].map((suffix) => world.ledgerOf(name + suffix)) : [];
     this.work().catch(this.program.failed);
   }
 
@@ -66,7 +70,10 @@ export class Tool implements Client {
     const { random, world } = this;
     const { hasTransactions } = ENGINES[world.plan.engine];
     while (!world.isEnding()) {
-      const client = new ClusterClient(ownClientOptions(world, this.program.host, random));
+      const client = new ClusterClient({
+        ...ownClientOptions(world, this.program.host, random),
+        ...(world.plan.sharding && { settings: new ConnectionSettings() }),
+      });
       this.runs += 1;
       const way: Way = { name: `${this.name}.${this.runs}`, kind: 'own client', end: null };
       do {
@@ -83,9 +90,10 @@ export class Tool implements Client {
 
   /** Calls that do not wait for each other. */
   private async burst(client: ClusterClient, way: Way): Promise<void> {
-    const { ledger, random } = this;
+    const { otherLedgers, random } = this;
     const calls: Promise<unknown>[] = [];
     for (let left = random.integer(1, BURST_MAX); left > 0; left -= 1) {
+      const ledger = otherLedgers.length > 0 ? random.pick([this.ledger, ...otherLedgers]) : this.ledger;
       const request = random.chance(0.8) ? writing(ledger, random.chance(0.1)) : reading(ledger);
       for (const command of request(way))
         calls.push(this.call(client, way, command).catch(this.program.failed));
