@@ -4,11 +4,24 @@ import { describedCommand } from '../../base/resp/catalog/catalog.js';
 import { keysIn } from '../../base/resp/catalog/command-keys.js';
 import type { BinaryString, Words } from '../../base/resp/reply.js';
 import { type Sharding, shardOfKey } from '../../contracts/shards/slots.js';
-import { leavesState } from '../api/connection-commands.js';
+import { leavesState, nameOf } from '../api/connection-commands.js';
 import { Call, type CallKind, type Scopes } from './call-order.js';
 
 /** Which writes of one connection a node keeps in order: all, those of a shard, or those of a key. */
 type Ordering = 'one log' | Sharding | 'by key';
+
+/** What a call depends on: one shard, none of them, or possibly all. */
+export type Target = number | 'none' | 'all';
+
+/** The node answers these by itself, or with the metadata group. */
+const WITHOUT_SHARD = ['ECHO', 'INFO', 'PING', 'PUBLISH', 'SPUBLISH', 'TIME'];
+
+export function targetOf(command: Words, sharding: Sharding | null | undefined): Target {
+  if (!sharding || leavesState(command)) return 'all';
+  if (WITHOUT_SHARD.includes(nameOf(command))) return 'none';
+  const key = firstKeyOf(command);
+  return key === undefined ? 'all' : shardOfKey(key, sharding.shards);
+}
 
 export function callOf(command: Words, ordering: () => Ordering): Call {
   return new Call(kindOf(command), () => scopesOf(command, ordering()));

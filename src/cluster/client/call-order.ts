@@ -8,6 +8,7 @@
 
 import type { Scheduler } from '../../base/host/scheduler.js';
 import { invariant } from '../../protocols/consensus/invariant.js';
+import { ClientError } from '../api/client-error.js';
 
 /**
  * - `write`: later calls depend on its outcome.
@@ -163,6 +164,11 @@ export class CallOrder {
     this.hasReturnedWrite = false;
     this.isSettling = false;
   }
+}
+
+export function waitedTooLong(): ClientError {
+  const message = 'the command has waited too long for earlier ones of this client; nothing was done';
+  return new ClientError('TIMEOUT', message, 'see `conclave status`');
 }
 
 class DoneScopes {

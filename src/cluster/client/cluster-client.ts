@@ -1,7 +1,7 @@
 /**
  * Runs commands on any live node of a cluster. A command is sent to another node only if it certainly had no
  * effect on the first, so nothing ever happens twice. Under Raft, another node can tell: see `identified-writes.ts`.
- * Commands take effect in the order of the calls: see `call-order.ts`.
+ * Commands take effect in the order of the calls: see `call-order.ts`, and for shards `lanes.ts`.
  */
 
 import type { ClientHost } from '../../base/host/client-host.js';
@@ -21,12 +21,13 @@ import {
 } from '../api/connection-commands.js';
 import type { CallOptions, CallWatcher, Following, Outcome } from '../api/keys.js';
 import { type ApplicationNode, findApplicationNode } from './application-node.js';
-import { callOf, firstKeyOf } from './call-kinds.js';
-import { Call, CallOrder } from './call-order.js';
-import { ClientConnections } from './client-connections.js';
+import { callOf, firstKeyOf, targetOf } from './call-kinds.js';
+import { Call, type CallOrder, waitedTooLong } from './call-order.js';
+import type { ClientConnections } from './client-connections.js';
 import { Attempt, type ClusterClientOptions, databaseOf, resultOf } from './failover.js';
 import { followCommand } from './follow-command.js';
 import { IdentifiedWrites, LostWrite } from './identified-writes.js';
+import { type Lane, Lanes } from './lanes.js';
 import type { NodeConnection } from './node-connection.js';
 import { QuorumCheck } from './quorum-check.js';
 import { clusterError, refusedBy } from './translate-errors.js';
@@ -50,23 +51,25 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 interface Request extends CallOptions {
   readonly command: readonly BinaryString[];
   readonly attempt: Attempt;
+  readonly lane: Lane;
 }
 
 export class ClusterClient {
   /** Null: calls are not watched. */
   watcher: CallWatcher | null = null;
   private readonly host: ClientHost;
+  private readonly lanes: Lanes;
+  /** Those of the main lane. */
   private readonly connections: ClientConnections;
   private readonly writes: IdentifiedWrites;
-  private readonly order: CallOrder;
   private readonly quorum: QuorumCheck;
   private searchedMs = Number.NEGATIVE_INFINITY;
 
   /** Connects on the first command. */
   constructor(private readonly options: ClusterClientOptions) {
     this.host = options.host;
-    this.order = new CallOrder(options.host);
-    this.connections = new ClientConnections(options);
+    this.lanes = new Lanes(options);
+    this.connections = this.lanes.main.connections;
     this.quorum = new QuorumCheck(options);
     this.writes = new IdentifiedWrites(
       options,
@@ -93,38 +96,40 @@ export class ClusterClient {
     const attempt = new Attempt(this.options);
     const joined =
       !isBound && this.needsSearch(commandArguments) ? await this.joinApplication(attempt) : null;
-    const request = { command: commandArguments, attempt, isBound, transaction };
+    const requestIn = (lane: Lane): Request => ({
+      command: commandArguments,
+      attempt,
+      isBound,
+      lane,
+      transaction,
+    });
+    if (!isBound) {
+      // It is the main lane that has joined the application.
+      const target = joined === null ? targetOf(commandArguments, this.options.sharding) : 'all';
+      return this.lanes.run(target, attempt, (lane) =>
+        inOrder(lane.order, this.callOf(commandArguments), (call) =>
+          this.tryNodes(requestIn(lane), call, joined),
+        ),
+      );
+    }
     // A bound call has only one way, and is never repeated.
-    if (!isBound)
-      return this.inOrder(this.callOf(commandArguments), (call) => this.tryNodes(request, call, joined));
+    const request = requestIn(this.lanes.main);
     this.clearSettingsFor(request);
     const outcome = await this.send(request, await this.connections.connect(attempt, true));
     if (outcome instanceof ClientError) throw outcome;
     return outcome;
   }
 
-  /** Runs a write that has a connection of its own, after all earlier calls and before all later ones. */
-  alone<Result>(write: () => Promise<Result>): Promise<Result> {
-    return this.inOrder(new Call('alone', () => null), async (call) => {
-      const attempt = new Attempt(this.options);
-      do await this.awaitTurn(call, attempt);
-      while (!this.order.start(call));
-      return write();
-    });
-  }
-
-  private async inOrder<Result>(call: Call, work: (call: Call) => Promise<Result>): Promise<Result> {
-    try {
-      const result = await work(call);
-      this.order.end(call, 'succeeded');
-      return result;
-    } catch (error) {
-      this.order.end(
-        call,
-        error instanceof ClientError && error.code !== 'UNKNOWN_OUTCOME' ? 'refused' : 'unknown',
-      );
-      throw error;
-    }
+  /** Runs a write that has a connection of its own, after all earlier calls and before all later ones. With shards, only those to the shard of `command` count. */
+  alone<Result>(write: () => Promise<Result>, command: readonly BinaryString[] = []): Promise<Result> {
+    const attempt = new Attempt(this.options);
+    return this.lanes.run(targetOf(command, this.options.sharding), attempt, ({ order }) =>
+      inOrder(order, new Call('alone', () => null), async (call) => {
+        do await this.awaitTurn(order, call, attempt);
+        while (!order.start(call));
+        return write();
+      }),
+    );
   }
 
   /** RESET must clear the settings even if no node accepts them any more. */
@@ -142,12 +147,12 @@ export class ClusterClient {
 
   /** Sends the command to one node after another, until it has an answer or must not be sent again. */
   private async tryNodes(request: Request, call: Call, joined: NodeConnection | null): Promise<Reply> {
-    const { attempt } = request;
-    for (let turn = this.awaitTurn(call, attempt); ; ) {
+    const { attempt, lane } = request;
+    for (let turn = this.awaitTurn(lane.order, call, attempt); ; ) {
       await turn;
       this.clearSettingsFor(request);
-      const isJoined = joined !== null && joined === this.connections.usable(attempt);
-      const connection = isJoined ? joined : await this.connections.connect(attempt, false);
+      const isJoined = joined !== null && joined === lane.connections.usable(attempt);
+      const connection = isJoined ? joined : await lane.connections.connect(attempt, false);
       const askedAt = this.host.nowMs();
       const outcome = await this.tryNode(request, call, connection);
       if (outcome !== undefined && !(outcome instanceof ClientError)) return outcome;
@@ -159,7 +164,7 @@ export class ClusterClient {
         );
       // The calls that come back together pause together.
       const pause = outcome?.code === 'OVERLOADED' ? attempt.backOff(outcome) : null;
-      turn = Promise.all([this.awaitTurn(call, attempt), pause]).then(() => undefined);
+      turn = Promise.all([this.awaitTurn(lane.order, call, attempt), pause]).then(() => undefined);
     }
   }
 
@@ -169,27 +174,25 @@ export class ClusterClient {
     call: Call,
     connection: NodeConnection,
   ): Promise<Reply | ClientError | undefined> {
-    const { attempt, command } = request;
+    const { attempt, command, lane } = request;
     const failure = await this.quorum.failure(connection, command, attempt);
-    if (failure !== null) return this.failed(connection, command, failure);
+    if (failure !== null) return this.failed(request, connection, failure);
     if (call.kind === 'write' || call.kind === 'alone') await this.writes.prepare(connection, attempt);
-    if (!this.order.start(call, connection)) return undefined;
+    if (!lane.order.start(call, connection)) return undefined;
     const sent = this.send(request, connection);
     await call.earlier;
-    if (this.order.mustRepeat(call)) return undefined;
+    if (lane.order.mustRepeat(call)) return undefined;
     if (call.kind !== 'read') return sent;
     // Once the client has moved on, the reads behind the first need not wait as long again.
     const slowMs = READ_HEDGE_MS + READ_MESSAGES_MAX * (this.options.messageDelayMs ?? 0);
-    const hedgeMs = this.connections.current === connection ? slowMs : 0;
+    const hedgeMs = lane.connections.current === connection ? slowMs : 0;
     if (await settlesWithin(this.host, sent, hedgeMs)) return sent;
-    return firstAnswer(sent, this.askOther(connection, command, attempt));
+    return firstAnswer(sent, this.askOther(request, connection));
   }
 
   /** The command leaves before this returns. */
-  private async send(
-    { attempt, command, isBound, transaction }: Request,
-    connection: NodeConnection,
-  ): Promise<Reply | ClientError> {
+  private async send(request: Request, connection: NodeConnection): Promise<Reply | ClientError> {
+    const { attempt, command, isBound, lane, transaction } = request;
     const outcome = await this.writes.carryOut({
       connection,
       command,
@@ -197,22 +200,18 @@ export class ClusterClient {
       isBound,
       attempt,
       watcher: this.watcher,
-      send: (words) => this.ask(connection, command, attempt, words),
+      send: (words) => this.ask(request, connection, words),
       abandon: () => {
-        this.order.hold();
-        this.connections.retire(connection);
+        lane.order.hold();
+        lane.connections.retire(connection);
       },
     });
-    return outcome instanceof ClientError ? this.failed(connection, command, outcome) : outcome;
+    return outcome instanceof ClientError ? this.failed(request, connection, outcome) : outcome;
   }
 
-  private failed(
-    connection: NodeConnection,
-    command: readonly BinaryString[],
-    error: ClientError,
-  ): ClientError {
+  private failed({ command, lane }: Request, connection: NodeConnection, error: ClientError): ClientError {
     // A node that does not answer may be paused: the next call connects to another one.
-    if (!answered(error)) this.connections.retire(connection);
+    if (!answered(error)) lane.connections.retire(connection);
     const { sharding } = this.options;
     const key = firstKeyOf(command);
     if (sharding && key !== undefined) error.shard ??= shardOfKey(key, sharding.shards);
@@ -220,16 +219,16 @@ export class ClusterClient {
   }
 
   /** A call that was never sent does not lose its time to earlier ones, as long as those succeed. */
-  private async awaitTurn(call: Call, attempt: Attempt): Promise<void> {
+  private async awaitTurn(order: CallOrder, call: Call, attempt: Attempt): Promise<void> {
     const hasReturned = call.state === 'running';
-    const turn = this.order.turn(call);
+    const turn = order.turn(call);
     const mustWait = call.state !== 'sending';
     // Only such a call waits for later ones, which have later deadlines.
     while (hasReturned && !(await settlesWithin(this.host, turn, attempt.remainingMs()))) {
       if (attempt.isOver) throw attempt.refusal ?? waitedTooLong();
     }
     const mayBeSent = await turn;
-    if (attempt.refusal === null) attempt.beginAt(this.order.succeededMs);
+    if (attempt.refusal === null) attempt.beginAt(order.succeededMs);
     if (!mayBeSent || (mustWait && attempt.isOver)) throw attempt.refusal ?? waitedTooLong();
   }
 
@@ -307,48 +306,44 @@ export class ClusterClient {
 
   /** Rejects all pending and later calls. */
   close(): void {
-    this.connections.close();
+    this.lanes.close();
   }
 
   /** `sent` is the command with its id, if it has one. */
   private ask(
+    { attempt, command, lane }: Request,
     connection: NodeConnection,
-    commandArguments: readonly BinaryString[],
-    attempt: Attempt,
-    sent: readonly BinaryString[] = commandArguments,
+    sent: readonly BinaryString[] = command,
   ): Promise<Reply | ClientError> {
     const watched = this.watcher?.({
       node: connection.address.id,
       client: connection.localAddress,
-      command: commandArguments,
+      command,
     });
-    const timeoutMs = Math.min(attempt.remainingMs() + blockingMsOf(commandArguments), TIMER_MS_MAX);
+    const timeoutMs = Math.min(attempt.remainingMs() + blockingMsOf(command), TIMER_MS_MAX);
     return resultOf(connection, sent, timeoutMs, (reply) => {
       watched?.(reply);
-      this.connections.remember(connection, commandArguments, reply);
+      lane.connections.remember(connection, command, reply);
     });
   }
 
   /** Tries a node other than that of `silent`, and keeps using it if it answers. */
-  private async askOther(
-    silent: NodeConnection,
-    commandArguments: readonly BinaryString[],
-    attempt: Attempt,
-  ): Promise<Reply | ClientError> {
-    const present = this.connections.usable(attempt);
-    if (present !== null && present !== silent) return this.ask(present, commandArguments, attempt);
+  private async askOther(request: Request, silent: NodeConnection): Promise<Reply | ClientError> {
+    const { attempt, lane } = request;
+    const present = lane.connections.usable(attempt);
+    if (present !== null && present !== silent) return this.ask(request, present);
     const others = attempt.left.filter((member) => member.id !== silent.address.id);
     try {
-      const other = await this.connections.open(attempt, others, OTHER_NODE_MS_MAX);
-      this.connections.keep(other);
-      const outcome = await this.ask(other, commandArguments, attempt);
+      const other = await lane.connections.open(attempt, others, OTHER_NODE_MS_MAX);
+      lane.connections.keep(other);
+      const outcome = await this.ask(request, other);
       if (
         outcome instanceof ClientError ||
-        (this.connections.current ?? silent) !== silent ||
-        this.connections.isClosed
+        (lane.connections.current ?? silent) !== silent ||
+        lane.connections.isClosed
       )
         other.close();
-      else this.connections.adopt(other);
+      else lane.connections.adopt(other);
       return outcome;
     } catch (error) {
       if (error instanceof ClientError) return error;
@@ -357,13 +352,23 @@ export class ClusterClient {
   }
 }
 
-function connectionGone(): ClientError {
-  return new ClientError('UNREACHABLE', 'the connection was lost', 'start again on a new connection');
+async function inOrder<Result>(
+  order: CallOrder,
+  call: Call,
+  work: (call: Call) => Promise<Result>,
+): Promise<Result> {
+  try {
+    const result = await work(call);
+    order.end(call, 'succeeded');
+    return result;
+  } catch (error) {
+    order.end(call, error instanceof ClientError && error.code !== 'UNKNOWN_OUTCOME' ? 'refused' : 'unknown');
+    throw error;
+  }
 }
 
-function waitedTooLong(): ClientError {
-  const message = 'the command has waited too long for earlier ones of this client; nothing was done';
-  return new ClientError('TIMEOUT', message, 'see `conclave status`');
+function connectionGone(): ClientError {
+  return new ClientError('UNREACHABLE', 'the connection was lost', 'start again on a new connection');
 }
 
 /** Whether the error is an answer of the node. */

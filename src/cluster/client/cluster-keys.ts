@@ -123,7 +123,7 @@ export class ClusterKeys implements Keys {
         'Use the engine raft or etcd, or let the resource that the lock protects compare tokens.',
       );
     }
-    return this.client.alone(() => sendFenced(this.locks.connections, fence, command));
+    return this.client.alone(() => sendFenced(this.locks.connections, fence, command), command);
   }
 
   follow(command: readonly BinaryString[], onReply: (reply: Reply) => void): Promise<Following> {

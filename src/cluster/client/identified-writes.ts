@@ -48,6 +48,11 @@ export interface Write {
   abandon(): void;
 }
 
+interface Inquiries {
+  readonly opened: Promise<NodeConnection | null>;
+  count: number;
+}
+
 /** The write was not done and never will be, so it may be sent to another node. */
 export class LostWrite extends ClientError {
   constructor(address: NodeAddress) {
@@ -64,8 +69,7 @@ export class IdentifiedWrites {
   private readonly doubted = new WeakSet<NodeConnection>();
   /** The writes of a connection share one check of its node, and one connection for their inquiries. */
   private readonly checks = new WeakMap<NodeConnection, Promise<boolean>>();
-  private shared: Promise<NodeConnection | null> | null = null;
-  private sharers = 0;
+  private readonly inquiries = new WeakMap<NodeConnection, Inquiries>();
 
   constructor(
     private readonly options: Pick<ClusterClientOptions, 'host' | 'members'>,
@@ -211,19 +215,19 @@ export class IdentifiedWrites {
 
   /** Undefined if none of the nodes can be reached, and null if the one that was asked fails. */
   private async ask(
-    { attempt, command, transaction, watcher }: Write,
+    { attempt, command, connection: doubted, transaction, watcher }: Write,
     nodes: readonly NodeAddress[],
     inquiry: Words,
   ): Promise<Reply | undefined> {
-    const opening = (): Promise<NodeConnection | null> =>
-      this.connect(nodes, attempt.remainingMs()).catch(unanswered);
     // A transaction is queued again, which needs a connection of its own.
     const isShared = transaction === undefined;
-    if (isShared) {
-      this.shared ??= opening();
-      this.sharers += 1;
-    }
-    const connection = await (isShared ? this.shared : opening());
+    const inquiries = (isShared ? this.inquiries.get(doubted) : undefined) ?? {
+      opened: this.connect(nodes, attempt.remainingMs()).catch(unanswered),
+      count: 0,
+    };
+    if (isShared) this.inquiries.set(doubted, inquiries);
+    inquiries.count += 1;
+    const connection = await inquiries.opened;
     const close = (): void => connection?.close();
     this.closed.addEventListener('abort', close);
     try {
@@ -239,9 +243,9 @@ export class IdentifiedWrites {
       return unanswered(error);
     } finally {
       this.closed.removeEventListener('abort', close);
-      if (isShared) this.sharers -= 1;
-      if (isShared && this.sharers === 0) this.shared = null;
-      if (!isShared || this.sharers === 0) close();
+      inquiries.count -= 1;
+      if (isShared && inquiries.count === 0) this.inquiries.delete(doubted);
+      if (inquiries.count === 0) close();
     }
   }
 }

@@ -182,6 +182,103 @@ it('writes with little time share one read that shows a quorum', async () => {
   expect([await cluster.all('SET k 1', 'SET k 2', 'SET k 3'), seen.length]).toEqual([[1, 2, 3], 4]);
 });
 
+describe('while a shard does not answer', () => {
+  const NO_MAJORITY = new ErrorReply('TRYAGAIN no majority');
+
+  /** The key a is in that shard, and b in another. Its first write is held until `recover`, and is then refused once. */
+  async function stalled(given: Partial<ClusterClientOptions> = {}) {
+    const sharding = { shards: 4, replicas: 3, redirects: false };
+    const cluster = await start({ runsRaft: true, sharding, settings: new ConnectionSettings(), ...given });
+    const held: (() => void)[] = [];
+    cluster.atN1 = (text) =>
+      text === 'SET a 1' && held.length === 0
+        ? new Promise((resolve) => held.push(() => resolve(NO_MAJORITY)))
+        : null;
+    const first = cluster.call('SET a 1');
+    await eventually(() => expect(held).toHaveLength(1));
+    return { cluster, first, recover: held[0]! };
+  }
+
+  it.each(['INCR b', 'EVAL script 1 b', 'BLPOP b 1', 'PUBLISH a news'])('%s does not wait', async (text) => {
+    const { cluster } = await stalled();
+    expect(await cluster.all(text, 'GET b', 'PING')).toEqual([1, expect.any(Number), OK]);
+    expect(cluster.log).toEqual([text]);
+  });
+
+  it('a fenced write waits only if it is for that shard', async () => {
+    const { cluster, recover } = await stalled();
+    const fenced = (key: string) =>
+      cluster.client.alone(async () => cluster.log.push(`fenced ${key}`), ['INCR', key]);
+    const same = fenced('a');
+    await fenced('b');
+    recover();
+    await same;
+    expect(cluster.log).toEqual(['fenced b', 'SET a 1', 'fenced a']);
+  });
+
+  it('a command for all shards keeps its place among the calls to each', async () => {
+    const { cluster, recover } = await stalled();
+    const early = cluster.call('SET b 1');
+    const later = cluster.all('FLUSHALL', 'SET b 2', 'SET b 3');
+    await early;
+    recover();
+    await later;
+    expect(cluster.log).toEqual(['SET b 1', 'SET a 1', 'FLUSHALL', 'SET b 2', 'SET b 3']);
+  });
+
+  it('another shard whose connection breaks gets each write once, and in order', async () => {
+    const { cluster, first, recover } = await stalled();
+    cluster.atN1 = (text, run, _, socket) => {
+      if (text === 'SET b 1') run();
+      if (text !== 'SET b 2') return text === 'SET b 1' ? undefined : null;
+      socket.destroy();
+      return undefined;
+    };
+    expect(await cluster.all('SET b 1', 'SET b 2')).toEqual([1, 2]);
+    recover();
+    expect([await first, cluster.log]).toEqual([3, ['SET b 1', 'SET b 2', 'SET a 1']]);
+  });
+
+  it('closing the client ends the calls on all its connections, and those that wait', async () => {
+    const { cluster, first } = await stalled();
+    await cluster.call('SET b 1');
+    const calls = cluster.all('SET b 2', 'FLUSHALL', 'SET c 1', 'SET d 1');
+    cluster.client.close();
+    expect([await first, ...(await calls)]).toEqual(['UNKNOWN_OUTCOME', ...Array(4).fill('UNREACHABLE')]);
+    expect(cluster.log).toEqual(['SET b 1']);
+  });
+});
+
+describe('with shards', () => {
+  const sharding = { shards: 4, replicas: 3, redirects: false };
+
+  it('awaited calls, and those of a transaction, share one connection', async () => {
+    const cluster = await start({ runsRaft: true, sharding, settings: new ConnectionSettings() });
+    const connections = new Set<string>();
+    cluster.client.watcher = ({ client }) => {
+      connections.add(client);
+      return () => undefined;
+    };
+    for (const text of ['SET a 1', 'SET b 1', 'PING']) await cluster.call(text);
+    await cluster.all('MULTI', 'SET a 2', 'SET b 2', 'PING', 'EXEC');
+    expect([connections.size, cluster.log.slice(2)]).toEqual([1, ['SET a 2', 'SET b 2', 'EXEC']]);
+  });
+
+  it('a command for all shards that waits too long is not sent, and lets later calls go', async () => {
+    const cluster = await start({
+      runsRaft: true,
+      sharding,
+      settings: new ConnectionSettings(),
+      timeoutMs: 1000,
+    });
+    cluster.atN1 = (text) => (text.startsWith('BLPOP') ? undefined : null);
+    void cluster.call('BLPOP a 0');
+    expect(await cluster.call('FLUSHALL')).toBe('TIMEOUT');
+    await cluster.call('SET b 1');
+    expect(cluster.log).toEqual(['SET b 1']);
+  });
+});
+
 describe('the id of a write', () => {
   const passMs = (durationMs: number): void => {
     const nowMs = performance.now() + durationMs;

@@ -1,0 +1,125 @@
+/**
+ * Keeps the calls to different shards apart, so that a shard without a majority delays only its own. A node answers the commands of a
+ * connection in their order, so calls that must not wait for each other need a connection each.
+ *
+ * While a shard has calls under way, its further calls join them in their lane. Otherwise it takes the main lane if that is free, so a program
+ * that awaits each call has a single connection. A call that concerns all shards runs in the main lane, after all earlier calls and before all
+ * later ones.
+ */
+
+import { settlesWithin } from '../../base/host/waiting.js';
+import type { Target } from './call-kinds.js';
+import { CallOrder, waitedTooLong } from './call-order.js';
+import { ClientConnections } from './client-connections.js';
+import type { Attempt, ClusterClientOptions } from './failover.js';
+
+export interface Lane {
+  readonly order: CallOrder;
+  readonly connections: ClientConnections;
+}
+
+interface Busy {
+  readonly lane: Lane;
+  calls: number;
+}
+
+interface Waiting {
+  readonly target: Target;
+  start(target: Target): void;
+}
+
+export class Lanes {
+  readonly main: Lane;
+  private readonly others = new Map<Target, Lane>();
+  private readonly busy = new Map<Target, Busy>();
+  /** In the order of the calls. */
+  private readonly waiting = new Set<Waiting>();
+  private succeededMs = Number.NEGATIVE_INFINITY;
+
+  constructor(private readonly options: ClusterClientOptions) {
+    this.main = this.newLane();
+  }
+
+  /** `work` must take its turn in the lane before it awaits anything. */
+  run<Result>(given: Target, attempt: Attempt, work: (lane: Lane) => Promise<Result>): Promise<Result> {
+    // Without the settings, a further connection would lack what earlier commands have set.
+    if (!this.options.sharding || this.options.settings === undefined) return work(this.main);
+    const target = this.waiting.size === 0 ? this.admitted(given) : null;
+    if (target !== null) return this.occupy(target, work);
+    return new Promise((resolve, reject) => {
+      const waiting: Waiting = { target: given, start: () => undefined };
+      const started = new Promise<void>((noteStart) => {
+        waiting.start = (admitted) => {
+          noteStart();
+          attempt.beginAt(this.succeededMs);
+          if (attempt.isOver) reject(waitedTooLong());
+          else resolve(this.occupy(admitted, work));
+        };
+      });
+      this.waiting.add(waiting);
+      void this.startsInTime(started, attempt).then((isSo) => {
+        if (isSo || !this.waiting.delete(waiting)) return;
+        reject(waitedTooLong());
+        this.admit();
+      });
+    });
+  }
+
+  close(): void {
+    for (const { connections } of [this.main, ...this.others.values()]) connections.close();
+  }
+
+  /** A call does not lose its time to earlier ones, as long as those succeed. */
+  private async startsInTime(started: Promise<void>, attempt: Attempt): Promise<boolean> {
+    while (!(await settlesWithin(this.options.host, started, attempt.remainingMs()))) {
+      attempt.beginAt(this.succeededMs);
+      if (attempt.isOver) return false;
+    }
+    return true;
+  }
+
+  /** As what the call may start now; null if it has to wait. */
+  private admitted(given: Target): Target | null {
+    const { current } = this.main.connections;
+    // An open transaction exists only on its connection.
+    const target = current?.isOpen === true && current.isInTransaction ? 'all' : given;
+    return this.busy.size === 0 || this.busy.has('all') === (target === 'all') ? target : null;
+  }
+
+  private admit(): void {
+    for (const waiting of this.waiting) {
+      const target = this.admitted(waiting.target);
+      if (target === null) return;
+      this.waiting.delete(waiting);
+      waiting.start(target);
+    }
+  }
+
+  private async occupy<Result>(target: Target, work: (lane: Lane) => Promise<Result>): Promise<Result> {
+    const busy = this.busy.get(target) ?? { lane: this.freeLane(target), calls: 0 };
+    this.busy.set(target, busy);
+    busy.calls += 1;
+    try {
+      const result = await work(busy.lane);
+      this.succeededMs = this.options.host.nowMs();
+      return result;
+    } finally {
+      busy.calls -= 1;
+      if (busy.calls === 0) this.busy.delete(target);
+      this.admit();
+    }
+  }
+
+  private freeLane(target: Target): Lane {
+    const isMainFree = [...this.busy.values()].every(({ lane }) => lane !== this.main);
+    // A closed client opens nothing more, and its main lane rejects every call.
+    if (isMainFree || this.main.connections.isClosed) return this.main;
+    const lane = this.others.get(target) ?? this.newLane();
+    this.others.set(target, lane);
+    return lane;
+  }
+
+  private newLane(): Lane {
+    return { order: new CallOrder(this.options.host), connections: new ClientConnections(this.options) };
+  }
+}
