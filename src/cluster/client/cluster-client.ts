@@ -52,6 +52,7 @@ interface Request extends CallOptions {
   readonly command: readonly BinaryString[];
   readonly attempt: Attempt;
   readonly lane: Lane;
+  readonly letPass?: () => void;
 }
 
 export class ClusterClient {
@@ -96,24 +97,17 @@ export class ClusterClient {
     const attempt = new Attempt(this.options);
     const joined =
       !isBound && this.needsSearch(commandArguments) ? await this.joinApplication(attempt) : null;
-    const requestIn = (lane: Lane): Request => ({
-      command: commandArguments,
-      attempt,
-      isBound,
-      lane,
-      transaction,
-    });
+    const request = { command: commandArguments, attempt, isBound, lane: this.lanes.main, transaction };
     if (!isBound) {
       // It is the main lane that has joined the application.
       const target = joined === null ? targetOf(commandArguments, this.options.sharding) : 'all';
-      return this.lanes.run(target, attempt, (lane) =>
+      return this.lanes.run(target, attempt, (lane, letPass) =>
         inOrder(lane.order, this.callOf(commandArguments), (call) =>
-          this.tryNodes(requestIn(lane), call, joined),
+          this.tryNodes({ ...request, lane, letPass }, call, joined),
         ),
       );
     }
     // A bound call has only one way, and is never repeated.
-    const request = requestIn(this.lanes.main);
     this.clearSettingsFor(request);
     const outcome = await this.send(request, await this.connections.connect(attempt, true));
     if (outcome instanceof ClientError) throw outcome;
@@ -187,6 +181,7 @@ export class ClusterClient {
     const slowMs = READ_HEDGE_MS + READ_MESSAGES_MAX * (this.options.messageDelayMs ?? 0);
     const hedgeMs = lane.connections.current === connection ? slowMs : 0;
     if (await settlesWithin(this.host, sent, hedgeMs)) return sent;
+    if (hedgeMs > 0) request.letPass?.();
     return firstAnswer(sent, this.askOther(request, connection));
   }
 

@@ -4,10 +4,11 @@
  *
  * While a shard has calls under way, its further calls join them in their lane. Otherwise it takes the main lane if that is free, so a program
  * that awaits each call has a single connection. A call that concerns all shards runs in the main lane, after all earlier calls and before all
- * later ones.
+ * later ones. If it only reads and is slow, it lets those pass.
  */
 
 import { settlesWithin } from '../../base/host/waiting.js';
+import { invariant } from '../../protocols/consensus/invariant.js';
 import type { Target } from './call-kinds.js';
 import { CallOrder, waitedTooLong } from './call-order.js';
 import { ClientConnections } from './client-connections.js';
@@ -17,6 +18,12 @@ export interface Lane {
   readonly order: CallOrder;
   readonly connections: ClientConnections;
 }
+
+/** `letPass`: later calls to single shards need no longer wait for this one, which only reads. */
+type Work<Result> = (lane: Lane, letPass: () => void) => Promise<Result>;
+
+/** `passed`: the reads of all shards that later calls no longer wait for. */
+type Occupant = Target | 'passed';
 
 interface Busy {
   readonly lane: Lane;
@@ -31,7 +38,7 @@ interface Waiting {
 export class Lanes {
   readonly main: Lane;
   private readonly others = new Map<Target, Lane>();
-  private readonly busy = new Map<Target, Busy>();
+  private readonly busy = new Map<Occupant, Busy>();
   /** In the order of the calls. */
   private readonly waiting = new Set<Waiting>();
   private succeededMs = Number.NEGATIVE_INFINITY;
@@ -41,9 +48,10 @@ export class Lanes {
   }
 
   /** `work` must take its turn in the lane before it awaits anything. */
-  run<Result>(given: Target, attempt: Attempt, work: (lane: Lane) => Promise<Result>): Promise<Result> {
+  run<Result>(given: Target, attempt: Attempt, work: Work<Result>): Promise<Result> {
     // Without the settings, a further connection would lack what earlier commands have set.
-    if (!this.options.sharding || this.options.settings === undefined) return work(this.main);
+    if (!this.options.sharding || this.options.settings === undefined)
+      return work(this.main, () => undefined);
     const target = this.waiting.size === 0 ? this.admitted(given) : null;
     if (target !== null) return this.occupy(target, work);
     return new Promise((resolve, reject) => {
@@ -95,19 +103,35 @@ export class Lanes {
     }
   }
 
-  private async occupy<Result>(target: Target, work: (lane: Lane) => Promise<Result>): Promise<Result> {
-    const busy = this.busy.get(target) ?? { lane: this.freeLane(target), calls: 0 };
-    this.busy.set(target, busy);
-    busy.calls += 1;
+  private async occupy<Result>(target: Target, work: Work<Result>): Promise<Result> {
+    const lane = this.busy.get(target)?.lane ?? this.freeLane(target);
+    let occupant: Occupant = target;
+    const letPass = (): void => {
+      if (occupant !== 'all') return;
+      occupant = 'passed';
+      this.enter(occupant, lane);
+      this.leave('all');
+    };
+    this.enter(occupant, lane);
     try {
-      const result = await work(busy.lane);
+      const result = await work(lane, letPass);
       this.succeededMs = this.options.host.nowMs();
       return result;
     } finally {
-      busy.calls -= 1;
-      if (busy.calls === 0) this.busy.delete(target);
-      this.admit();
+      this.leave(occupant);
     }
+  }
+
+  private enter(occupant: Occupant, lane: Lane): void {
+    this.busy.set(occupant, { lane, calls: (this.busy.get(occupant)?.calls ?? 0) + 1 });
+  }
+
+  private leave(occupant: Occupant): void {
+    const busy = this.busy.get(occupant);
+    invariant(busy !== undefined, 'a call has left a lane that it was not in');
+    busy.calls -= 1;
+    if (busy.calls === 0) this.busy.delete(occupant);
+    this.admit();
   }
 
   private freeLane(target: Target): Lane {

@@ -264,6 +264,29 @@ describe('with shards', () => {
     expect([connections.size, cluster.log.slice(2)]).toEqual([1, ['SET a 2', 'SET b 2', 'EXEC']]);
   });
 
+  it('a read of all shards that gets no answer lets later calls pass', async () => {
+    const sizes: string[] = [];
+    const node = await ListeningNode.start(
+      'n1',
+      greeting(([name = '']) => (name === 'DBSIZE' ? void sizes.push(name) : OK)),
+    );
+    const client = new ClusterClient({
+      host: processHost,
+      members: () => [node.address],
+      password: null,
+      consistency: 'linearizable',
+      timeoutMs: 600_000,
+      sharding,
+      settings: new ConnectionSettings(),
+    });
+    onTestFinished(async () => {
+      client.close();
+      await node.stop();
+    });
+    void client.call(['DBSIZE']).catch(() => undefined);
+    expect([await client.call(['SET', 'b', '1']), sizes]).toEqual([OK, ['DBSIZE']]);
+  });
+
   it('a command for all shards that waits too long is not sent, and lets later calls go', async () => {
     const cluster = await start({
       runsRaft: true,
