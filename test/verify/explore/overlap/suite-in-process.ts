@@ -1,9 +1,11 @@
 /** Explores a test file in this process, with the real transform and runtime. Its client has one connection to a store in memory. */
 import assert from 'node:assert/strict';
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { runInThisContext } from 'node:vm';
+import { onTestFinished, vi } from 'vitest';
 import type { RecordedRequest } from '../../../../src/contracts/recording/recording.js';
 import { instrument } from '../../../../src/verify/explore/adapters/overlap/instrument.js';
 import { OVERLAP_VARIABLE, RUNTIME_NAME } from '../../../../src/verify/explore/adapters/overlap/protocol.js';
@@ -48,6 +50,15 @@ function clientOf(requests: RecordedRequest[]) {
   return { get, set, del, twice: async (key: string) => set(key, `${await get(key)}+`) };
 }
 
+/** Each runtime has a storage of its own. One that stays enabled slows down every promise of the later test files in this worker. */
+function disableStoragesAfterTest(): void {
+  const run = vi.spyOn(AsyncLocalStorage.prototype, 'run');
+  onTestFinished(() => {
+    for (const storage of run.mock.contexts) (storage as AsyncLocalStorage<unknown>).disable();
+    run.mockRestore();
+  });
+}
+
 /** No time runs out on a busy machine, unless `limits` shortens those of the overlaps. */
 export function exploreSource(
   source: string,
@@ -55,6 +66,7 @@ export function exploreSource(
   runner = 'node:test',
   limits = {},
 ) {
+  disableStoragesAfterTest();
   const folder = temporaryFolder();
   const file = join(folder, 'shop.test.js');
   writeFileSync(file, source);
