@@ -49,13 +49,13 @@ export interface Plan {
   readonly heartbeatTicks: number;
   /** A follower starts an election after [this, twice this) ticks without a leader. */
   readonly electionTimeoutTicks: number;
-  /** How long a read lease lasts; only for Raft without shards. Default: no leases. */
+  /** How long a read lease lasts; only for Raft. Default: no leases. */
   readonly leaseMs?: number | undefined;
   /** With leases: the nodes get proof that a leader's process has ended, each after up to this long, and sometimes never. Default: no proofs. */
   readonly proofMsMax?: number | undefined;
-  /** Turns the adaptive heartbeat on; only for Raft without shards. Default: a fixed interval. */
+  /** Turns the adaptive heartbeat on; only for Raft. Default: a fixed interval. */
   readonly idleHeartbeatMs?: number | undefined;
-  /** Nodes acknowledge writes before they sync them, and lose power together; only for Raft without shards. */
+  /** Nodes acknowledge writes before they sync them, and lose power together; only for Raft. */
   readonly syncsInBackground?: true | undefined;
   /** Nodes sleep over the ticks that have no work, as real ones do. Default: they wake for every tick. */
   readonly sleeps?: true | undefined;
@@ -106,9 +106,10 @@ export interface Latency {
 
 /**
  * The nodes that a fault strikes. `leader` is the node that leads when the fault begins. `new leader` delays
- * the fault until shortly after the next election, without changing its length.
+ * the fault until shortly after the next election, without changing its length. `moving replica` delays it in the same way until a
+ * node takes a step in the move of a shard, after letting as many steps pass as the fault's amount says.
  */
-export type FaultTarget = 'leader' | 'new leader' | readonly NodeId[];
+export type FaultTarget = 'leader' | 'new leader' | 'moving replica' | readonly NodeId[];
 
 /** The part of a fault that its kind draws. */
 export interface DrawnFault {
@@ -140,11 +141,11 @@ export interface PlanChoices {
   readonly engine?: OwnEngineName;
   /** Only for Raft. */
   readonly sharding?: PlannedSharding;
-  /** Only for Raft without shards. */
+  /** Only for Raft. */
   readonly leaseReads?: boolean;
-  /** Only for Raft without shards. */
+  /** Only for Raft. */
   readonly adaptiveHeartbeat?: boolean;
-  /** Only for Raft without shards. */
+  /** Only for Raft. */
   readonly noSync?: boolean;
   /** Only for Raft. It implies the workload `connections`. */
   readonly keepsConnections?: boolean;

@@ -31,7 +31,7 @@ const operation = v.picklist(OPERATION_KINDS);
 const faultFields = {
   atMs: moment,
   untilMs: moment,
-  target: v.union([v.picklist(['leader', 'new leader']), names]),
+  target: v.union([v.picklist(['leader', 'new leader', 'moving replica']), names]),
   amount: number(-MS_MAX, MS_MAX),
 };
 const word = v.pipe(v.string(), v.regex(/^[!-~]+$/, 'expected a word of a schedule'));

@@ -1,4 +1,5 @@
 /** What a run tells the checker of its engine, which checks the invariants after every step. */
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { ReplicaEvent } from '../../../contracts/trace/events.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
@@ -19,7 +20,8 @@ export interface EngineChecker {
   /** The number of committed entries or chosen values. */
   readonly committedCount: number;
   readonly shardCounts?: ShardCounts;
-  readonly lostStretches?: readonly LostStretch[];
+  /** In the order of their times. `shard` is null for the metadata group. */
+  lostStretchesOf?(shard: ShardId | null): readonly LostStretch[];
   /** Called for each event of a node. */
   recorded?(event: ReplicaEvent): void;
   /** Called after each step of a node. */

@@ -5,7 +5,8 @@
 
 import { findKind } from '../../../contracts/faults/catalogue.js';
 import type { Operation } from '../../check/history.js';
-import type { PlannedFault } from '../plan.js';
+import type { Plan, PlannedFault } from '../plan.js';
+import { historyByGroup } from '../workload/key-prefixes.js';
 import type { EventQueue } from '../world/event-queue.js';
 import type { SimulatedNode } from '../world/simulated-node.js';
 import type { EngineChecker, LostStretch } from './engine-checker.js';
@@ -27,6 +28,7 @@ export class Outages {
   private syncedMs = Number.NEGATIVE_INFINITY;
 
   constructor(
+    private readonly plan: Plan,
     private readonly checker: EngineChecker,
     private readonly nodes: readonly SimulatedNode[],
     private readonly queue: EventQueue,
@@ -56,15 +58,22 @@ export class Outages {
       this.brokenMs = Math.min(this.brokenMs, this.queue.nowMs);
   }
 
-  /** Each of these must be linearizable: the history up to each loss, and the whole one without what was lost. */
+  /**
+   * Each of these must be linearizable: the history up to each loss, and the whole one without what was lost. Each shard loses the end of
+   * its own log, so a loss says nothing about the keys of another.
+   */
   historiesOf(history: readonly Operation[]): readonly (readonly Operation[])[] {
     const histories: (readonly Operation[])[] = [];
-    let rest = before(history, this.brokenMs);
-    for (const stretch of this.checker.lostStretches ?? []) {
-      histories.push(before(rest, stretch.failedMs));
-      rest = rest.flatMap((operation) => whatIsLeftOf(operation, stretch));
+    const kept: (readonly Operation[])[] = [];
+    for (const [shard, own] of historyByGroup(this.plan, before(history, this.brokenMs))) {
+      let rest = own;
+      for (const stretch of this.checker.lostStretchesOf?.(shard) ?? []) {
+        histories.push(before(rest, stretch.failedMs));
+        rest = rest.flatMap((operation) => whatIsLeftOf(operation, stretch));
+      }
+      kept.push(rest);
     }
-    return [...histories, rest];
+    return [...histories, kept.flat()];
   }
 
   /** For checks that cannot allow for a loss. */

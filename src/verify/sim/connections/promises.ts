@@ -36,7 +36,7 @@ function isSingleFailure(
   at: number,
   all: readonly PlannedFault[],
 ): boolean {
-  const isOfOne = target === 'leader' || (target !== 'new leader' && target.length === 1);
+  const isOfOne = target === 'leader' || (typeof target !== 'string' && target.length === 1);
   return ['crash', 'pause'].includes(name) && isOfOne && atMs >= (all[at - 1]?.untilMs ?? 0) + RECOVERY_MS;
 }
 

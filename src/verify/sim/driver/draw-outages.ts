@@ -13,6 +13,10 @@ const CALM_CHANCE = 0.5;
 const CALM_MS = 5_000;
 /** The chance that the power fails again while the nodes start. */
 const AGAIN_CHANCE = 0.3;
+/** With shards: the chance that the power fails during the moves that follow a change of the members. */
+const MOVING_CHANCE = 0.6;
+/** About how many steps the nodes take to move one replica. */
+const STEPS_OF_A_MOVE = 25;
 /** The share of the runs with each of the rare faults. */
 const RARE_RUNS = 0.1;
 const ROT_GAP_MS_MAX = 3_000;
@@ -40,7 +44,22 @@ export function withoutSyncs(plan: Plan, { faults: allowed, noSync }: PlanChoice
     if (random.chance(AGAIN_CHANCE))
       faults.push(failure(first.untilMs + random.pick([2, 20, 400]) * random.next()));
   }
-  return { ...plan, sleeps: true, syncsInBackground: true, faults: inOrder(faults) };
+  const moved = mayFail ? failuresDuringMoves({ ...plan, faults }) : [];
+  return { ...plan, sleeps: true, syncsInBackground: true, faults: inOrder([...faults, ...moved]) };
+}
+
+/** A move takes a few round trips, so a failure at a drawn time would rarely meet one. */
+function failuresDuringMoves({ faults, seed, sharding }: Plan): readonly PlannedFault[] {
+  if (sharding === undefined) return [];
+  const random = new Random(seed, 'power failures during moves');
+  const changes = faults.filter(({ name }) => name === 'members' && random.chance(MOVING_CHANCE));
+  return random.sample(changes, POWER_FAILURES_MAX).map(({ atMs }) => ({
+    name: 'power-loss',
+    atMs,
+    untilMs: atMs + random.between(1, 300),
+    target: 'moving replica',
+    amount: random.integer(0, STEPS_OF_A_MOVE * random.integer(1, sharding.shards)),
+  }));
 }
 
 export function withRareFault(plan: Plan, { faults, rareFault }: PlanChoices): Plan {

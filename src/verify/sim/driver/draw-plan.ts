@@ -111,7 +111,7 @@ function withFailovers(plan: Plan, { faults, nodeCount = 3, schedule, workload }
 }
 
 function withLeases(plan: Plan, { faults, leaseReads }: PlanChoices): Plan {
-  if (leaseReads !== true || plan.sharding !== undefined) return plan;
+  if (leaseReads !== true) return plan;
   const random = new Random(plan.seed, 'leases');
   const leaseMs = Math.round(random.pick(LEASE_TIMEOUTS) * plan.electionTimeoutTicks * plan.tickMs);
   const proofMsMax = new Random(plan.seed, 'proofs').pick(PROOF_LEASES) * leaseMs;
@@ -122,7 +122,7 @@ function withLeases(plan: Plan, { faults, leaseReads }: PlanChoices): Plan {
 
 /** A leader becomes idle only if the clients leave it alone, and if faults do for a moment. */
 function withIdling(plan: Plan, { adaptiveHeartbeat }: PlanChoices): Plan {
-  if (adaptiveHeartbeat !== true || plan.sharding !== undefined) return plan;
+  if (adaptiveHeartbeat !== true) return plan;
   const random = new Random(plan.seed, 'idling');
   const idleHeartbeatMs = random.pick(IDLE_TIMEOUTS) * plan.electionTimeoutTicks * plan.tickMs;
   const quietTimes: Period[] = [];
@@ -139,7 +139,8 @@ function withIdling(plan: Plan, { adaptiveHeartbeat }: PlanChoices): Plan {
     quietTimes.push(quiet);
     atMs = quiet.untilMs + random.between(200, 4_000);
   }
-  return { ...plan, idleHeartbeatMs, quietTimes, faults };
+  // With shards, the sleep is what brings the heartbeats of idle groups together.
+  return { ...plan, idleHeartbeatMs, quietTimes, faults, ...(plan.sharding && { sleeps: true }) };
 }
 
 /** Without pipelines, a node would rarely take two writes in one turn. */

@@ -139,7 +139,7 @@ export class Simulation {
     });
     this.nodes = plan.nodes.map((id) => this.createNode(id, streams(`node ${id}`)));
     this.byId = new Map(this.nodes.map((node) => [node.id, node]));
-    this.outages = new Outages(this.checker, this.nodes, this.queue);
+    this.outages = new Outages(plan, this.checker, this.nodes, this.queue);
     this.clients = this.createClients(streams('clients'));
     const ports = (name: string): ClientPorts => this.clientPorts(streams(name));
     this.judging = new JudgingClients(plan, ports);
@@ -219,8 +219,8 @@ export class Simulation {
       record: (id: NodeId, event: Extract<Step, { type: 'event' }>['event']) => {
         this.step({ type: 'event', timeMs: this.nowMs, node: id, event });
         this.checker.recorded?.(event);
-        const node = event.type === 'roleChanged' && event.to === 'leader' ? this.byId.get(id) : undefined;
-        if (node !== undefined) this.nemesis.elected(node);
+        const node = this.byId.get(id);
+        if (node !== undefined) this.nemesis.recorded(node, event);
       },
       diskAnswered: () => {
         if (sharding !== undefined || !plan.sharesStreams) this.linksDue = LINKS_AFTER_DISK;
@@ -358,7 +358,7 @@ export class Simulation {
       if (peer === node) continue;
       if (isUp) peer.regainConnection(node.id);
       else peer.loseConnection(node.id);
-      if (!isUp && proofMsMax !== undefined && node.ledTerm > 0) peer.proveEnd(node.ledTerm, proofMsMax);
+      if (!isUp && proofMsMax !== undefined && node.ledTerms.size > 0) peer.proveEnd(node, proofMsMax);
     }
   }
 

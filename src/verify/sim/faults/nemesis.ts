@@ -5,6 +5,7 @@ import { normalSelector, resolveSelector, type SelectorContext } from '../../../
 import { planStep, type StepPlan } from '../../../contracts/faults/plan-fault.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { shardIds } from '../../../contracts/shards/slots.js';
+import type { ReplicaEvent } from '../../../contracts/trace/events.js';
 import { votersOf } from '../../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { PlannedFault } from '../plan.js';
@@ -22,6 +23,16 @@ import { executorOf } from './variants.js';
  * learn of the election.
  */
 const AFTER_ELECTION_MS_MAX = 30;
+/** The events of a shard that are steps of a move. */
+const MOVE_STEPS: readonly ReplicaEvent['type'][] = [
+  'configurationChanged',
+  'configurationCommitted',
+  'snapshotInstalled',
+  'recoveryEnded',
+  'transferStarted',
+];
+/** A fault strikes within one of these times after such a step. The longest reaches the deletion of a replica, which waits for a tick. */
+const AFTER_MOVE_STEP_MS: readonly number[] = [0, 5, 30, 250];
 /** A node that a fault has ended starts this long after the fault. */
 const RESTART_MS = 1;
 const POLL_MS = 1;
@@ -45,6 +56,8 @@ export class Nemesis {
   /** The planned faults that have begun, with at least one node of the cluster to strike. */
   readonly struck = new Set<PlannedFault>();
   private readonly awaitingElection: PlannedFault[] = [];
+  /** With the number of steps that each still lets pass. */
+  private readonly awaitingMove = new Map<PlannedFault, number>();
   private readonly schedule: readonly PlannedFault[];
   /** Each ends the rules in one slot. */
   private readonly slots = new Map<string, () => void>();
@@ -59,8 +72,25 @@ export class Nemesis {
     if (this.schedule.length > 0) ports.queue.after(0, () => this.startSchedule());
   }
 
-  /** Must be called when `node` has become the leader. */
-  elected(node: SimulatedNode): void {
+  /** Must be called for each event of a node. */
+  recorded(node: SimulatedNode, event: ReplicaEvent): void {
+    if (event.type === 'roleChanged' && event.to === 'leader') this.elected(node);
+    else if (event.shard !== undefined && MOVE_STEPS.includes(event.type)) this.moved(node);
+  }
+
+  private moved(node: SimulatedNode): void {
+    for (const [fault, left] of this.awaitingMove) {
+      this.awaitingMove.set(fault, left - 1);
+      if (left > 0) continue;
+      this.awaitingMove.delete(fault);
+      const random = this.ports.random.of(`${fault.name} at ${fault.atMs}`);
+      this.ports.queue.after(random.between(0, random.pick(AFTER_MOVE_STEP_MS)), () =>
+        this.strike(fault, [node]),
+      );
+    }
+  }
+
+  private elected(node: SimulatedNode): void {
     const { queue } = this.ports;
     for (const fault of this.awaitingElection.splice(0)) {
       const random = this.ports.random.of(`${fault.name} at ${fault.atMs}`);
@@ -98,6 +128,7 @@ export class Nemesis {
     const groups = nodes[0]?.groups ?? [];
     const leader = leaderAmong(nodes, groups[Math.floor(fault.atMs) % groups.length]);
     if (target === 'new leader') this.awaitingElection.push(fault);
+    else if (target === 'moving replica') this.awaitingMove.set(fault, fault.amount);
     else
       this.strike(
         fault,

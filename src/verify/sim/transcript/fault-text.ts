@@ -69,8 +69,7 @@ export function faultClause(
   if (refusal !== undefined) return `${words?.join(' ')}: not possible. ${refusal}`;
   if (words !== undefined) return faultAt(words.join(' '), struck);
   const inOrder = nodes.filter((node) => struck.includes(node));
-  const name =
-    inOrder.length > 0 ? listed(inOrder) : target === 'new leader' ? 'the new leader' : 'the leader';
+  const name = inOrder.length > 0 ? listed(inOrder) : `the ${typeof target === 'string' ? target : 'leader'}`;
   return (
     clauses[kind]?.({ name, isOne: inOrder.length < 2, struck: inOrder, nodes }, amount) ??
     `${kind} at ${name}`
@@ -78,10 +77,11 @@ export function faultClause(
 }
 
 export function faultSentence(fault: PlannedFault, nodes: readonly NodeId[]): string {
-  const { target, atMs, untilMs } = fault;
+  const { amount, target, atMs, untilMs } = fault;
   const clause = faultClause(fault, nodes);
-  if (target === 'new leader') {
-    return `at the first election after ${seconds(atMs, 3)}, for ${seconds(untilMs - atMs, 3)}: ${clause}`;
+  if (target === 'new leader' || target === 'moving replica') {
+    const moment = target === 'new leader' ? 'the first election' : `step ${amount + 1} of the moves`;
+    return `at ${moment} after ${seconds(atMs, 3)}, for ${seconds(untilMs - atMs, 3)}: ${clause}`;
   }
   return `from ${seconds(atMs, 3)} to ${seconds(untilMs, 3)}: ${clause}`;
 }

@@ -4,12 +4,19 @@
  */
 
 import type { Witness } from '../../../base/progress/timeouts.js';
-import type { ShardId } from '../../../contracts/shards/slots.js';
+import { groupOf, type ShardId } from '../../../contracts/shards/slots.js';
 import type { ReplicaEvent } from '../../../contracts/trace/events.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
-import type { Configuration, NodeId, Term } from '../../../protocols/consensus/types.js';
+import {
+  type Configuration,
+  GROUP_ID,
+  type GroupId,
+  type NodeId,
+  type Term,
+} from '../../../protocols/consensus/types.js';
 import type { Engine } from '../../../server/replica/contract/engine.js';
 import type { Host } from '../../../server/replica/contract/host.js';
+import type { NodeReplica } from '../../../server/replica/contract/node-replica.js';
 import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
 import type { RaftReplica } from '../../../server/replica/engines/raft/raft-replica.js';
 import type { Interpreter } from '../../../server/store/commands/scripts/interpreter.js';
@@ -93,8 +100,8 @@ export class SimulatedNode {
   isDeployed = false;
   /** That of the running process, or else of the last one. */
   lastReplica: SimulatedReplica | null = null;
-  /** The last term that the running process, or else the last one, has led; 0 if none. */
-  ledTerm: Term = 0;
+  /** The last term that the running process, or else the last one, has led in each group. */
+  ledTerms = new Map<GroupId, Term>();
   private incarnation: Incarnation | null = null;
   /** The actions that slowness has delayed may be due after it has ended. */
   private delayedUntilMs = 0;
@@ -203,7 +210,7 @@ export class SimulatedNode {
       backlog: [],
     };
     this.incarnation = incarnation;
-    this.ledTerm = 0;
+    this.ledTerms = new Map();
     this.ports.changed(this, 'started', '');
     const { wrapDisk } = this.sabotage;
     const disk = this.storage.mount({
@@ -309,15 +316,17 @@ export class SimulatedNode {
     else
       this.plan(0, () => {
         this.replica?.peerDown(peer);
-        this.raft?.peerDisconnected(peer);
+        this.nodeReplica?.peerDisconnected?.(peer);
       });
   }
 
-  /** The process that led `term` has ended. Like a real node, this one may learn of that late, or not at all. */
-  proveEnd(term: Term, delayMsMax: number): void {
+  /** The process of a peer has ended. Like a real node, this one may learn of that late, or not at all. */
+  proveEnd({ ledTerms }: SimulatedNode, delayMsMax: number): void {
     const random = this.ports.random.of('proofs');
     if (random.chance(PROOF_CHANCE))
-      this.plan(random.between(0, delayMsMax), () => this.raft?.leaderEnded(term));
+      this.plan(random.between(0, delayMsMax), () => {
+        for (const [group, term] of ledTerms) this.nodeReplica?.leaderEnded?.(term, group);
+      });
   }
 
   regainConnection(peer: NodeId): void {
@@ -334,6 +343,11 @@ export class SimulatedNode {
   /** The shards, and null for the metadata group. */
   get groups(): readonly (ShardId | null)[] {
     return groupsOf(this.sharding?.shards ?? 0);
+  }
+
+  /** The replica as the transport of a real node sees it. */
+  private get nodeReplica(): NodeReplica | null {
+    return this.replica;
   }
 
   private run(incarnation: Incarnation, action: () => void): void {
@@ -414,7 +428,8 @@ export class SimulatedNode {
       record: (event) => {
         if (this.incarnation !== incarnation) return;
         if (event.type === 'recoveryEnded' && event.shard === undefined) this.storage.noteRecovery();
-        if (event.type === 'roleChanged' && event.to === 'leader') this.ledTerm = event.term;
+        if (event.type === 'roleChanged' && event.to === 'leader')
+          this.ledTerms.set(event.shard === undefined ? GROUP_ID : groupOf(event.shard), event.term);
         ports.record(id, event);
       },
       failed: (error) => this.failed(incarnation, error),

@@ -133,7 +133,7 @@ export class RaftChecker implements EngineChecker {
     this.invariants = new InvariantChecker(founders, invariants, nowMs);
   }
 
-  get lostStretches(): readonly LostStretch[] {
+  lostStretchesOf(): readonly LostStretch[] {
     return this.invariants.lostStretches;
   }
 

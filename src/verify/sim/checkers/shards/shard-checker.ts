@@ -9,7 +9,7 @@ import { ShardedReplica } from '../../../../server/replica/engines/shards/sharde
 import type { PlannedSharding } from '../../plan.js';
 import { ViolationError } from '../../violation.js';
 import { groupsOf, replicaOf, type SimulatedReplica } from '../../world/replicas.js';
-import type { EngineChecker } from '../engine-checker.js';
+import type { EngineChecker, LostStretch } from '../engine-checker.js';
 import type { Invariant } from '../raft/invariant.js';
 import { InvariantChecker, invariants } from '../raft/invariants.js';
 import { NodeObserver } from '../raft/observation.js';
@@ -71,6 +71,10 @@ export class ShardChecker implements EngineChecker {
     return this.groups.reduce((count, { checker }) => count + checker.committedCount, 0);
   }
 
+  lostStretchesOf(shard: ShardId | null): readonly LostStretch[] {
+    return this.checkerOf(shard)?.lostStretches ?? [];
+  }
+
   stepped(node: NodeId, replica: SimulatedReplica): void {
     if (!(replica instanceof ShardedReplica)) return;
     for (const group of this.groups) {
@@ -91,7 +95,7 @@ export class ShardChecker implements EngineChecker {
       const shard = shardOfGroup(each.groupId);
       const core = replicaOf(replica, shard)?.core;
       try {
-        if (core !== undefined) this.groups[(shard ?? -1) + 1]?.checker.sent(each, core);
+        if (core !== undefined) this.checkerOf(shard)?.sent(each, core);
       } catch (error) {
         throw named(shard, error);
       }
@@ -113,6 +117,10 @@ export class ShardChecker implements EngineChecker {
     }
   }
 
+  lostPower(syncedMs: number): void {
+    for (const { checker } of this.groups) checker.lostPower(syncedMs);
+  }
+
   recovering(intact: readonly SimulatedReplica[]): boolean {
     const survivors = intact.flatMap((replica) => replicaOf(replica, null)?.core.id ?? []);
     const areWhole = this.groups.map(({ checker, former, held, shard }) => {
@@ -123,6 +131,10 @@ export class ShardChecker implements EngineChecker {
       return isWhole;
     });
     return areWhole.every(Boolean);
+  }
+
+  private checkerOf(shard: ShardId | null): InvariantChecker | undefined {
+    return this.groups[(shard ?? -1) + 1]?.checker;
   }
 
   private observe(group: Group, node: NodeId, replica: RaftReplica | null): void {

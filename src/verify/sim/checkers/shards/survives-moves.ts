@@ -41,6 +41,13 @@ class Holders implements Checker {
     this.excused.add(node);
   }
 
+  /** Changes of the members are barriers, so the entry that is still promised has the same voters. */
+  lostPower(): void {
+    const { committed } = this.knowledge;
+    while (this.index > 0 && !committed.has(this.index)) this.index -= 1;
+    this.term = committed.get(this.index)?.term ?? 0;
+  }
+
   dropped(node: NodeId): void {
     this.cores.delete(node);
     if (this.excused.has(node) || !isVoter(this.configuration, node)) return;
