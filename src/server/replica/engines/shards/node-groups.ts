@@ -21,6 +21,12 @@ import {
 } from './sharded-settings.js';
 import { SharedTurns, type TurnHooks } from './shared-turns.js';
 
+/** The simulator replaces these to plant bugs. */
+export interface GroupRules {
+  readonly makeCore?: MakeRaftCore;
+  readonly isBarrier?: typeof isBarrier;
+}
+
 export class NodeGroups {
   /** By shard; each replica gets a new one. */
   readonly movers = new Map<ShardId, ShardMover>();
@@ -44,7 +50,7 @@ export class NodeGroups {
     settings: ShardedSettings,
     host: Host,
     hooks: TurnHooks,
-    makeCore?: MakeRaftCore,
+    { isBarrier: mustSync = isBarrier, makeCore }: GroupRules,
   ): Promise<NodeGroups> {
     const turns = new SharedTurns(host, clusterGroupSettings(settings), settings.tickMs, hooks);
     const founders = firstPlacement(settings);
@@ -56,7 +62,7 @@ export class NodeGroups {
       logOptions: (checkpoint) => logOptions(settings, host, checkpoint),
       afterTurn: (action) => turns.afterTurn(action),
       mustSync: settings.syncsInBackground
-        ? (entry) => host.clusterVersion() < SETTINGS_VERSION || isBarrier(entry)
+        ? (entry) => host.clusterVersion() < SETTINGS_VERSION || mustSync(entry)
         : undefined,
     }).catch((error: unknown) => {
       throw withRemedy(error, damageRemedy('raft', settings.bootstrap.voters.length));

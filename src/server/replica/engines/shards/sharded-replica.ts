@@ -7,16 +7,17 @@ import { type ShardId, shardIds, shardOfGroup } from '../../../../contracts/shar
 import { membersOf } from '../../../../protocols/consensus/quorum.js';
 import type { GroupId, LogIndex, NodeId, Term } from '../../../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../../../protocols/raft/messages.js';
+import type { compareEnds } from '../../../wal/shared/group-copies.js';
 import type { Host } from '../../contract/host.js';
 import { type GroupRole, type NodeReplica, waitUntil } from '../../contract/node-replica.js';
 import type { ReplicaMessage, RoutingUpdate } from '../../contract/replica-message.js';
 import { runOffline } from '../../shared/data-folder.js';
-import type { MakeRaftCore, RaftReplica } from '../raft/raft-replica.js';
+import type { RaftReplica } from '../raft/raft-replica.js';
 import { LogTrimmer } from './log-trimmer.js';
 import { HeldReplicas, hasLeft } from './moving/held-replicas.js';
 import type { nextChange } from './moving/next-step.js';
 import { Placements } from './moving/placements.js';
-import { NodeGroups } from './node-groups.js';
+import { type GroupRules, NodeGroups } from './node-groups.js';
 import { Directory, routingUpdateOf } from './routing/directory.js';
 import { ShardRoute } from './routing/shard-route.js';
 import { spreadShardsOf } from './routing/spread-leaders.js';
@@ -26,8 +27,8 @@ import { becomeSoleSurvivor } from './sole-survivor.js';
 import { Sources } from './streams/sources.js';
 
 /** The simulator replaces these to plant bugs. */
-export interface ShardedRules {
-  readonly makeCore?: MakeRaftCore;
+export interface ShardedRules extends GroupRules {
+  readonly compareEnds?: typeof compareEnds;
   readonly hasLeft?: typeof hasLeft;
   readonly nextChange?: typeof nextChange;
 }
@@ -99,13 +100,13 @@ export class ShardedReplica implements NodeReplica {
     rules: ShardedRules = {},
   ): Promise<ShardedReplica> {
     if (settings.isSoleSurvivor === true)
-      await runOffline(host, (host) => becomeSoleSurvivor(settings, host));
+      await runOffline(host, (host) => becomeSoleSurvivor(settings, host, rules.compareEnds));
     let replica: ShardedReplica | null = null;
     const hooks = {
       tick: () => replica?.tick(),
       beforeFlush: () => replica?.announceChanges(),
     };
-    const groups = await NodeGroups.open(settings, host, hooks, rules.makeCore);
+    const groups = await NodeGroups.open(settings, host, hooks, rules);
     replica = new ShardedReplica(settings, host, groups, await groups.openCluster(), rules);
     await replica.held.open();
     return replica;

@@ -32,8 +32,12 @@ import { clusterGroupSettings, type ShardedSettings, shardSettings } from './sha
 const APPEND_BYTES_MAX = 1024 * 1024;
 
 /** Call it before the node is opened. Throws the errors of the `wal` module. */
-export async function becomeSoleSurvivor(settings: ShardedSettings, host: Host): Promise<void> {
-  for (const folder of settings.intactFolders ?? []) await takeNewerCopies(settings, host, folder);
+export async function becomeSoleSurvivor(
+  settings: ShardedSettings,
+  host: Host,
+  compare: typeof compareEnds = compareEnds,
+): Promise<void> {
+  for (const folder of settings.intactFolders ?? []) await takeNewerCopies(settings, host, folder, compare);
   const copies = await readGroupCopies(host.fileSystem, settings.dataFolder);
   const first = clusterGroupSettings(settings).bootstrap;
   // A shard ignores placements older than its own, and a node can leave only when every shard has the newest one.
@@ -61,11 +65,16 @@ export async function becomeSoleSurvivor(settings: ShardedSettings, host: Host):
   host.log.warn({ version }, 'continues as the only voter of a new cluster');
 }
 
-async function takeNewerCopies(settings: ShardedSettings, host: Host, folder: string): Promise<void> {
+async function takeNewerCopies(
+  settings: ShardedSettings,
+  host: Host,
+  folder: string,
+  compare: typeof compareEnds,
+): Promise<void> {
   const { fileSystem } = host;
   const own = await readGroupCopies(fileSystem, settings.dataFolder);
   const newer = [...(await readGroupCopies(fileSystem, folder))].filter(
-    ([group, { end }]) => compareEnds(end, own.get(group)?.end ?? EMPTY_LOG) > 0,
+    ([group, { end }]) => compare(end, own.get(group)?.end ?? EMPTY_LOG) > 0,
   );
   if (newer.length === 0) return;
   const log = await openLog(settings, host);
