@@ -71,6 +71,9 @@ import { readIndexBeforeFirstCommit } from './requests/read-index-before-first-c
 import { readWithoutReadIndex } from './requests/read-without-read-index.js';
 import { droppedBeforeCommit } from './shards/dropped-before-commit.js';
 import { formerReplicaReads } from './shards/former-replica-reads.js';
+import { leaseKeptAfterMove } from './shards/lease-kept-after-move.js';
+import { longestCopyRecovered } from './shards/longest-copy-recovered.js';
+import { moveNotSynced } from './shards/move-not-synced.js';
 import { oldPlacementFollowed } from './shards/old-placement-followed.js';
 
 const raftBugs: readonly PlantedBug[] = [
@@ -141,7 +144,14 @@ const paxosBugs: readonly PlantedBug[] = [
   tombstoneDroppedEarly,
 ];
 
-const shardBugs: readonly PlantedBug[] = [droppedBeforeCommit, formerReplicaReads, oldPlacementFollowed];
+const shardBugs: readonly PlantedBug[] = [
+  droppedBeforeCommit,
+  formerReplicaReads,
+  leaseKeptAfterMove,
+  longestCopyRecovered,
+  moveNotSynced,
+  oldPlacementFollowed,
+];
 const SHARDING_OF_BUGS = { shards: 4, replicas: DEFAULT_REPLICAS };
 
 export const plantedBugs: ReadonlyMap<string, PlantedBug> = new Map(
@@ -164,14 +174,13 @@ export function engineOf(bug: PlantedBug): OwnEngineName | null {
 
 /** What a run needs to show the bug, unless the user chooses. */
 export function choicesOf(bug: PlantedBug): PlanChoices {
-  const { makePaxosCore, needsLeases, shardRules, workload = 'strings' } = bug;
+  const { makePaxosCore, needs, workload = 'strings' } = bug;
   return {
     workload,
     // A seed that shows a bug keeps its plan.
     rareFault: 'none',
     ...(makePaxosCore && { hasDuels: true }),
-    ...(bug.needsAdaptiveHeartbeat && { adaptiveHeartbeat: true }),
-    ...(needsLeases && { leaseReads: true }),
-    ...(shardRules && { sharding: SHARDING_OF_BUGS }),
+    ...needs,
+    ...(shardBugs.includes(bug) && { sharding: SHARDING_OF_BUGS }),
   };
 }

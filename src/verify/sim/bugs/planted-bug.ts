@@ -1,6 +1,6 @@
 /** A planted bug leaves out one rule of the protocol on purpose, to show that the checks detect it. */
 
-import type { Plan, SimulatedWorkload } from '../plan.js';
+import type { Plan, PlanChoices, SimulatedWorkload } from '../plan.js';
 import type { Sabotage } from '../world/replicas.js';
 
 export interface PlantedBug extends Sabotage {
@@ -14,10 +14,8 @@ export interface PlantedBug extends Sabotage {
   readonly source: string;
   /** What the clients use unless the user chooses. Default: only strings. */
   readonly workload?: SimulatedWorkload;
-  /** The bug is in read leases, so its runs have them. */
-  readonly needsLeases?: true;
-  /** It shows when a closed connection starts an election, so its runs have the adaptive heartbeat. */
-  readonly needsAdaptiveHeartbeat?: true;
+  /** The settings and the rare fault of its runs. */
+  readonly needs?: Pick<PlanChoices, 'adaptiveHeartbeat' | 'leaseReads' | 'noSync' | 'rareFault'>;
   /** The search for a seed begins with the plans that have many of these faults. Worth giving for a bug that rarely shows. */
   readonly exposedBy?: readonly string[];
   /** Among those, it begins with the plans whose settings favour the bug. */

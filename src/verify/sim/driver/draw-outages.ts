@@ -96,7 +96,9 @@ function withRecovery(random: Random, plan: Plan): Plan {
   if (joining.length > 0)
     faults.push({ name: 'members', atMs: untilMs, untilMs: durationMs, target: joining, amount: KEPT });
   if (random.chance(DIFFERING_CHANCE)) {
-    const cutMs = Math.max(0, atMs - random.between(1.5, 5) * electionTimeoutTicks * tickMs);
+    // Most shards are idle, so their followers wait for the idle heartbeat and the lease before they elect a successor.
+    const waitMs = plan.sharding === undefined ? 0 : Math.max(plan.idleHeartbeatMs ?? 0, plan.leaseMs ?? 0);
+    const cutMs = Math.max(0, atMs - waitMs - random.between(1.5, 5) * electionTimeoutTicks * tickMs);
     const { hasLeader } = ENGINES[engine];
     const cut = { atMs: cutMs, untilMs, target: hasLeader ? 'leader' : [random.pick(nodes)] } as const;
     faults.push({ ...cut, name: 'partition', amount: 0 });

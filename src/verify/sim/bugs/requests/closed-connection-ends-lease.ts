@@ -20,8 +20,7 @@ export const closedConnectionEndsLease: PlantedBug = {
     'connection can also close while both ends live. The followers then elect another leader, while the ' +
     'old one still counts on their promises, and serves stale values until its lease ends.',
   source: 'dissertation, section 6.4.1',
-  needsLeases: true,
-  needsAdaptiveHeartbeat: true,
+  needs: { adaptiveHeartbeat: true, leaseReads: true },
   exposedBy: ['lost-connection', 'partition'],
   isLikelyIn: readsUnderLongLease,
   makeCore: () => (options, recovered) => new TrustsTheSocket(options, recovered),

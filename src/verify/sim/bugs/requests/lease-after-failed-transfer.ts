@@ -19,7 +19,7 @@ export const leaseAfterFailedTransfer: PlantedBug = {
     'Its receiver starts an election in which promises do not count, because the leader has asked for it. ' +
     'The old leader serves stale values until its lease ends.',
   source: 'raft-rs, issue 234; TiKV, issue 1593',
-  needsLeases: true,
+  needs: { leaseReads: true },
   exposedBy: ['transfer', 'reorder', 'clogged-link', 'partition'],
   isLikelyIn: (plan) => readsUnderLongLease(plan) && plan.faults.some(({ name }) => name === 'transfer'),
   makeCore: () => (options, recovered) => new ForgetsTheTransfer(options, recovered),

@@ -19,7 +19,7 @@ export const leasePromiseForgotten: PlantedBug = {
     'forgotten the promise, and helps to elect another leader. The old leader still counts on the ' +
     'promise, and serves stale values until its lease ends.',
   source: 'TiKV, issue 15035',
-  needsLeases: true,
+  needs: { leaseReads: true },
   exposedBy: ['crash', 'partition'],
   isLikelyIn: readsUnderLongLease,
   makeCore: () => (options, recovered) => new VotesAtOnce(options, recovered),

@@ -11,7 +11,7 @@ export const leaseReadOnJumpingClock: PlantedBug = {
     'then the leader answers reads on its own. Then its clock is set back. The lease lasts a minute ' +
     'longer than the other nodes assume: they elect a new leader while the old one serves stale values.',
   source: 'sofa-jraft, pull request 26; dissertation, section 6.4.1',
-  needsLeases: true,
+  needs: { leaseReads: true },
   exposedBy: ['clock-jump', 'partition'],
   isLikelyIn: readsUnderShortLease,
   makeCore: (clock) => (options, recovered) => {

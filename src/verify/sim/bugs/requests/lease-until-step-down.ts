@@ -19,7 +19,7 @@ export const leaseUntilStepDown: PlantedBug = {
     'looks only once in an election timeout, and not at all while it is paused. The others have elected ' +
     'a new leader by then, and the old one serves stale values.',
   source: 'sofa-jraft, pull request 34',
-  needsLeases: true,
+  needs: { leaseReads: true },
   exposedBy: ['partition'],
   isLikelyIn: readsUnderShortLease,
   makeCore: () => (options, recovered) => new KeepsItsLease(options, recovered),
