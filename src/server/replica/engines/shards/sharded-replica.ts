@@ -10,7 +10,7 @@ import type { RaftMessage } from '../../../../protocols/raft/messages.js';
 import type { compareEnds } from '../../../wal/shared/group-copies.js';
 import type { Host } from '../../contract/host.js';
 import { type GroupRole, type NodeReplica, waitUntil } from '../../contract/node-replica.js';
-import type { ReplicaMessage, RoutingUpdate } from '../../contract/replica-message.js';
+import type { ReplicaMessage } from '../../contract/replica-message.js';
 import { runOffline } from '../../shared/data-folder.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
 import { LogTrimmer } from './log-trimmer.js';
@@ -18,11 +18,13 @@ import { HeldReplicas, hasLeft } from './moving/held-replicas.js';
 import type { nextChange } from './moving/next-step.js';
 import { Placements } from './moving/placements.js';
 import { type GroupRules, NodeGroups } from './node-groups.js';
-import { Directory, routingUpdateOf } from './routing/directory.js';
+import { Announcer } from './routing/announcer.js';
+import { Directory } from './routing/directory.js';
 import { ShardRoute } from './routing/shard-route.js';
 import { spreadShardsOf } from './routing/spread-leaders.js';
 import { ShardedEngine } from './sharded-engine.js';
 import type { ShardedSettings } from './sharded-settings.js';
+import type { TurnHooks } from './shared-turns.js';
 import { becomeSoleSurvivor } from './sole-survivor.js';
 import { Sources } from './streams/sources.js';
 
@@ -38,12 +40,12 @@ export class ShardedReplica implements NodeReplica {
   readonly held: HeldReplicas;
   readonly routes: readonly ShardRoute[];
   private readonly directory: Directory;
+  private readonly announcer: Announcer;
   private readonly placements: Placements;
   private readonly trimmer: LogTrimmer;
   private readonly electionMs: number;
   /** The peers that this node can send to. */
   private readonly peers = new Set<NodeId>();
-  private announcedMs = 0;
   private isHandingOver = false;
   private isRunning = false;
 
@@ -63,8 +65,8 @@ export class ShardedReplica implements NodeReplica {
       host,
       open: async (shard) =>
         this.engine.add(await groups.openShard(shard, (this.routes[shard] as ShardRoute).writes)),
-      dropped: () => {
-        groups.turns.groupDropped();
+      dropped: (shard) => {
+        groups.turns.groupDropped(shard);
         this.trimmer.groupDropped();
       },
       hasLeft: rules.hasLeft ?? hasLeft,
@@ -73,6 +75,17 @@ export class ShardedReplica implements NodeReplica {
       this.held.follow(update);
       this.routes[update.shard]?.update();
       if (this.held.hasLeaving) groups.turns.ticks.awaitTick();
+    });
+    this.announcer = new Announcer({
+      self: id,
+      host,
+      shardCount: sharding.shards,
+      directory: this.directory,
+      held: this.held.all,
+      repeatMs: 2 * this.electionMs,
+      peersSleep: settings.idleHeartbeatMs !== undefined,
+      audience: () => (this.isRunning ? [...this.peers, ...membersOf(this.engine.configuration)] : null),
+      awaitTick: () => groups.turns.ticks.awaitTick(),
     });
     this.placements = new Placements(cluster.core, sharding, this.directory, host);
     const sources = new Sources(host);
@@ -102,9 +115,11 @@ export class ShardedReplica implements NodeReplica {
     if (settings.isSoleSurvivor === true)
       await runOffline(host, (host) => becomeSoleSurvivor(settings, host, rules.compareEnds));
     let replica: ShardedReplica | null = null;
-    const hooks = {
-      tick: () => replica?.tick(),
-      beforeFlush: () => replica?.announceChanges(),
+    const hooks: TurnHooks = {
+      tick: (active) => replica?.tick(active),
+      sendPulse: () => replica?.sendPulse(),
+      peerIsSilent: (peer) => replica?.wakeFor(peer),
+      worked: (shard) => replica?.announcer.announceChange(shard),
     };
     const groups = await NodeGroups.open(settings, host, hooks, rules);
     replica = new ShardedReplica(settings, host, groups, await groups.openCluster(), rules);
@@ -136,10 +151,11 @@ export class ShardedReplica implements NodeReplica {
   }
 
   receive(from: NodeId, message: ReplicaMessage): void {
+    this.groups.turns.ticks.heardFrom(from);
     if (message.type === 'raft') this.step(message.message);
-    else if (message.type === 'heartbeats') for (const each of message.messages) this.step(each);
+    else if (message.type === 'heartbeats') this.takeHeartbeats(message.messages);
     else if (message.type === 'shard') this.routes[message.shard]?.receive(from, message.message);
-    else if (message.type === 'news') this.learn(from, message.shards);
+    else if (message.type === 'news') this.announcer.receive(from, message.shards);
     else this.cluster.receive(from, message);
   }
 
@@ -159,7 +175,7 @@ export class ShardedReplica implements NodeReplica {
     this.peers.add(peer);
     for (const replica of this.replicas) replica.peerUp(peer);
     for (const { writes } of this.routes) writes.peerBack(peer);
-    this.announce(this.routingUpdates(), [peer]);
+    this.announcer.peerUp(peer);
     this.groups.turns.wake();
   }
 
@@ -234,11 +250,32 @@ export class ShardedReplica implements NodeReplica {
       serving: () => held.serving(shard),
       known: () => directory.get(shard),
       beforeTurn: (action) => groups.turns.beforeTurn(action),
-      awaitTick: () => groups.turns.ticks.awaitTick(),
+      awaitTick: () => groups.turns.awaitTick(shard),
       sources,
       planned: () => placements.targetOf(shard).nodes,
       send: (to, message) => groups.turns.sendAbout(shard, to, message),
     });
+  }
+
+  private sendPulse(): void {
+    for (const peer of this.peers) this.host.send(peer, { type: 'heartbeats', messages: [] });
+    this.host.flush();
+  }
+
+  /** A pulse causes no turn, but lets the node sleep longer. */
+  private takeHeartbeats(messages: readonly RaftMessage[]): void {
+    for (const message of messages) this.step(message);
+    if (messages.length === 0) this.groups.turns.ticks.plan();
+  }
+
+  private wakeFor(silentPeer: NodeId): void {
+    for (const replica of this.replicas) {
+      const { configuration, leader, role } = replica.core;
+      if (role === 'leader' ? !membersOf(configuration).includes(silentPeer) : leader !== silentPeer)
+        continue;
+      replica.expectInput();
+      replica.core.wake();
+    }
   }
 
   /** A message for a replica that does not exist yet is dropped: its leader asks again. */
@@ -251,61 +288,29 @@ export class ShardedReplica implements NodeReplica {
     return shard === null ? this.cluster : this.held.all.get(shard);
   }
 
-  /** See `TurnHooks`. It also runs in each round of idle heartbeats, which is soon enough for whatever asks for no tick here. */
-  private tick(): void {
+  /** See `TurnHooks`. What a shard still has to do keeps it active. */
+  private tick(active: ReadonlySet<ShardId> | 'all'): void {
     if (!this.isRunning) return;
-    const { directory, groups, held, host, routes } = this;
+    const { directory, groups, held, trimmer } = this;
+    const routes = active === 'all' ? this.routes : this.routes.filter(({ id }) => active.has(id));
     for (const route of routes) route.update();
     for (const { streams } of routes) streams.tick();
     held.dropLeaving((shard) => directory.get(shard));
-    const isMoving = !this.isHandingOver && this.moveReplicas();
-    groups.measureData(held.all);
-    this.trimmer.tick();
-    let quietMs = isMoving || held.hasLeaving ? 0 : Number.POSITIVE_INFINITY;
-    for (const route of routes) quietMs = Math.min(quietMs, route.quietMs);
-    groups.turns.ticks.awaitTick(quietMs);
-    // Routing updates may get lost, so they are repeated.
-    if (host.nowMs() - this.announcedMs < 2 * this.electionMs) return;
-    this.announcedMs = host.nowMs();
-    this.announce(this.routingUpdates());
+    for (const route of routes) {
+      const quietMs = this.moveReplicas(route) ? 0 : route.quietMs;
+      if (quietMs < Number.POSITIVE_INFINITY) groups.turns.awaitTick(route.id, quietMs);
+      groups.measureData(route.id, held.all.get(route.id));
+    }
+    trimmer.tick();
+    if (held.hasLeaving || trimmer.isWaiting) groups.turns.ticks.awaitTick();
+    this.announcer.tick();
   }
 
   /** Returns whether a move needs the next tick. */
-  private moveReplicas(): boolean {
-    const { groups, held, placements, routes, rules } = this;
-    let isMoving = false;
-    for (const [shard, replica] of held.all) {
-      const mover = groups.movers.get(shard);
-      if (mover?.tick(replica, routes[shard] as ShardRoute, placements.targetOf(shard), rules.nextChange))
-        isMoving = true;
-    }
-    return isMoving;
-  }
-
-  private announceChanges(): void {
-    for (const [shard, { core }] of this.held.all) {
-      const update =
-        core.role === 'leader' && this.directory.isBehind(shard, core) ? routingUpdateOf(shard, core) : null;
-      if (update !== null) this.announce([update]);
-    }
-  }
-
-  private routingUpdates(): readonly RoutingUpdate[] {
-    return [...this.held.all].flatMap(([shard, { core }]) => routingUpdateOf(shard, core) ?? []);
-  }
-
-  /** Also to guests, since this node may have missed that they are members. */
-  private announce(
-    shards: readonly RoutingUpdate[],
-    to: Iterable<NodeId> = [...this.peers, ...membersOf(this.engine.configuration)],
-  ): void {
-    const { id } = this.settings;
-    if (shards.length === 0 || !this.isRunning) return;
-    for (const peer of new Set(to)) if (peer !== id) this.host.send(peer, { type: 'news', shards });
-    this.learn(id, shards);
-  }
-
-  private learn(leader: NodeId, shards: readonly RoutingUpdate[]): void {
-    for (const update of shards) if (update.shard < this.routes.length) this.directory.learn(leader, update);
+  private moveReplicas(route: ShardRoute): boolean {
+    const replica = this.held.all.get(route.id);
+    const mover = this.groups.movers.get(route.id);
+    if (replica === undefined || mover === undefined || this.isHandingOver) return false;
+    return mover.tick(replica, route, this.placements.targetOf(route.id), this.rules.nextChange);
   }
 }
