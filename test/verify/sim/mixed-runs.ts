@@ -46,6 +46,12 @@ const KINDS: readonly PlanChoices[] = [
   { ...PAXOS, ...OTHER_FAULTS },
   { ...PAXOS, rareFault: 'recover' },
   { ...CONNECTIONS, noSync: true },
+  { ...OF_INIT, ...SHARDS },
+  { ...OF_INIT, ...SHARDS, ...CONNECTIONS },
+  { ...OF_INIT, ...SHARDS, keepsConnections: true },
+  { ...OF_INIT, ...SHARDS, faults: ['members', 'power-loss', 'crash', 'partition'] },
+  { ...OF_INIT, ...SHARDS, rareFault: 'recover' },
+  { ...SHARDS, leaseReads: true },
 ];
 
 /** Short runs try more plans in the same time. */

@@ -19,15 +19,8 @@ const planFor = (name: string) => planOf(seedOf(name), parsePlanFlags({ bug: nam
 /** Bugs of one kind are found by the same check in the same kind of run. */
 function kindOf(name: string): string {
   const { engine, sharding } = planFor(name);
-  const { needsAdaptiveHeartbeat, needsLeases, workload } = plantedBugs.get(name)!;
-  return [
-    BUG_SEEDS[name]?.invariant,
-    engine,
-    Boolean(sharding),
-    workload,
-    needsLeases,
-    needsAdaptiveHeartbeat,
-  ].join();
+  const { needs, workload } = plantedBugs.get(name)!;
+  return [BUG_SEEDS[name]?.invariant, engine, Boolean(sharding), workload, JSON.stringify(needs)].join();
 }
 
 // One bug of each kind shows that its check works, and that the seeds are still valid. The campaigns try all.

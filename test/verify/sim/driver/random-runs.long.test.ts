@@ -17,6 +17,12 @@ it.for<[name: string, choices: PlanChoices, runs: number, runsInCampaign: number
   ['Raft with a proxy', { keepsConnections: true, noSync: true, durationMs: 8_000 }, 1, 60],
   ['Paxos', { engine: 'paxos' }, 1, 15],
   ['Raft with shards', SHARDED, 1, 20],
+  [
+    'Raft with shards and without syncs',
+    { ...SHARDED, adaptiveHeartbeat: true, leaseReads: true, noSync: true },
+    1,
+    40,
+  ],
   ['Raft with pipelining clients', { workload: 'order' }, 1, 100],
   ['Raft with read leases and pipelining clients', { leaseReads: true, workload: 'order' }, 1, 20],
   ['Paxos with pipelining clients', { engine: 'paxos', workload: 'order' }, 1, 10],

@@ -5,6 +5,7 @@ import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
 import type { Step } from '../../../../src/verify/sim/driver/steps.js';
 import { REAL_TIMES } from '../../../../src/verify/sim/faults/slowness.js';
 import type { Plan, PlanChoices } from '../../../../src/verify/sim/plan.js';
+import { planWith } from '../driver/shard-plans.js';
 import { fault, plansWith, type Trait } from '../plans-with.js';
 
 const RECOVERS = { rareFault: 'recover', durationMs: 2500, nodeCount: 3, workload: 'strings' } as const;
@@ -65,6 +66,7 @@ test.each<[title: string, runs: number, choices: PlanChoices, traits: Trait[]]>(
   }
 });
 
+const SHARDS = { sharding: { shards: 2, replicas: 3 } };
 const fewSnapshots: Trait = ({ snapshotLogBytes }) => snapshotLogBytes > 10_000;
 const lateFailure: Trait = ({ faults }) => faults.every(({ atMs }) => atMs > 2000);
 
@@ -77,6 +79,8 @@ test.each<[title: string, runs: number, choices: PlanChoices, traits: Trait[]]>(
     { workload: 'strings' },
     [(plan) => !fewSnapshots(plan) && plan.faults.length > 2, busy],
   ],
+  ['a prefix of each shard', 2, { ...SHARDS, workload: 'strings' }, [fewSnapshots, lateFailure, busy]],
+  ['every lock of a shard', 1, { ...SHARDS, workload: 'locks' }, [fewSnapshots, lateFailure]],
   ['a prefix of what applications wrote', 1, { workload: 'connections' }, []],
 ])('a power failure without syncs keeps %s', async (_, runs, choices, traits) => {
   const plans = plansWith({ ...NO_SYNC, ...choices }, traits);
@@ -95,9 +99,50 @@ test('nodes that sync too late are caught', async () => {
   expect(violation).toMatchObject({ invariant: 'leader completeness' });
 });
 
+test('so are those with shards', async () => {
+  const drawn = planWith();
+  const plan: Plan = {
+    ...drawn,
+    durationMs: 4000,
+    syncsInBackground: true,
+    snapshotLogBytes: 1_000_000,
+    // More writes would fill a segment, which is synced then.
+    workload: { ...drawn.workload, sessions: 1, readers: 0, pauseMsMax: 200 },
+    faults: [{ name: 'power-loss', atMs: 3900, untilMs: 3910, target: ['n1'], amount: 0 }],
+  };
+  expect((await simulate(plan)).violation).toBeNull();
+  const { violation } = await simulate(plan, {
+    onLook: (timeMs, { clock }) => clock.setRate(timeMs > 400 && timeMs < 3900 ? 0.05 : 1),
+  });
+  expect(violation?.message).toMatch(/^in shard \d, .*committed/);
+});
+
+test('a move finishes after a power failure at any of its steps', async () => {
+  const moving = { ...planWith([['n2'], 0]), sleeps: true, syncsInBackground: true } as const;
+  const failuresMs = new Set<number>();
+  for (let amount = 0; amount < 24; amount += 4) {
+    const failure = {
+      name: 'power-loss',
+      atMs: 500,
+      untilMs: 510,
+      target: 'moving replica',
+      amount,
+    } as const;
+    const { shardCounts, violation } = await simulate(
+      { ...moving, faults: [...moving.faults, failure] },
+      {
+        onStep: (step) =>
+          step.type === 'process' && step.change === 'lost power' && failuresMs.add(step.timeMs),
+      },
+    );
+    expect([violation, shardCounts?.moves], `step ${amount}`).toEqual([null, 4]);
+  }
+  expect(failuresMs.size).toBe(6);
+});
+
 test.each<[title: string, choices: PlanChoices]>([
   ['Raft', {}],
-  ['shards', { sharding: { shards: 2, replicas: 3 } }],
+  ['shards', SHARDS],
 ])('a damaged file is noticed or harmless under %s', async (_, choices) => {
   const plan = drawPlan(1, { ...choices, durationMs: 6000, faults: [], nodeCount: 3, workload: 'strings' });
   const faults = Array.from({ length: 18 }, (_, at) => {
