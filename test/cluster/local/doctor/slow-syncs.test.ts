@@ -23,11 +23,10 @@ function homeWith(...changes: Partial<ClusterRecord>[]): Home {
 test('a slow disk is named only for the clusters that background syncs would help', async () => {
   const home = homeWith(
     { name: 'blog' },
-    { name: 'shop' },
+    { name: 'shop', sharding: { shards: 2, replicas: 1, redirects: false } },
     { name: 'background', sync: false },
     { name: 'temporary', skipsSync: true },
     { name: 'paxos', engine: 'paxos' },
-    { name: 'sharded', sharding: { shards: 2, replicas: 1, redirects: false } },
   );
   expect(formatSlowSyncs(await findSlowSyncs(home, undefined, 0))).toMatch(
     /^Note: each write to "blog" and "shop" waits about \d+ ms .*"sync": false .*--no-sync.*power failure/,
