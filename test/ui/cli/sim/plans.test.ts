@@ -83,7 +83,6 @@ describe('the flags of a plan', () => {
     [['--engine', 'raft', '--bug', 'promise-not-persisted'], 'WRONG_ENGINE', /Leave out --engine/],
     [['--engine', 'paxos', '--bug', 'vote-not-persisted'], 'WRONG_ENGINE', /Leave out --engine/],
     [['--no-sync', '--engine', 'paxos'], 'WRONG_ENGINE', /Leave out --no-sync/],
-    [['--no-sync', '--shards', '4'], 'WRONG_ENGINE', /Leave out --no-sync/],
     [['--keep-connections', '--engine', 'paxos'], 'WRONG_ENGINE', /Leave out --keep-connections/],
     [['--keep-connections', '--workload', 'locks'], 'USAGE', /Leave out --workload/],
     [['--faults', 'crash,'], 'UNKNOWN_FAULT', /Known: kill, .*client/],
@@ -270,18 +269,20 @@ it('gives a plan read leases only on request, and only where there are any', () 
   expect(planOf(1, request).leaseMs).toBeGreaterThan(0);
   expect(flagWords(request)).toBe(' --lease-reads');
   expect(planOf(1, parsePlanFlags({})).leaseMs).toBeUndefined();
-  for (const flags of [{ engine: 'paxos' }, { shards: 4 }, { bug: 'former-replica-reads' }] as const)
-    expect(() => parsePlanFlags({ ...flags, 'lease-reads': true })).toThrow('Only Raft without shards');
+  expect(planOf(1, parsePlanFlags({ shards: 4, 'lease-reads': true })).leaseMs).toBeGreaterThan(0);
+  expect(() => parsePlanFlags({ engine: 'paxos', 'lease-reads': true })).toThrow('Only Raft has');
 });
 
-it('gives a plan the adaptive heartbeat and quiet times only on request, and only under Raft without shards', () => {
+it('gives a plan the adaptive heartbeat and quiet times only on request, and only under Raft', () => {
   const request = parsePlanFlags({ 'adaptive-heartbeat': true });
   const { idleHeartbeatMs, quietTimes } = planOf(1, request);
   expect([idleHeartbeatMs, quietTimes?.length].map(Boolean)).toEqual([true, true]);
   expect(flagWords(request)).toBe(' --adaptive-heartbeat');
   expect(Object.keys(planOf(1, parsePlanFlags({})))).not.toContain('idleHeartbeatMs');
-  for (const flags of [{ engine: 'paxos' }, { shards: 4 }] as const)
-    expect(() => parsePlanFlags({ ...flags, 'adaptive-heartbeat': true })).toThrow(
-      'has an adaptive heartbeat',
-    );
+  expect(
+    planOf(1, parsePlanFlags({ shards: 4, 'adaptive-heartbeat': true })).idleHeartbeatMs,
+  ).toBeGreaterThan(0);
+  expect(() => parsePlanFlags({ engine: 'paxos', 'adaptive-heartbeat': true })).toThrow(
+    'has an adaptive heartbeat',
+  );
 });
