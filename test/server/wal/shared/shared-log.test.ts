@@ -20,7 +20,7 @@ const entry = (index: number, term: number) =>
 const textOf = (entries: Iterable<LogEntry>) =>
   [...entries].map(({ data, index, term }) => `${index}/${term}:${Buffer.from(data)}`);
 
-function openLog(fileSystem: FileSystem, dataFolder = '/data') {
+function openLog(fileSystem: FileSystem, dataFolder = '/data', mustSync?: (entry: LogEntry) => boolean) {
   return SharedLog.open({
     dataFolder,
     fileSystem,
@@ -33,6 +33,7 @@ function openLog(fileSystem: FileSystem, dataFolder = '/data') {
       onFailure: (error) => expect.unreachable(error.message),
     }),
     afterTurn: queueMicrotask,
+    mustSync,
   });
 }
 
@@ -273,3 +274,34 @@ test('a long append is decoded once, although a leader reads it back entry by en
   await append(wal, replacements);
   expect(textOf(wal.read(17, 20))).toEqual(textOf([...entries.slice(16, 18), ...replacements]));
 });
+
+const plainly = (wal: GroupLog, entries: readonly LogEntry[]) =>
+  new Promise<void>((done) => wal.append({ sequence: 0, hardState: null, entries }, done));
+
+test.each<[string, number, (log: SharedLog, other: GroupLog) => Promise<unknown>]>([
+  ['an ordinary entry', 0, (_, other) => plainly(other, [entry(2, 1)])],
+  ['a barrier', 1, (_, other) => plainly(other, [entry(2, 1), entry(3, 1)])],
+  ['a vote', 1, (_, other) => append(other, [entry(2, 1)], 2)],
+  ['the end of a recovery', 1, (_, other) => plainly(other, [])],
+  [
+    'a wait for the disk',
+    1,
+    (_, other) =>
+      Promise.all([plainly(other, [entry(2, 1)]), new Promise<void>((done) => other.beginSegment(done))]),
+  ],
+])(
+  'without syncs, %s of one group keeps %i entries of another through a power failure',
+  async (_, kept, act) => {
+    const disk = new SimulatedDisk();
+    const log = await openLog(disk, '/data', ({ index }) => index === 3);
+    const [one, other] = [await openGroup(log, disk, 1), await openGroup(log, disk, 2)];
+    await append(one.wal, [], 1);
+    await append(other.wal, [entry(1, 1)]);
+    await plainly(one.wal, [entry(1, 1)]);
+    await act(log, other.wal);
+    for (const path of disk.files().keys()) disk.forgetUnsynced(path);
+    const after = disk.afterPowerLoss(seeded(TEST_SEED));
+    const { recovered } = await openGroup(await openLog(after), after, 1);
+    expect([recovered.entries.length, recovered.loss]).toEqual([kept, null]);
+  },
+);

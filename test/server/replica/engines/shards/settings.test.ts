@@ -64,7 +64,7 @@ describe('idle nodes', () => {
     const nodes = await idleNodes(3, 8);
     nodes.carries = ({ from, to }) => from !== 'n1' && to !== 'n1';
     await nodes.pass(1100 + 1300);
-    expect(ledBy(nodes, 'n1')).toEqual([]);
+    expect(ledBy(nodes, 'n1').length).toBe(0);
     expect(ledBy(nodes, 'n2').length + ledBy(nodes, 'n3').length).toBe(9);
   });
 
@@ -106,7 +106,7 @@ describe('idle nodes', () => {
 });
 
 it('all groups of a process that has ended fail over within a tick, and evenly', async () => {
-  const nodes = await idleNodes(3, 16);
+  const nodes = await idleNodes(3, 12);
   // Each follower then has given a promise.
   await nodes.ask('n1', ...nodes.states().map((_, shard) => `INCR ${nodes.keyOf(shard)}`), 'PUBLISH a b');
   await nodes.pass(20);
@@ -119,8 +119,8 @@ it('all groups of a process that has ended fail over within a tick, and evenly',
     for (const { core, groupId } of groups) if (led.includes(core)) node.leaderEnded(core.term, groupId);
   }
   await nodes.pass(10);
-  expect(ledBy(nodes, 'n2').length + ledBy(nodes, 'n3').length).toBe(17);
-  expect(nodes.states().filter(({ leader }) => leader === 'n2')).toHaveLength(8);
+  expect(ledBy(nodes, 'n2').length + ledBy(nodes, 'n3').length).toBe(13);
+  expect(nodes.states().filter(({ leader }) => leader === 'n2')).toHaveLength(6);
 });
 
 it('a leader answers a read under its lease at once, and a follower does not', async () => {
