@@ -12,6 +12,7 @@ import type { Answer } from '../../../server/replica/contract/engine.js';
 import { hiddenBySnapshot } from '../../../server/replica/contract/error-replies.js';
 import { BRIEF_MS_MAX } from '../faults/single-failures.js';
 import { hasOnlySlowness } from '../faults/slowness.js';
+import { VOTERS_MIN } from '../faults/survival.js';
 import { foundersOf, type Plan, type PlannedFault } from '../plan.js';
 import { ViolationError } from '../violation.js';
 import type { EventQueue } from '../world/event-queue.js';
@@ -26,7 +27,9 @@ export class NoRequestFails {
     private readonly queue: EventQueue,
     private readonly violated: (error: ViolationError) => void,
   ) {
-    this.applies = plan.keepsMajority === true || hasOnlySlowness(plan);
+    // A shard with fewer replicas has no majority without any one of them.
+    const hasSpare = (plan.sharding?.replicas ?? VOTERS_MIN) >= VOTERS_MIN;
+    this.applies = plan.keepsMajority ? hasSpare : hasOnlySlowness(plan);
   }
 
   faultBegan(fault: PlannedFault, nodes: readonly NodeId[]): void {

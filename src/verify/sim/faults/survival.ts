@@ -8,7 +8,7 @@ import { currentConfigurations, replicaOf } from '../world/replicas.js';
 import type { SimulatedNode } from '../world/simulated-node.js';
 
 /** A smaller group needs every voter. */
-const VOTERS_MIN = 3;
+export const VOTERS_MIN = 3;
 
 /**
  * Whether the placement that follows from these nodes leaves each shard a majority without any one of them. Leaders move

@@ -16,6 +16,20 @@ it('a write in the wrong shard is a violation', async () => {
   expect(violation?.invariant).toBe('keys are in their own shard');
 });
 
+it('a shard without a spare replica may fail requests while one node is down', async () => {
+  const crash = { name: 'crash', atMs: 500, untilMs: 2_500, target: ['n1'], amount: 0 };
+  const { violation } = await simulate({
+    ...planWith(),
+    sharding: { shards: 2, replicas: 2 },
+    founders: 2,
+    durationMs: 2_500,
+    requestTimeoutMs: 500,
+    keepsMajority: true,
+    faults: [crash],
+  });
+  expect(violation).toBeNull();
+});
+
 it('the flags of shards name the run, come with their planted bugs, and are refused under Paxos', () => {
   const request = parsePlanFlags({ shards: 8, replicas: 2 });
   expect(flagWords(request)).toBe(' --shards 8 --replicas 2');
