@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { ShardedReplica } from '../../../../src/server/replica/engines/shards/sharded-replica.js';
 import { flagWords, parsePlanFlags, planOf } from '../../../../src/ui/cli/sim/plan-flags.js';
 import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
+import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
 import type { RunOptions } from '../../../../src/verify/sim/driver/simulation.js';
 import { planWith } from './shard-plans.js';
 
@@ -28,6 +29,18 @@ it('a shard without a spare replica may fail requests while one node is down', a
     faults: [crash],
   });
   expect(violation).toBeNull();
+});
+
+it("SNAPSHOT succeeds if the leader's snapshot overtakes one that waits for its barrier", async () => {
+  const plan = drawPlan(300_241, {
+    noSync: true,
+    leaseReads: true,
+    adaptiveHeartbeat: true,
+    sharding: { shards: 2, replicas: 3 },
+    durationMs: 4_000,
+    workload: 'connections',
+  });
+  expect((await simulate(plan)).violation).toBeNull();
 });
 
 it('the flags of shards name the run, come with their planted bugs, and are refused under Paxos', () => {

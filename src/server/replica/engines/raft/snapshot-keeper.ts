@@ -136,9 +136,14 @@ export class SnapshotKeeper {
     const isReady = (): boolean => this.mayWrite && store.lastApplied >= lastLogIndex;
     await waitUntil(isReady, READY_MS_MAX, host);
     if (!this.mayWrite) return snapshotIsBusy();
-    if (core.snapshotIndex >= store.lastApplied) this.uncompacted = files.latest();
-    else if (!(await this.write()))
-      return this.refusal === null ? snapshotFailed() : snapshotNotSafe(this.refusal);
+    const { lastApplied } = store;
+    if (core.snapshotIndex >= lastApplied) this.uncompacted = files.latest();
+    else if (!(await this.write())) {
+      // A snapshot of the leader may have overtaken this one, and then covers all that was asked for.
+      await this.installation;
+      if (core.snapshotIndex < lastApplied)
+        return this.refusal === null ? snapshotFailed() : snapshotNotSafe(this.refusal);
+    }
     this.compact();
     return { index: core.snapshotIndex, logBytesBefore, logBytesAfter: wal.bytes };
   }
