@@ -24,7 +24,7 @@ import { handleInstalled, handleRejected } from './replication/snapshot-receivin
 import { noteLeaderContact, resetElectionTimer } from './roles.js';
 import { RaftState } from './state.js';
 import { handleLeaderEnded, step } from './step.js';
-import { quietTicks, tick } from './ticking.js';
+import { quietTicks, skipSilence, tick } from './ticking.js';
 import { transferLeadership } from './transfer.js';
 
 /**
@@ -58,6 +58,11 @@ export class RaftCore extends CoreView {
    */
   get quietTicks(): number {
     return quietTicks(this.state);
+  }
+
+  /** Does at once what `tick` would for the quiet ticks within an announced silence, up to `ticksMax`. Returns how many those were. */
+  skipSilence(ticksMax: number): number {
+    return skipSilence(this.state, ticksMax);
   }
 
   /** Whether this node leads, and all its followers have agreed to wait `idleHeartbeatTicks` for its next heartbeat. */

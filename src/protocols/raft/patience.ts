@@ -41,12 +41,14 @@ export class Patience {
     return Math.floor(this.timeoutTicksMin / SAFETY_FACTOR);
   }
 
-  tick(): void {
-    this.periodElapsedTicks += 1;
-    if (this.periodElapsedTicks < PERIOD_TIMEOUTS * this.timeoutTicksMax) return;
-    this.periodElapsedTicks = 0;
-    this.longestBeforeTicks = this.longestTicks;
-    this.longestTicks = 0;
+  tick(ticks = 1): void {
+    const periodTicks = PERIOD_TIMEOUTS * this.timeoutTicksMax;
+    this.periodElapsedTicks += ticks;
+    while (this.periodElapsedTicks >= periodTicks) {
+      this.periodElapsedTicks -= periodTicks;
+      this.longestBeforeTicks = this.longestTicks;
+      this.longestTicks = 0;
+    }
   }
 
   /** The leader made contact again after a silence. */

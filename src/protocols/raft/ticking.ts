@@ -25,6 +25,23 @@ export function tick(state: RaftState, passed: number): void {
   else tickElection(state);
 }
 
+/** See `RaftCore.skipSilence`. */
+export function skipSilence(state: RaftState, ticksMax: number): number {
+  const { adaptive, configuration, role } = state;
+  if (adaptive === null) return 0;
+  let ticks = Math.min(ticksMax, quietTicks(state));
+  if (role === 'leader') {
+    if (!isResting(state) || configuration.learners.length > 0) return 0;
+    state.heartbeatElapsedTicks += ticks;
+  } else {
+    ticks = Math.min(ticks, adaptive.silenceLeftTicks);
+    adaptive.silenceLeftTicks -= ticks;
+    state.patience.tick(ticks);
+  }
+  state.nowTick += ticks;
+  return ticks;
+}
+
 /** See `RaftCore.quietTicks`. */
 export function quietTicks(state: RaftState): number {
   const { electionElapsedTicks } = state;

@@ -104,7 +104,7 @@ export class RaftDriver implements TickedGroup {
   passQuietly(ticks: number): void {
     this.tickedMs += ticks * this.times.tickMs;
     this.hadRequests = false;
-    for (let left = ticks; left > 0; left -= 1) this.core.tick();
+    for (let left = ticks - this.core.skipSilence(ticks); left > 0; left -= 1) this.core.tick();
   }
 
   start(): void {

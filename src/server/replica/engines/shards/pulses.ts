@@ -7,10 +7,16 @@
  */
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 
-/** The pulses from one idle heartbeat of a group to the next. */
-export const PULSES_PER_ROUND = 10;
+const PULSES_PER_ROUND_MIN = 10;
+/** On average, at most this many shards send idle heartbeats for each pulse. */
+const SHARDS_PER_PULSE = 2;
 /** Two nodes do not tick at the same moments, and a pulse takes time to arrive. */
 const GRACE_TICKS = 2;
+
+/** The pulses from one idle heartbeat of a group to the next. */
+export function pulsesPerRound(shardCount: number): number {
+  return Math.max(PULSES_PER_ROUND_MIN, Math.ceil(shardCount / SHARDS_PER_PULSE));
+}
 
 export interface PulseHooks {
   sendPulse(): void;

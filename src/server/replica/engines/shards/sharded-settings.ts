@@ -4,7 +4,7 @@ import { groupOf, type ShardId, type Sharding } from '../../../../contracts/shar
 import { newConfiguration } from '../../../../protocols/consensus/configuration.js';
 import { HISTORY_BYTES_MAX } from '../../../store/changes/change-ring.js';
 import type { RaftReplicaSettings } from '../raft/raft-parts.js';
-import { PULSES_PER_ROUND } from './pulses.js';
+import { pulsesPerRound } from './pulses.js';
 
 /** With fewer heartbeats in an election timeout, ticks of a whole heartbeat would be too coarse to separate candidates. */
 const HEARTBEATS_PER_TIMEOUT_MIN = 4;
@@ -27,7 +27,7 @@ export function firstPlacement(settings: ShardedSettings): ShardPlacement {
  * For the metadata group. All groups tick together, once for each heartbeat: a node then has fewer ticks to pass on to each
  * group, and has all its heartbeats for a peer in the same turn.
  */
-export function clusterGroupSettings(settings: ShardedSettings): RaftReplicaSettings {
+export function clusterGroupSettings(settings: ShardedSettings): ShardedSettings {
   const { bootstrap, firstPlacementAlgorithm: algorithm, idleHeartbeatMs, raft, tickMs } = settings;
   const isCoarse = raft.electionTimeoutTicksMin >= HEARTBEATS_PER_TIMEOUT_MIN * raft.heartbeatTicks;
   const ticks = isCoarse ? raft.heartbeatTicks : 1;
@@ -38,7 +38,7 @@ export function clusterGroupSettings(settings: ShardedSettings): RaftReplicaSett
     // The groups become its own together: see `sole-survivor.ts`.
     isSoleSurvivor: false,
     tickMs: ticks * tickMs,
-    idleHeartbeatMs: pulseTicks && PULSES_PER_ROUND * pulseTicks * ticks * tickMs,
+    idleHeartbeatMs: pulseTicks && pulsesPerRound(settings.sharding.shards) * pulseTicks * ticks * tickMs,
     // The length of the shared log decides: see `log-trimmer.ts`.
     snapshotLogBytes: Number.POSITIVE_INFINITY,
     raft: {

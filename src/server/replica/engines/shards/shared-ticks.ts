@@ -9,7 +9,8 @@ import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type { Host } from '../../contract/host.js';
 import { type Ticked, Ticker } from '../../shared/ticker.js';
 import type { GroupTicks, TickedGroup } from '../raft/raft-parts.js';
-import { PULSES_PER_ROUND, type PulseHooks, Pulses } from './pulses.js';
+import { type PulseHooks, Pulses, pulsesPerRound } from './pulses.js';
+import type { ShardedSettings } from './sharded-settings.js';
 
 /** The work of a node that belongs to none of its groups. */
 export interface TickHooks extends PulseHooks {
@@ -27,6 +28,7 @@ interface Member {
 
 export class SharedTicks implements Ticked {
   private readonly ticker: Ticker;
+  private readonly tickMs: number;
   /** Null without the adaptive heartbeat. The node then never sleeps. */
   private readonly pulses: Pulses | null = null;
   private readonly members = new Set<Member>();
@@ -41,17 +43,17 @@ export class SharedTicks implements Ticked {
   /** How far the wall clock was ahead of the monotonic one at the last tick. */
   private wallOffsetMs = 0;
 
-  /** `idleHeartbeatMs` is that of the groups. */
+  /** The settings are those of the groups. */
   constructor(
     private readonly host: Pick<Host, 'alarm' | 'every' | 'nowMs' | 'wallMs'>,
-    private readonly tickMs: number,
-    idleHeartbeatMs: number | undefined,
+    { idleHeartbeatMs, sharding, tickMs }: ShardedSettings,
     private readonly hooks: TickHooks,
   ) {
+    this.tickMs = tickMs;
     if (idleHeartbeatMs === undefined) this.ticker = new Ticker({ ...host, alarm: undefined }, tickMs, this);
     else {
       this.roundTicks = Math.round(idleHeartbeatMs / tickMs);
-      this.pulses = new Pulses(this.roundTicks / PULSES_PER_ROUND, hooks);
+      this.pulses = new Pulses(this.roundTicks / pulsesPerRound(sharding.shards), hooks);
       this.ticker = new Ticker(host, tickMs, this, idleHeartbeatMs);
     }
     this.awaited = this.nextRound;

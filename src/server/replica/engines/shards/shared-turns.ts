@@ -10,8 +10,9 @@ import type { RaftMessage } from '../../../../protocols/raft/messages.js';
 import type { Host } from '../../contract/host.js';
 import type { GroupMessage, ReplicaMessage } from '../../contract/replica-message.js';
 import { GroupBatcher } from '../../shared/batcher.js';
-import { APPLY_MS, type NodeShares, type RaftReplicaSettings } from '../raft/raft-parts.js';
+import { APPLY_MS, type NodeShares } from '../raft/raft-parts.js';
 import type { PulseHooks } from './pulses.js';
+import type { ShardedSettings } from './sharded-settings.js';
 import { SharedTicks } from './shared-ticks.js';
 
 /** Work that is left after this waits for the next turn. */
@@ -46,7 +47,7 @@ export class SharedTurns {
 
   constructor(
     private readonly host: Host,
-    { idleHeartbeatMs, tickMs }: Pick<RaftReplicaSettings, 'idleHeartbeatMs' | 'tickMs'>,
+    groupSettings: ShardedSettings,
     /** The delay of `soon`. */
     private readonly soonMs: number,
     private readonly hooks: TurnHooks,
@@ -56,7 +57,7 @@ export class SharedTurns {
       this.wake();
     };
     this.batcher = new GroupBatcher(host, wake, false);
-    this.ticks = new SharedTicks(host, tickMs, idleHeartbeatMs, {
+    this.ticks = new SharedTicks(host, groupSettings, {
       ...hooks,
       beforeTick: () => this.defer(() => this.tick()),
       afterTick: () => this.runSoonDue(),
