@@ -30,6 +30,18 @@ describe('an idle leader', () => {
     expect(quiet).toEqual([IDLE_TICKS - 1, IDLE_TICKS + 2, IDLE_TICKS + 2]);
   });
 
+  it('lets every node skip the silence in one step, and then goes on as after those ticks', () => {
+    const [ticked, skipped] = [idleNetwork(), idleNetwork()];
+    ticked.tick(IDLE_TICKS - 1);
+    expect(skipped.all.map(({ core }) => core.skipSilence(IDLE_TICKS - 1))).toEqual(
+      Array(3).fill(IDLE_TICKS - 1),
+    );
+    const quiet = (network: Network) => network.all.map(({ core }) => core.quietTicks);
+    expect(quiet(skipped)).toEqual(quiet(ticked));
+    expect(skipped.all.map(({ core }) => core.skipSilence(IDLE_TICKS))).toEqual([0, 1, 1]);
+    expect(heartbeatsIn(skipped, 1)).toBe(1);
+  });
+
   it('ends the silence with the entries of a write, and announces the next one a heartbeat later', () => {
     const network = idleNetwork();
     network.put('n1', 'a');
