@@ -152,6 +152,11 @@ export function isPermissionDenied(failure: CallFailure): boolean {
   return failure.type === 'refused' && failure.reply.code === 'NOPERM' && failure.isAboutOne;
 }
 
+/** The status of HTTP with which a proxy has answered in the place of etcd; null for any other failure. */
+export function proxyStatusIn(failure: CallFailure | null): string | null {
+  return failure?.type === 'unknown' ? (/HTTP status code (\d+)/.exec(failure.text)?.[1] ?? null) : null;
+}
+
 /** For calls that fail until the cluster is attached in another way. */
 export function misattached(problem: string, advice: string): CallFailure {
   return { type: 'refused', ...refusal(`MISCONF ${problem}; nothing was done. ${advice}`) };

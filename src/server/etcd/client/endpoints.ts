@@ -8,7 +8,7 @@ import type { Member } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
 import type { ClusterPin, EtcdAccess } from './access.js';
 import { mayTry } from './advertised-urls.js';
-import { type CallFailure, isAboutUser, misattached } from './call-failure.js';
+import { type CallFailure, isAboutUser, misattached, proxyStatusIn } from './call-failure.js';
 import type { Identity } from './identify.js';
 import { MemberHealth } from './member-health.js';
 import type { Connection, Transport } from './transport.js';
@@ -25,7 +25,7 @@ export interface Endpoint {
   memberId: bigint | null;
   /** Who answered, and on which generation of the connection. */
   identified: { readonly clusterId: bigint; readonly generation: number } | null;
-  /** Why it could not be identified. */
+  /** Why it could not be identified, or why its last call got no answer of etcd. */
   failure: CallFailure | null;
   /** A learner serves only its status and stale reads. */
   isLearner: boolean;
@@ -119,6 +119,14 @@ export class Endpoints {
         ({ failure, origin }) => origin !== 'advertised' && failure !== null && isAboutUser(failure),
       )?.failure ?? null
     );
+  }
+
+  /** Null unless only proxies answer. It continues "The gateway". */
+  get proxyObstacle(): string | null {
+    const open = this.all.filter(({ connection, origin }) => origin !== 'advertised' && connection.isReady);
+    const statuses = open.map(({ failure }) => proxyStatusIn(failure));
+    if (open.length === 0 || statuses.includes(null)) return null;
+    return `reaches only the proxy at ${open[0]?.connection.endpoint}, which answers with the HTTP status ${statuses[0]}. See the log of the proxy, and check that it reaches etcd`;
   }
 
   find(url: string): Endpoint | undefined {

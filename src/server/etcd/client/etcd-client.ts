@@ -15,14 +15,7 @@ import type { Host } from '../../replica/contract/host.js';
 import { KeyNames, type NameRange } from '../keys/key-names.js';
 import { NO_LEASE } from '../keys/lease-ids.js';
 import type { ClusterPin, EtcdAccess } from './access.js';
-import {
-  type CallError,
-  type CallFailure,
-  failureOf,
-  isAboutToken,
-  isAboutUser,
-  isPermissionDenied,
-} from './call-failure.js';
+import { type CallFailure, isAboutToken, isAboutUser, isPermissionDenied } from './call-failure.js';
 import { CallGate } from './call-gate.js';
 import { isAboutMember, provesHealth, writesKeys } from './call-kinds.js';
 import { CertificateCheck } from './certificate-check.js';
@@ -117,6 +110,11 @@ export class EtcdClient {
     return isAboutUser(this.logins.rejection ?? this.endpoints.refusal ?? UNREACHABLE);
   }
 
+  /** What keeps the gateway from etcd, which may itself be well. It continues "The gateway". */
+  get obstacle(): string | null {
+    return this.certificates.obstacle ?? this.endpoints.proxyObstacle;
+  }
+
   /** Call it when etcd has refused a transaction of this length. */
   shortenBelow(operations: number): void {
     this.operationsMax = Math.min(this.operationsMax, Math.ceil(operations / 2));
@@ -144,6 +142,11 @@ export class EtcdClient {
         take(result);
       };
     this.gate.pass(() => this.callBest(method, request, options, ending(done), ending(failed)));
+  }
+
+  /** Like `call`. It resolves to the answer or to the failure. */
+  ask<Sent, Got>(method: Method<Sent, Got>, sent: Sent, options: CallRequest): Promise<Got | CallFailure> {
+    return new Promise((end) => this.call(method, sent, options, end, end));
   }
 
   private callBest<Request, Answer>(
@@ -193,10 +196,10 @@ export class EtcdClient {
   }
 
   /**
-   * Opens a stream at the best member; null if there is none. It does not log in, so make a call first. `ended` gets whether the
-   * reason is an answer that cannot be read, which another member would send again, and the reason as a clause.
+   * Opens a stream at the best member; null if there is none. It logs in only after a refusal, so make a call first. `ended` gets whether
+   * the reason is an answer that cannot be read, which another member would send again, and the reason as a clause.
    */
-  stream<Request, Answer extends { readonly header: Header | null }>(
+  stream<Request, Answer extends { readonly header: Header | null; readonly reason?: string }>(
     method: Method<Request, Answer>,
     request: Request,
     received: (answer: Answer) => void,
@@ -205,7 +208,7 @@ export class EtcdClient {
     const member = this.choose();
     if (member === null) return null;
     const { connection, health } = member;
-    const { generation } = connection;
+    const [{ generation }, { token }] = [connection, this.logins];
     // A proxy may end streams and still serve calls, so this must not keep writes from the last member.
     const blame = (): void => {
       if (this.health.hasAlternativeTo(member)) health.failed(health.epoch, this.host.nowMs());
@@ -213,8 +216,9 @@ export class EtcdClient {
     const cancel = connection.stream(
       method,
       request,
-      this.logins.token,
+      token,
       (answer) => {
+        if (answer.reason) this.logins.noteRefusedStream(member, token, answer.reason);
         const clusterId = answer.header?.clusterId;
         if (!clusterId || this.endpoints.confirm(member, clusterId)) received(answer);
         else {
@@ -223,7 +227,8 @@ export class EtcdClient {
         }
       },
       (error) => {
-        if (error !== UNREADABLE) blame();
+        const isAboutLogin = this.logins.noteRefusedStream(member, token, error.text);
+        if (error !== UNREADABLE && !isAboutLogin) blame();
         ended(error === UNREADABLE, `its streams end with the status ${error.status} of gRPC`);
       },
     );
@@ -344,6 +349,7 @@ export class EtcdClient {
           return;
         }
         this.revision = header?.revision || this.revision;
+        member.failure = null;
         if (header && usedBytes) this.growthOf(member).note(header.revision, usedBytes);
         member.isLearner = isLearner ?? member.isLearner;
         // Only a voter lists the members. A user who may not read the status learns of a promotion in no other way.
@@ -364,7 +370,8 @@ export class EtcdClient {
         done(answer);
       },
       (error) => {
-        const failure = this.explain(error);
+        const failure = logins.explain(error, token);
+        member.failure = failure.type === 'unknown' ? failure : null;
         if (isAboutToken(failure) && logins.token === token) member.refusesToken = true;
         if (isAboutUser(failure)) logins.rejection = failure;
         // A status gets so little time that a member which is only busy may miss it.
@@ -379,12 +386,5 @@ export class EtcdClient {
         failed((isLearner && this.endpoints.refusal) || failure);
       },
     );
-  }
-
-  /** If etcd misses the user of a client that has one, it has only just begun to require users. */
-  private explain(error: CallError): CallFailure {
-    const failure = failureOf(error);
-    const isJustRequired = this.access.user !== null && isAboutUser(failure);
-    return isJustRequired ? { type: 'notDone', reason: 'token' } : failure;
   }
 }

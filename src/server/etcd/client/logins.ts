@@ -4,7 +4,14 @@ import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Host } from '../../replica/contract/host.js';
 import type { EtcdAccess } from './access.js';
 import { Backoff } from './backoff.js';
-import { type CallFailure, failureOf, isAboutToken, isAboutUser } from './call-failure.js';
+import {
+  type CallError,
+  type CallFailure,
+  failureOf,
+  isAboutToken,
+  isAboutUser,
+  isPermissionDenied,
+} from './call-failure.js';
 import { isAboutLearner, isAboutMember } from './call-kinds.js';
 import type { Endpoint, Endpoints } from './endpoints.js';
 import { type Identity, identify, type Login } from './identify.js';
@@ -15,6 +22,8 @@ const PAUSE_MS_MIN = 100;
 const PAUSE_MS_MAX = 1000;
 /** A learner may belong to another cluster, and then no token helps. */
 const LEARNER_PAUSE_MS = 30_000;
+/** A stream that is denied probably lacks a right, and then no token helps either. */
+const DENIED_PAUSE_MS = 30_000;
 const NOT_ENABLED = 'authentication is not enabled';
 
 /** How a server that is not identified yet has rejected a password. */
@@ -35,6 +44,7 @@ export class Logins {
   private readonly unidentified = new WeakMap<Connection, Rejection>();
   /** When a login may next be made for the sake of a learner. */
   private readonly learnerDueMs = new WeakMap<Connection, number>();
+  private deniedDueMs = 0;
 
   constructor(
     private readonly access: EtcdAccess,
@@ -69,6 +79,30 @@ export class Logins {
     this.rejection = null;
     this.backoff.reset();
     this.endpoints.retryRejected();
+  }
+
+  /**
+   * The failure of a call with `token`. An etcd that has only just begun to require users misses the user, or takes the name in the
+   * client certificate for it and denies the call.
+   */
+  explain(error: CallError, token: string | null): CallFailure {
+    const failure = failureOf(error);
+    const isJustRequired = isAboutUser(failure) || (token === '' && isPermissionDenied(failure));
+    return this.access.user !== null && isJustRequired ? { type: 'notDone', reason: 'token' } : failure;
+  }
+
+  /**
+   * Logs in if that may help a stream, and returns whether it may. Behind a balancer, streams can reach a member that has lost the token
+   * while calls still succeed at another. Some versions of etcd then say that the permission is denied.
+   */
+  noteRefusedStream(member: Endpoint, token: string | null, text: string): boolean {
+    const failure = this.explain({ status: 0, text, isUnsent: false }, token);
+    const isDenied = isPermissionDenied(failure) && this.host.nowMs() >= this.deniedDueMs;
+    if (this.access.user === null || !(isDenied || isAboutToken(failure))) return false;
+    if (token !== this.token) return true;
+    this.logIn(member);
+    if (isDenied && this.isLoggingIn) this.deniedDueMs = this.host.nowMs() + DENIED_PAUSE_MS;
+    return true;
   }
 
   /** Asks for a new token, unless an attempt is under way or has just ended. */

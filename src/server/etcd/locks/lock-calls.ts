@@ -21,7 +21,7 @@ const RETRY_MS = 20;
 const MS_PER_SECOND = 1000;
 
 export interface CallParts {
-  readonly client: Pick<EtcdClient, 'call' | 'certificates'>;
+  readonly client: Pick<EtcdClient, 'ask' | 'obstacle'>;
   readonly guarded: Pick<GuardedCalls, 'prepare' | 'refusal' | 'send'>;
   readonly host: Pick<Host, 'after' | 'nowMs' | 'random' | 'wallMs'>;
   readonly layout: { readonly isSettled: boolean };
@@ -123,24 +123,16 @@ export class LockCalls {
   }
 
   private async pause(): Promise<void> {
-    if (this.leftMs <= 0)
-      refuse(withObstacle(noMajority(this.waitedMs), this.parts.client.certificates.obstacle));
+    if (this.leftMs <= 0) refuse(withObstacle(noMajority(this.waitedMs), this.parts.client.obstacle));
     await new Promise<void>((resolve) => this.parts.host.after(RETRY_MS, resolve));
   }
 
-  private call<Request, Answer>(
+  private async call<Request, Answer extends object>(
     method: Method<Request, Answer>,
     request: Request,
     timeoutMs: number,
   ): Promise<Result<Answer>> {
-    return new Promise((resolve) =>
-      this.parts.client.call(
-        method,
-        request,
-        { timeoutMs, survivesLoss: true },
-        (answer) => resolve({ type: 'done', answer }),
-        resolve,
-      ),
-    );
+    const answer = await this.parts.client.ask(method, request, { timeoutMs, survivesLoss: true });
+    return 'type' in answer ? (answer as CallFailure) : { type: 'done', answer };
   }
 }

@@ -18,17 +18,11 @@ export function alarmsIn({ errors }: MemberStatus): readonly Alarm[] {
 }
 
 /** Null if etcd does not tell them. etcd writes an entry to its log for each request, so ask seldom. */
-export function listAlarms(client: Pick<EtcdClient, 'call'>): Promise<readonly Alarm[] | null> {
-  return new Promise((resolve) => {
-    client.call(
-      METHODS.alarms,
-      {},
-      { timeoutMs: ANSWER_MS_MAX },
-      ({ alarms }) =>
-        resolve(
-          alarms.map(({ memberId, type }) => ({ memberId, name: type === NO_SPACE ? 'NOSPACE' : 'CORRUPT' })),
-        ),
-      () => resolve(null),
-    );
-  });
+export async function listAlarms(client: Pick<EtcdClient, 'ask'>): Promise<readonly Alarm[] | null> {
+  const answer = await client.ask(METHODS.alarms, {}, { timeoutMs: ANSWER_MS_MAX });
+  if ('type' in answer) return null;
+  return answer.alarms.map(({ memberId, type }) => ({
+    memberId,
+    name: type === NO_SPACE ? 'NOSPACE' : 'CORRUPT',
+  }));
 }

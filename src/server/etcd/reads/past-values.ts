@@ -18,13 +18,13 @@ export interface PastValues {
 
 /** The values since the key's creation that are newer than `after`, which may rise meanwhile. Null if a call has failed. */
 export async function readPastValues(
-  client: Pick<EtcdClient, 'call'>,
+  client: Pick<EtcdClient, 'ask'>,
   key: string,
   after: () => number,
   timeoutMs: number,
 ): Promise<PastValues | null> {
   const readAt = (revision: number): Promise<RangeAnswer | CallFailure> =>
-    new Promise((end) => client.call(METHODS.range, { key, revision }, { timeoutMs }, end, end));
+    client.ask(METHODS.range, { key, revision }, { timeoutMs });
   let answer = await readAt(0);
   if ('type' in answer) return null;
   const revision = answer.header?.revision ?? 0;

@@ -42,7 +42,7 @@ const DENIED_MS = 300_000;
 const STOPPED: CallFailure = { type: 'notDone', reason: 'barrier' };
 
 interface Dependencies {
-  readonly client: Pick<EtcdClient, 'call' | 'keepAlive' | 'revision'>;
+  readonly client: Pick<EtcdClient, 'ask' | 'call' | 'keepAlive' | 'revision'>;
   readonly pages: Pick<RangePages, 'call' | 'readAll'>;
   readonly names: KeyNames;
   readonly host: Pick<Host, 'after' | 'log' | 'nowMs' | 'randomBytes' | 'timeouts'>;

@@ -62,7 +62,7 @@ export class WriteBarrier {
   private renewedMs = 0;
 
   constructor(
-    private readonly client: Pick<EtcdClient, 'call' | 'keepAlive' | 'revision'>,
+    private readonly client: Pick<EtcdClient, 'ask' | 'keepAlive' | 'revision'>,
     private readonly names: KeyNames,
     private readonly host: Pick<Host, 'nowMs' | 'randomBytes'>,
     /** That of writes. With less, a slow etcd would never confirm the barrier, and get no writes at all. */
@@ -180,8 +180,6 @@ export class WriteBarrier {
     request: Request,
     timeoutMs: number = this.timeoutMs,
   ): Promise<Answer | CallFailure> {
-    return new Promise((resolve) =>
-      this.client.call(method, request, { timeoutMs, survivesLoss: true }, resolve, resolve),
-    );
+    return this.client.ask(method, request, { timeoutMs, survivesLoss: true });
   }
 }

@@ -1,7 +1,7 @@
 /**
  * A model of etcd's methods, from the bytes of a request to those of its answer. All its members share one store.
  *
- * It leaves out users, TLS, votes, stale reads and the size of the database. Tests of those need a real etcd.
+ * It knows tokens, but leaves out passwords, rights, TLS, votes, stale reads and the size of the database. Tests of those need a real etcd.
  *
  * It counts against the quota as etcd does before 3.5.33 and 3.6.14. When the gateway begins to use another method or
  * field, add it both here and to `model.long.test.ts`, which compares the model with a real etcd.
@@ -45,6 +45,13 @@ export class EtcdModel {
   operationsMax = OPERATIONS_MAX;
   /** Whether the alarm of the quota is raised. */
   isFull = false;
+  /** The tokens that each member knows; null unless authentication is enabled. */
+  tokens: Map<bigint, Set<string>> | null = null;
+  /** How it refuses a call without a token. It denies the permission instead if the client has a certificate. */
+  anonymousRefusal = 'user name is empty';
+  /** How it refuses a watcher with an unknown token. 3.4 denies the permission instead. */
+  watchRefusal = 'invalid auth token';
+  private logins = 0;
   /** Each gets the events of every new revision. */
   readonly observers = new Set<(events: readonly StoredEvent[]) => void>();
 
@@ -57,6 +64,25 @@ export class EtcdModel {
     if (handler === undefined) throw new Error(`The model lacks ${path}.`);
     const answer = handler(METHODS[name].request.decode(request) as never);
     return METHODS[name].answer.encode({ ...answer, header: this.header(memberId) } as never);
+  }
+
+  enableAuthentication(): void {
+    this.tokens = new Map(MEMBERS.map(({ id }) => [id, new Set()]));
+  }
+
+  /** Why the member refuses a call with this token; null if it does not. */
+  refusalOf(path: string, token: string | null, memberId: bigint): EtcdError | null {
+    const name = methodAt(path);
+    if (this.tokens === null || name === 'authenticate' || this.tokens.get(memberId)!.has(token ?? ''))
+      return null;
+    if (!token) return new EtcdError(3, this.anonymousRefusal);
+    return new EtcdError(16, name === 'watch' ? this.watchRefusal : 'invalid auth token');
+  }
+
+  /** Unlike a new `term` alone, it starts all leases again, as a new leader does. */
+  elect(): void {
+    this.term += 1;
+    for (const [id, lease] of this.leases) this.leases.set(id, { ...lease, sinceMs: this.nowMs() });
   }
 
   /** Returns the function that ends the stream. */
@@ -165,6 +191,12 @@ export class EtcdModel {
         : { ttlSeconds: -1 };
     },
     leaseLeases: () => ({ leases: [...this.leases.keys()].map((id) => ({ id })) }),
+    authenticate: () => {
+      if (this.tokens === null) throw new EtcdError(9, 'authentication is not enabled');
+      const token = `token${++this.logins}`;
+      for (const known of this.tokens.values()) known.add(token);
+      return { token };
+    },
     memberList: () => ({ members: MEMBERS }),
     status: () => ({
       version: 'model',

@@ -1,5 +1,5 @@
 /** The members of the model of etcd, and a gateway's connections to them on virtual time. */
-import type { Method, WatchAnswer } from '../../../../src/contracts/etcd/messages.js';
+import { METHODS, type Method, type WatchAnswer } from '../../../../src/contracts/etcd/messages.js';
 import type { CallError } from '../../../../src/server/etcd/client/call-failure.js';
 import { type CallOptions, errorOf } from '../../../../src/server/etcd/client/member-connection.js';
 import type { Connection } from '../../../../src/server/etcd/client/transport.js';
@@ -110,10 +110,13 @@ export class ModelConnection implements Connection {
   readonly watches: unknown[] = [];
   /** Replaces each answer to a watcher, or drops it with null, as a proxy may. */
   alterWatch: (answer: WatchAnswer) => WatchAnswer | null = (answer) => answer;
+  /** The member that checks the tokens of its streams, if a balancer leads them to another one than the calls. */
+  private streamMemberId: bigint | null = null;
   /** Streams share a connection apart from that of the calls. */
   private streams = { isHung: false };
   /** Counts the times that its watchers were dropped. */
   private drops = 0;
+  private readonly streamFailures = new WeakSet<(error: CallError) => void>();
   /** Each ends a call or a stream that is in progress. */
   private readonly failures = new Set<(error: CallError) => void>();
 
@@ -158,6 +161,12 @@ export class ModelConnection implements Connection {
     this.drops += 1;
   }
 
+  /** Its streams end, and a balancer leads the next ones to this member. */
+  moveStreams(memberId: bigint): void {
+    this.streamMemberId = memberId;
+    for (const fail of this.failures) if (this.streamFailures.has(fail)) fail(DROPPED);
+  }
+
   /** No stream gets an answer until the gateway asks for a new connection, as when a balancer has led it to a member that hangs. */
   hangStreams(): void {
     this.streams.isHung = true;
@@ -166,7 +175,7 @@ export class ModelConnection implements Connection {
   call<Request, Answer>(
     method: Method<Request, Answer>,
     request: Request,
-    { timeoutMs }: CallOptions,
+    { timeoutMs, token }: CallOptions,
     done: (answer: Answer) => void,
     failed: (error: CallError) => void,
   ): void {
@@ -178,6 +187,8 @@ export class ModelConnection implements Connection {
     /** Without a delay, the answer is dropped. */
     const handle = (delayMs: number | null) => {
       try {
+        const refusal = member.etcd.refusalOf(method.path, token, member.id);
+        if (refusal !== null) throw refusal;
         const answer = member.etcd.call(
           method.path,
           method.request.encode(call.request as Request),
@@ -219,7 +230,7 @@ export class ModelConnection implements Connection {
   stream<Request, Answer>(
     method: Method<Request, Answer>,
     request: Request,
-    _token: string | null,
+    token: string | null,
     received: (answer: Answer) => void,
     ended: (error: CallError) => void,
   ): (isSilent?: boolean) => void {
@@ -246,10 +257,16 @@ export class ModelConnection implements Connection {
     const pass = (answer: Buffer) =>
       member.after(0, () => caller.after(latencyMs, () => arrive(method.answer.decode(answer))));
     failures.add(fail);
+    this.streamFailures.add(fail);
     member.after(latencyMs, () => {
       if (!isOpen || streams.isHung) return;
       const bytes = method.request.encode(request);
-      if (isWatch) endWatch = member.etcd.watch(bytes, pass, member.id);
+      const refusal = member.etcd.refusalOf(method.path, token, this.streamMemberId ?? member.id);
+      if (refusal !== null && !isWatch)
+        fail({ status: refusal.status, text: refusal.message, isUnsent: false });
+      else if (refusal !== null)
+        pass(METHODS.watch.answer.encode({ created: true, canceled: true, reason: refusal.message }));
+      else if (isWatch) endWatch = member.etcd.watch(bytes, pass, member.id);
       else pass(member.etcd.call(method.path, bytes, member.id));
     });
     return (isSilent) => {

@@ -25,6 +25,7 @@ export const BARRIER = /"put":{"key":"[^"]*~receipts\/\w+\/barrier/;
 
 export interface GatewayOptions extends Partial<EtcdSettings> {
   readonly prefix?: string;
+  readonly user?: string | undefined;
   /** The members that it calls, with the preferred one first. */
   readonly members?: readonly ModelMember[];
   /** The mean time of a message to or from etcd. */
@@ -46,6 +47,7 @@ export class SimulatedGateway extends Pausable {
   readonly clock: NodeClock;
   /** It is silent, and all simulated processes share it. */
   readonly log: Host['log'];
+  readonly connections: ModelConnection[] = [];
   /** Every call that it has made. */
   readonly calls: Call[] = [];
   intercept: (call: Call) => unknown = (call) => call.send();
@@ -61,7 +63,7 @@ export class SimulatedGateway extends Pausable {
   constructor(
     readonly id: string,
     world: Surroundings,
-    { hasExcuses, latencyMs = 1, members = world.members, prefix = 'p/', ...given }: GatewayOptions,
+    { hasExcuses, latencyMs = 1, members = world.members, prefix = 'p/', user, ...given }: GatewayOptions,
   ) {
     super(world.queue);
     const random = world.random.of(id);
@@ -96,8 +98,10 @@ export class SimulatedGateway extends Pausable {
       },
     };
     const transport: Transport = {
-      connect: (url, connected) =>
-        new ModelConnection(world.members.find((member) => member.url === url)!, caller, connected),
+      connect: (url, connected) => {
+        const member = world.members.find((one) => one.url === url)!;
+        return this.connections[this.connections.push(new ModelConnection(member, caller, connected)) - 1]!;
+      },
       readMetrics: async () => null,
       readTimeMs: async (url) => {
         const { clockAheadMs } = world.members.find((member) => member.url === url)!;
@@ -111,7 +115,7 @@ export class SimulatedGateway extends Pausable {
       access: {
         endpoints: members.map(({ url }) => url),
         prefix,
-        user: null,
+        user: user ?? null,
         password: null,
         certificates: {},
       },

@@ -12,6 +12,8 @@ import { type GatewayOptions, SimulatedGateway } from './simulated-gateway.js';
 const RUN_MS_MAX = 1_200_000;
 const LEASE_CHECK_MS = 500;
 const POLL_MS = 10;
+/** By then, a gateway has read the time of etcd again. */
+const STEP_NOTICED_MS = 100;
 
 export class World {
   readonly queue = new EventQueue();
@@ -40,6 +42,18 @@ export class World {
   gateway(options: GatewayOptions = {}): SimulatedGateway {
     this.started += 1;
     return new SimulatedGateway(`g${this.started}`, this, options);
+  }
+
+  /** Null hides the time of etcd, as a port that serves only gRPC does. */
+  setEtcdClock(aheadMs: number | null): void {
+    for (const member of this.members) member.clockAheadMs = aheadMs;
+  }
+
+  /** Sets the clocks of etcd and of these gateways forward together, as a sleep of their machine does. */
+  async stepClocks(gateways: readonly SimulatedGateway[], byMs: number): Promise<void> {
+    for (const member of this.members) if (member.clockAheadMs !== null) member.clockAheadMs += byMs;
+    for (const { clock } of gateways) clock.jump(byMs);
+    await this.sleep(STEP_NOTICED_MS);
   }
 
   sleep(durationMs: number): Promise<void> {
