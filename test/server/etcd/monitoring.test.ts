@@ -130,7 +130,11 @@ test('the load is not blamed while the members hang and their checks have not ti
   simulate(async (world) => {
     const gateway = world.gateway();
     const { client } = gateway.engine;
-    const outages = new Outages(client, { reports: [] }, { log: gateway.log, nowMs: gateway.clock.nowMs });
+    const outages = new Outages(
+      client,
+      { areHidden: false, reports: [] },
+      { log: gateway.log, nowMs: gateway.clock.nowMs },
+    );
     await gateway.ask('GET a');
     const startedMs = client.decidedMs - 1;
     expect(outages.explainWait(startedMs).code).toBe('TRYAGAIN');

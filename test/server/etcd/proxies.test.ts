@@ -23,7 +23,7 @@ describe('a late copy', () => {
       simulate(async (world) => {
         const gateway = world.gateway();
         await gateway.ask(text);
-        const copies = gateway.calls.filter(({ text }) => !text.includes('gateways/'));
+        const copies = [...gateway.calls];
         for (const later of ['LOCK RELEASE job me', 'SET b new']) await gateway.ask(later);
         const { revision } = world.etcd.store;
         const events = () =>
@@ -140,5 +140,39 @@ it.each([
     gateway.intercept = (call) => (call.text.includes('forbidden') ? call.fail(text) : call.send());
     expect(await gateway.ask('SET b forbidden')).toMatch(error);
     expect(await gateway.ask('INCR a')).toBe(2);
+  }),
+);
+
+it.each(['GET a', 'SET a 2', 'KEYS *', 'LOCK ACQUIRE job me 9000'])(
+  'while a proxy answers 502, the error of %s names the proxy',
+  (command) =>
+    simulate(async (world) => {
+      const gateway = world.gateway({ members: world.members.slice(0, 1) });
+      await gateway.ask('SET a 1');
+      gateway.intercept = (call) => call.fail('Received HTTP status code 502');
+      await world.sleep(1500);
+      const obstacle = /gateway reaches only the proxy at http:\/\/e1.invalid, .* status 502/;
+      expect(await gateway.ask(command)).toMatch(new RegExp(`^CLUSTERDOWN the ${obstacle.source}`));
+      expect(gateway.engine.status().warnings).toEqual([expect.stringMatching(obstacle)]);
+      gateway.intercept = (call) => call.send();
+      expect([await gateway.ask('GET a'), gateway.engine.status().warnings]).toEqual(['1', []]);
+    }),
+);
+
+it.each([
+  ['outlasts a slow election behind a balancer, which shows no member meanwhile', 1, 1],
+  ['fails in time if the gateway sees that the members are down', 3, expect.stringMatching(/^CLUSTERDOWN/)],
+])('a write %s', (_, endpointCount, expected) =>
+  simulate(async (world) => {
+    const members = world.members.slice(0, endpointCount);
+    const gateway = world.gateway({ members, hasExcuses: true, electionTimeoutMs: 8000 });
+    await gateway.ask('SET a 1');
+    await world.sleep(2000);
+    const starts = members.map((member) => member.stop());
+    const reply = gateway.ask('INCR n');
+    await world.sleep(16_000);
+    world.etcd.elect();
+    for (const start of starts) start();
+    expect(await reply).toEqual(expected);
   }),
 );

@@ -53,6 +53,15 @@ export class Members {
     return this.known.isProxied;
   }
 
+  /** Whether a proxy stands for most voters, so that the gateway cannot see which of them are up. */
+  get areHidden(): boolean {
+    const voters = this.known.members.filter(({ isLearner }) => !isLearner);
+    const urls = voters.flatMap(({ clientUrls }) => clientUrls);
+    const isOwn = (url: string): boolean => this.isKnown(url) && urls.indexOf(url) === urls.lastIndexOf(url);
+    const hidden = voters.filter(({ clientUrls }) => !clientUrls.some(isOwn));
+    return this.isProxied || (voters.length > 1 && 2 * hidden.length >= voters.length);
+  }
+
   /** Whether etcd has served a call in a later term than any member has reported. */
   get isOutdated(): boolean {
     const servedTerm = this.client.decidedHeader?.raftTerm ?? 0;

@@ -36,7 +36,7 @@ export class Outages {
       EtcdClient,
       'decidedHeader' | 'decidedMs' | 'endpoint' | 'health' | 'isRejected'
     >,
-    private readonly members: Pick<Members, 'reports'>,
+    private readonly members: Pick<Members, 'areHidden' | 'reports'>,
     private readonly host: Pick<Host, 'log' | 'nowMs' | 'timeouts'>,
     private readonly electionTimeoutMs: number = ELECTION_TIMEOUT_MS_MIN,
   ) {}
@@ -73,12 +73,12 @@ export class Outages {
     return this.disturbedMs > startedMs ? interrupted(waitedMs) : tooBusy(waitedMs);
   }
 
-  /** A majority that answers but does not serve is probably electing a leader. */
+  /** A majority that answers but does not serve is probably electing a leader. Behind a proxy, any outage may be an election. */
   private isElecting(lastedMs: number): boolean {
     const untilMs = ELECTION.untilTimeouts * Math.max(ELECTION_TIMEOUT_MS_MIN, this.electionTimeoutMs);
     if (lastedMs < ELECTION.fromMs || lastedMs > untilMs) return false;
     const voters = this.members.reports.filter(({ isLearner }) => !isLearner);
-    return 2 * voters.filter(({ reachable }) => reachable).length > voters.length;
+    return this.members.areHidden || 2 * voters.filter(({ reachable }) => reachable).length > voters.length;
   }
 
   private continue(nowMs: number): void {
