@@ -70,7 +70,20 @@ describe('listing keys', () => {
       const gateway = world.gateway();
       const askAll = (...lines: string[]) => Promise.all(lines.map((line) => gateway.ask(line)));
       await askAll('SET gone 1 EX 100', 'SET kept 1');
-      gateway.clock.jump(200_000);
+      await world.stepClocks([gateway], 200_000);
       expect(await askAll('KEYS *', 'DBSIZE', 'SCAN 0')).toEqual([['kept'], 1, ['0', ['kept']]]);
+    }));
+
+  test('a key is not taken for one without expiry if etcd 3.7 deletes it just after its name was read', () =>
+    simulate(async (world) => {
+      const gateway = world.gateway();
+      for (const line of ['SET gone 1 PX 100', 'SET kept 1']) await gateway.ask(line);
+      await world.sleep(200);
+      changePages(world, (keyValues, { keysOnly }) => {
+        if (!keysOnly) return keyValues;
+        if (keyValues.length === 2) world.etcd.delete('p/0/gone');
+        return keyValues.map((one) => ({ ...one, lease: 0n }));
+      });
+      expect(await gateway.ask('KEYS *')).toEqual(['kept']);
     }));
 });

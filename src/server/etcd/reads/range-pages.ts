@@ -75,10 +75,22 @@ export class RangePages {
     const page = await this.read(range, { ...options, keysOnly: true });
     const { keyValues: found, revision } = page;
     if (found.length === 0 || found.some(({ lease }) => lease !== 0n)) return page;
-    if (await this.hasNoLeases(spanOf(found))) return page;
+    const source = { consistency: options.consistency, revision };
+    const bareRevision = await this.revisionWithoutLeases(spanOf(found));
+    if (bareRevision === revision) return page;
+    if (bareRevision > 0) {
+      // A key that has changed between the two revisions may have had a lease, most often one that has just ended.
+      const bare = await this.read(spanOf(found), { ...source, revision: bareRevision, keysOnly: true });
+      const versions = new Map(bare.keyValues.map(({ key, modRevision }) => [key, modRevision]));
+      const changed = found.filter(({ key, modRevision }) => versions.get(key) !== modRevision);
+      const ranges = changed.map(({ key }) => ({ key, rangeEnd: '' }));
+      const whole = (await this.readAll(ranges, source)).flat();
+      const leases = new Map(whole.map(({ key, lease }) => [key, lease]));
+      return { ...page, keyValues: found.map((one) => ({ ...one, lease: leases.get(one.key) ?? 0n })) };
+    }
     const keyValues: KeyValue[] = [];
     for (const piece of piecesOf(found)) {
-      const whole = await this.read(piece, { consistency: options.consistency, revision });
+      const whole = await this.read(piece, source);
       keyValues.push(...whole.keyValues.map((one) => ({ ...one, value: '' })));
     }
     return { ...page, keyValues };
@@ -148,19 +160,12 @@ export class RangePages {
     return pages.map(({ keyValues }) => keyValues);
   }
 
-  /** False also if etcd does not say. */
-  private hasNoLeases(range: NameRange): Promise<boolean> {
+  /** The present revision if no key of the range has a lease. It is 0 if one has, or etcd does not say. */
+  private async revisionWithoutLeases(range: NameRange): Promise<number> {
     const request = { compare: [{ ...range, target: LEASE, lease: 0n }] };
     const options = { timeoutMs: this.timeoutMs, mayBeStale: true };
-    return new Promise((resolve) => {
-      this.client.call(
-        METHODS.transaction,
-        request,
-        options,
-        ({ succeeded }) => resolve(succeeded),
-        () => resolve(false),
-      );
-    });
+    const answer = await this.client.ask(METHODS.transaction, request, options);
+    return 'type' in answer || !answer.succeeded ? 0 : (answer.header?.revision ?? 0);
   }
 }
 
