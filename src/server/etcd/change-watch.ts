@@ -46,6 +46,8 @@ const TAG_BYTES = 8;
 export class ChangeWatch implements ChangeFeed {
   /** Why changes were last skipped, if it was for their size. */
   excess: string | null = null;
+  /** Whether the changes that were last skipped include messages. Often they are only the writes of other programs. */
+  skippedMessages: 'none' | 'some' = 'some';
   /** Gets each event as etcd reports it, with the state of its key if that is in a database. */
   onEvent: ((keyValue: KeyValue, held: HeldKey | null) => void) | null = null;
   private readonly listeners = new ChangeListeners(false);
@@ -58,7 +60,8 @@ export class ChangeWatch implements ChangeFeed {
   private neededMs = 0;
   /** The revision of etcd and the time at which the listeners last had to poll. */
   private polled = { revision: 0, timeMs: 0 };
-  private hasMissed = false;
+  /** Where a gap begins that the listeners have yet to learn of. */
+  private gap: Position | null = null;
   /** The next answer was too large with previous values, as that for a large flush is. */
   private omitsPrevious = false;
 
@@ -153,13 +156,16 @@ export class ChangeWatch implements ChangeFeed {
 
   /** A linearizable read shows the present revision. A member's own may be old, which would look like a restored etcd. */
   private askRevision(): void {
+    const { gap, names } = this;
     this.isAsking = true;
     this.client.call(
       METHODS.range,
-      { key: this.names.rangeOf(0).key, keysOnly: true },
+      { key: gap === null ? names.rangeOf(0).key : names.messages, keysOnly: true },
       { timeoutMs: OPEN_MS_MAX },
-      ({ header }) => {
+      ({ header, keyValues: [newest] }) => {
         this.isAsking = false;
+        const isQuiet = gap && header && !isBefore(header, gap) && (newest?.modRevision ?? 0) <= gap.revision;
+        this.skippedMessages = isQuiet ? 'none' : 'some';
         if (header === null || this.listeners.isEmpty) this.close();
         else this.openUnlessFarBehind(header);
       },
@@ -191,8 +197,8 @@ export class ChangeWatch implements ChangeFeed {
   private open(present: Position, backlogBytes: number): void {
     const last = this.position ?? present;
     // etcd was restored from a snapshot, and would wait silently for a revision that it uses for other changes.
-    const isRestored = present.revision < last.revision || present.raftTerm < last.raftTerm;
-    this.hasMissed ||= isRestored;
+    const isRestored = isBefore(present, last);
+    if (isRestored) [this.gap, this.skippedMessages] = [{ ...last, revision: -1 }, 'some'];
     const { revision } = isRestored ? present : last;
     this.position = { revision, raftTerm: present.raftTerm };
     this.openedMs = this.host.nowMs();
@@ -233,8 +239,11 @@ export class ChangeWatch implements ChangeFeed {
     else if (canceled) {
       this.host.log.warn({ reason }, 'etcd refuses to watch the prefix');
       this.fail(refusalOf(reason));
-      this.retryMs += OPEN_MS_MAX;
+      // A new login may be all that it takes.
+      if (this.client.watchFailures.isLasting) this.retryMs += OPEN_MS_MAX;
     } else if (created) this.confirmed();
+    // A stream that has lost its confirmation may have lost changes too.
+    else if (this.openedMs !== null) this.abandon(UNCONFIRMED);
     else {
       this.silence.delivered();
       if (!this.isLive) this.listeners.setLive(true);
@@ -245,8 +254,8 @@ export class ChangeWatch implements ChangeFeed {
   }
 
   private confirmed(): void {
-    const { hasMissed } = this;
-    this.hasMissed = false;
+    const hasMissed = this.gap !== null;
+    this.gap = null;
     this.openedMs = null;
     this.silence.confirmed();
     // Only now, so that listeners who read their keys again miss nothing after that.
@@ -310,8 +319,8 @@ export class ChangeWatch implements ChangeFeed {
     if (excess !== null)
       this.host.log.warn({ after: this.reachedRevision, reason: excess }, 'skipped changes of etcd');
     this.excess = excess;
+    this.gap ??= this.position;
     this.position = null;
-    this.hasMissed = true;
     this.close();
   }
 
@@ -323,4 +332,8 @@ export class ChangeWatch implements ChangeFeed {
     this.retryMs = this.host.nowMs() + RETRY_MS;
     this.listeners.setLive(false);
   }
+}
+
+function isBefore(one: Position, other: Position): boolean {
+  return one.revision < other.revision || one.raftTerm < other.raftTerm;
 }

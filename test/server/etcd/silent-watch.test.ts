@@ -250,3 +250,57 @@ test('a gateway keeps its entry when the connection of its renewals hangs', () =
     await world.sleep(2 * SETTLED_MS);
     expect([world.etcd.store.revision, world.etcd.names(/gateways\//).length]).toEqual([revision, 1]);
   }));
+
+test.each([
+  ['stays if only other programs have written', [], [['1', '2']]],
+  ['is closed if it has missed a message', ['PUBLISH news lost'], [['1'], ['2']]],
+])('after a compaction and a restart of its member, a subscriber %s', (_, lines, expected) =>
+  simulate(async (world) => {
+    const other = world.gateway({ members: world.members.slice(1) });
+    const { gateway } = await start(world);
+    const subscriptions: string[][] = [];
+    gateway.frontEnd.subscribe(() => subscriptions[subscriptions.push([]) - 1]!);
+    await world.sleep(100);
+    await other.ask('PUBLISH news 1');
+    await world.sleep(100);
+    const restart = world.members[0]!.stop();
+    for (const line of lines) await other.ask(line);
+    await writeElsewhere(world, 1);
+    world.etcd.compact();
+    restart();
+    await world.sleep(2000);
+    await other.ask('PUBLISH news 2');
+    await world.sleep(100);
+    expect(subscriptions).toEqual(expected);
+  }),
+);
+
+test('a stream that delivers changes without its confirmation is replaced, because it may have lost some', () =>
+  simulate(async (world) => {
+    const { connection, reports } = await start(world);
+    connection.alterWatch = () => null;
+    connection.moveStreams(1n);
+    await world.sleep(500);
+    world.etcd.put('p/0/a', '1');
+    await world.sleep(100);
+    connection.alterWatch = (answer) => answer;
+    world.etcd.put('p/0/a', '2');
+    await reports('0/a=1', '0/a=2');
+  }));
+
+test('a subscriber is closed if a restore hides whether the compacted changes had a message', () =>
+  simulate(async (world) => {
+    const { connection, gateway } = await start(world);
+    const restore = world.etcd.snapshot();
+    const subscriptions: string[][] = [];
+    gateway.frontEnd.subscribe(() => subscriptions[subscriptions.push([]) - 1]!);
+    await world.sleep(100);
+    await gateway.ask('PUBLISH news 1');
+    await world.sleep(100);
+    connection.moveStreams(1n);
+    for (const _ of [1, 2]) world.etcd.compact();
+    const afterGap = await gateway.hold(/"key":"p\/pubsub\/messages","keysOnly"/);
+    restore();
+    await afterGap.send();
+    await world.until(() => subscriptions.length > 1, 1000);
+  }));
