@@ -59,10 +59,13 @@ export function keepsFailing(count: number, reason: string): ErrorReply {
   );
 }
 
-export function wrongClock(aheadMs: number): ErrorReply {
-  const skew = `${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
+export function skewText(aheadMs: number): string {
+  return `${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
+}
+
+export function wrongClock(aheadMs: number, other = 'those of the other gateways'): ErrorReply {
   return new ErrorReply(
-    `MISCONF the clock of this gateway is about ${skew} those of the other gateways, so it cannot tell which keys have expired; nothing was done. Synchronize the clocks of the gateways and of etcd, for example with NTP`,
+    `MISCONF the clock of this gateway is about ${skewText(aheadMs)} ${other}, so it cannot tell which keys have expired; nothing was done. Synchronize the clocks of the gateways and of etcd, for example with NTP`,
   );
 }
 

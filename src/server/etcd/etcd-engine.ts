@@ -45,6 +45,7 @@ import { TrialReader } from './parts/trial-reader.js';
 import { ForeignLeases } from './reads/foreign-leases.js';
 import { KeyListing } from './reads/key-listing.js';
 import { KeyReader } from './reads/key-reader.js';
+import { leaseWitness } from './reads/lease-witness.js';
 import { readPastValues } from './reads/past-values.js';
 import { RangePages } from './reads/range-pages.js';
 import { probeTransactions } from './reads/transaction-probe.js';
@@ -131,7 +132,9 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.gate = new SlowScriptGate(host, (start) => this.startSoon(start));
     const { client, guard, machine, names } = this;
     const { clock } = guard;
-    this.open = new OpenWrites(clock, names);
+    const pages = new RangePages(client, host, timeoutMs);
+    const witness = leaseWitness(pages, clock);
+    this.open = new OpenWrites(clock, names, witness);
     this.sweeper = new FieldSweeper(names, clock, (command, answer) => this.write(command, answer));
     const cache = new KeyCache(host);
     const foreign = new ForeignLeases(client, host);
@@ -140,13 +143,12 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.readers = { linearizable: keyReader(false), stale: keyReader(true) };
     const reader = this.readers.linearizable;
     this.collector = new LeaseCollector(client, reader, host, (lease) => leases.retire(lease));
+    const basics = { client, host, names, pages, timeoutMs, wake, changes: this.changes };
     const readPast: MessageParts['readPast'] = (after) =>
       readPastValues(client, names.messages, after, timeoutMs);
-    this.messages = new WatchedMessages({ changes: this.changes, reader, readPast, names, host, timeoutMs });
-    const pages = new RangePages(client, host, timeoutMs);
-    const basics = { client, host, names, pages, timeoutMs, wake };
+    this.messages = new WatchedMessages({ ...basics, reader, readPast });
     this.guarded = new GuardedCalls(basics);
-    const common = { ...basics, cache, clock, guard, guarded: this.guarded };
+    const common = { ...basics, cache, clock, guard, witness, guarded: this.guarded };
     this.large = new LargeCollections(common, settings);
     const { layout, loader } = this.large;
     this.registry = settings.identity && new GatewayRegistry({ ...common, layout }, settings.identity);
@@ -165,7 +167,6 @@ export class EtcdEngine implements EtcdNodeEngine {
       ...common,
       outages: this.outages,
       machine,
-      changes: this.changes,
       large: this.large,
       leader: new LeaderWatchdog(this.members, client, host, wake),
       leases,
@@ -231,7 +232,8 @@ export class EtcdEngine implements EtcdNodeEngine {
       isListing
         ? this.listing.read(command, consistency, look, done)
         : this.readKeys(command, consistency, look, done);
-    this.guard.admit(() => this.open.read(consistency, attempt, answer), answer);
+    const reply = this.explained(answer);
+    this.guard.admit(() => this.open.read(consistency, attempt, reply), reply);
   }
 
   get expiredKeys(): number {
@@ -304,7 +306,8 @@ export class EtcdEngine implements EtcdNodeEngine {
   }
 
   copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void {
-    this.guard.admit(() => void EtcdCopy.open(this.copyParts, this.open).then(answer), answer);
+    const reply = this.explained(answer);
+    this.guard.admit(() => void EtcdCopy.open(this.copyParts, this.open).then(reply), reply);
   }
 
   stopTakingWork(): void {
@@ -390,7 +393,7 @@ export class EtcdEngine implements EtcdNodeEngine {
         close(write.trial);
         if (deletes !== null) this.listing.figures.forget();
         if (write.trial !== null) this.sweeper.note(write.trial);
-        answer(reply);
+        this.explained(answer)(reply);
       }),
       startedMs: this.host.nowMs(),
       names: [],
@@ -416,7 +419,12 @@ export class EtcdEngine implements EtcdNodeEngine {
       this.unanswered -= 1;
       this.batcher.answered();
       this.gate.leave();
-      answer(reply instanceof ErrorReply ? withObstacle(reply, this.client.certificates.obstacle) : reply);
+      answer(reply);
     };
+  }
+
+  private explained<Result>(answer: (result: Result | ErrorReply) => void): typeof answer {
+    return (result) =>
+      answer(result instanceof ErrorReply ? withObstacle(result, this.client.obstacle) : result);
   }
 }

@@ -10,14 +10,16 @@ import { hasTimedOut } from '../replica/contract/timeouts.js';
 import type { Commit } from '../store/changes/change.js';
 import type { Audience } from '../store/publication.js';
 import type { ChangeWatch } from './change-watch.js';
-import { noMajority } from './error-replies.js';
+import type { EtcdClient } from './client/etcd-client.js';
+import { noMajority, withObstacle } from './error-replies.js';
 import type { KeyNames } from './keys/key-names.js';
 import { decodeMessages, MESSAGES_NAME } from './keys/message-list.js';
 import type { KeyReader } from './reads/key-reader.js';
 import type { PastValues } from './reads/past-values.js';
 
 export interface MessageParts {
-  readonly changes: Pick<ChangeWatch, 'isPolled' | 'reachedRevision' | 'subscribe'>;
+  readonly changes: Pick<ChangeWatch, 'isPolled' | 'reachedRevision' | 'skippedMessages' | 'subscribe'>;
+  readonly client: Pick<EtcdClient, 'obstacle'>;
   readonly reader: Pick<KeyReader, 'read'>;
   /** Reads the past values of the key that carries the messages. */
   readonly readPast: (after: () => number) => Promise<PastValues | null>;
@@ -54,7 +56,7 @@ export class WatchedMessages implements MessageSource {
     this.waiters.add(waiter);
     this.stopWatching ??= changes.subscribe({
       changed: (commit) => this.deliver(commit),
-      missed: () => this.missed(0),
+      missed: () => changes.skippedMessages === 'none' || this.missed(0),
       poll: () => {
         this.isPollDue = true;
       },
@@ -138,6 +140,7 @@ export class WatchedMessages implements MessageSource {
   }
 
   private end(waiter: Waiter, failure: ErrorReply | null): void {
-    if (this.waiters.delete(waiter)) waiter.done(failure);
+    if (this.waiters.delete(waiter))
+      waiter.done(failure && withObstacle(failure, this.parts.client.obstacle));
   }
 }

@@ -95,7 +95,7 @@ describe('a step of the wall clock', () => {
       const gateway = world.gateway();
       for (const command of ['SET seen 1 EX 600', 'SET unseen 1 EX 3600', 'SET kept 1 EX 7200'])
         await gateway.ask(command);
-      gateway.clock.jump(HOUR_MS + 1);
+      await world.stepClocks([gateway], HOUR_MS + 1);
       expect(await gateway.ask('GET seen')).toBeNull();
       gateway.clock.correct();
       expect([await gateway.ask('MGET seen unseen kept'), await gateway.ask('KEYS *')]).toEqual([
@@ -115,7 +115,7 @@ describe('a step of the wall clock', () => {
       const gateway = world.gateway();
       const empty = await gateway.ask(listing);
       await gateway.ask('SET a 1 EX 600');
-      gateway.clock.jump(HOUR_MS);
+      await world.stepClocks([gateway], HOUR_MS);
       expect(await gateway.ask(listing)).toEqual(empty);
       gateway.clock.correct();
       expect(await gateway.ask('GET a')).toBeNull();

@@ -2,6 +2,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { KeyNames } from '../../../src/server/etcd/keys/key-names.js';
 import {
+  clockLeaseOf,
   expiryOf,
   pledgeOf,
   sharedLease,
@@ -12,6 +13,7 @@ import { findDueLeases } from '../../../src/server/etcd/reads/due-leases.js';
 import { RangePages } from '../../../src/server/etcd/reads/range-pages.js';
 import type { Change } from '../../../src/server/store/changes/change.js';
 import { MEMBERS } from './sim/etcd-model.js';
+import type { Call } from './sim/model-connection.js';
 import type { SimulatedGateway } from './sim/simulated-gateway.js';
 import { simulate, type World } from './sim/world.js';
 
@@ -181,7 +183,12 @@ test('idle gateways list the leases once, and again only after a restart of etcd
   simulate(async (world) => {
     const gateways = [world.gateway(), world.gateway(), world.gateway()] as const;
     await gateways[1].ask('SET k 1 EX 600');
-    const calls = () => countCalls(gateways, /leaseLeases|leaseTimeToLive|leaseRevoke/);
+    // The lease of the clocks is read regularly, and replaced after a restore.
+    const isForKeys = ({ method, request }: Call) =>
+      method === 'leaseLeases' ||
+      (/leaseTimeToLive|leaseRevoke/.test(method) &&
+        (request as { id: bigint }).id !== clockLeaseOf(2, 'p/'));
+    const calls = () => gateways.flatMap((gateway) => gateway.calls).filter(isForKeys).length;
     await world.sleep(30_000);
     await restartEtcd(world, 1, REAPED_MS);
     await gateways[1].ask('SET other 1');

@@ -16,10 +16,15 @@ it('keeps the layout of messages, and stops at bytes that are none', () => {
 });
 
 it('catches up only when a late stream has brought the newest messages, and watches only for subscribers', () => {
-  const changes = Object.assign(new ChangeListeners(true), { isPolled: false, reachedRevision: 6 });
+  const changes = Object.assign(new ChangeListeners(true), {
+    isPolled: false,
+    reachedRevision: 6,
+    skippedMessages: 'some' as const,
+  });
   const names = new KeyNames('/p/');
   const source = new WatchedMessages({
     changes,
+    client: { obstacle: null },
     names,
     reader: {
       read: (_names, done) => done(new Map([['/p/pubsub/messages', { ...ABSENT, modRevision: 7 }]])),

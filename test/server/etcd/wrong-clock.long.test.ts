@@ -6,10 +6,9 @@ import type { GatewayOptions, SimulatedGateway } from './sim/simulated-gateway.j
 import { simulate, type World } from './sim/world.js';
 
 const HOUR_MS = 3_600_000;
-/** A gateway asks, the others read and answer, and it reads that. */
+/** By then, gateways have read each other's entries. */
 const COMPARED_MS = 7500;
 const REFUSAL = /^MISCONF the clock of this gateway is about \d+ s (ahead of|behind) .* NTP$/;
-/** Requests have less time than the others may take to answer. */
 const AS_SHIPPED = { hasExcuses: true, requestTimeoutMs: 3000 };
 
 function start(world: World, aheadMs = 0, options: GatewayOptions = {}): SimulatedGateway {
@@ -39,10 +38,6 @@ async function keepServing(world: World, gateways: readonly SimulatedGateway[], 
     expect(await serving(gateways)).not.toContain(false);
 }
 
-function setEtcd({ members }: World, aheadMs: number | null): void {
-  for (const member of members) member.clockAheadMs = aheadMs;
-}
-
 /** What a gateway of 0.10.0 shows of itself. */
 function addEarlierRelease({ etcd, nowMs }: World, host: string): void {
   const lease = BigInt(etcd.leases.size + 100);
@@ -60,19 +55,32 @@ test.each<[string, number[], number | null, boolean[]]>([
   ['two of five are wrong, like etcd', [0, 0, 0, 9000, 9000], 9000, [true, true, true, false, false]],
   ['all three differ', [0, HOUR_MS, -HOUR_MS], 0, [true, false, false]],
   ['two differ', [0, HOUR_MS], 0, [true, false]],
-  ['two differ and etcd shows no time', [0, HOUR_MS], null, [true, true]],
   ['only etcd is wrong', [0, 0], HOUR_MS, [true, true]],
   ['one is alone', [HOUR_MS], 0, [true]],
 ])('the majority serves if %s', (_, offsets, etcdAheadMs, expected) =>
   simulate(async (world) => {
-    setEtcd(world, etcdAheadMs);
+    world.setEtcdClock(etcdAheadMs);
     expect(await serving(await startAll(world, ...offsets))).toEqual(expected);
   }),
 );
 
+test.each([HOUR_MS, -HOUR_MS])(
+  'if two differ by %i ms and etcd shows no time, the first one serves',
+  (aheadMs) =>
+    simulate(async (world) => {
+      world.setEtcdClock(null);
+      const gateways = [...(await startAll(world, 0)), ...(await startAll(world, aheadMs))];
+      expect(await serving(gateways)).toEqual([true, false]);
+      expect(gateways.map(({ engine }) => engine.status().warnings)).toEqual([
+        [expect.stringMatching(/is about 3\d{3} s .* that of the gateway at g2:6379/)],
+        [expect.stringMatching(/refuses commands/)],
+      ]);
+    }),
+);
+
 test('an etcd that is a minute ahead takes out no gateway that starts beside others', () =>
   simulate(async (world) => {
-    setEtcd(world, 60_000);
+    world.setEtcdClock(60_000);
     for (const host of ['a', 'b']) addEarlierRelease(world, host);
     await keepServing(world, [start(world)], 2000);
   }));
@@ -134,7 +142,7 @@ describe('a gateway that steps an hour ahead', () => {
   test('serves again within seconds if all clocks have done so, as after a sleep', () =>
     simulate(async (world) => {
       const gateways = await startAll(world, 0, 0, 0);
-      setEtcd(world, HOUR_MS);
+      world.setEtcdClock(HOUR_MS);
       for (const { clock } of gateways) clock.jump(HOUR_MS);
       await world.sleep(1500);
       await keepServing(world, gateways, 5000);
@@ -168,14 +176,14 @@ describe('a gateway that starts an hour ahead', () => {
       expect(await serving([wrong])).toEqual([true]);
     }));
 
-  test('deletes no key that it has found expired before it learned better', () =>
+  test('deletes no key while the others are paused', () =>
     simulate(async (world) => {
-      setEtcd(world, null);
+      world.setEtcdClock(null);
       const [right, other] = await startAll(world, 0, 0);
       await right.ask('SET k 1 EX 600');
       const resumes = [right.pause(), other.pause()];
       const wrong = start(world, HOUR_MS, AS_SHIPPED);
-      expect(await wrong.ask('GET k')).toBeNull();
+      expect(await wrong.ask('GET k')).toMatch(REFUSAL);
       for (const resume of resumes) resume();
       await world.sleep(COMPARED_MS);
       expect(await serving([wrong])).toEqual([false]);
@@ -204,7 +212,7 @@ describe('a new gateway', () => {
   ])('that is %s runs no command, whenever it starts', async (_, aheadMs, etcdAheadMs) => {
     for (const laterMs of [1000, 1600])
       await simulate(async (world) => {
-        setEtcd(world, etcdAheadMs);
+        world.setEtcdClock(etcdAheadMs);
         const [right] = await startAll(world, 0, 0);
         await world.sleep(laterMs);
         await right.ask('SET lock a EX 5');
@@ -234,7 +242,7 @@ describe('a new gateway', () => {
       expect([await reply, world.nowMs < 1000]).toEqual([null, true]);
     }));
 
-  test('whose clock is set while it waits runs no write at the former time', () =>
+  test('runs no write at its wrong time, and serves once its clock is set', () =>
     simulate(async (world) => {
       const [right] = await startAll(world, 0);
       await right.ask('SET lock a EX 100');
@@ -244,7 +252,7 @@ describe('a new gateway', () => {
       const reply = late.ask('SET lock b NX');
       await world.sleep(100);
       late.clock.correct();
-      expect(await reply).toBeNull();
+      expect([await reply, await late.ask('SET lock b NX')]).toEqual([expect.stringMatching(REFUSAL), null]);
     }));
 
   test.each<[string, number, number | null, (world: World) => Promise<unknown>]>([
@@ -255,22 +263,22 @@ describe('a new gateway', () => {
     ['beside an earlier release', AHEAD_MS, 0, async (world) => addEarlierRelease(world, 'old')],
   ])('serves at once %s', (_, aheadMs, etcdAheadMs, prepare) =>
     simulate(async (world) => {
-      setEtcd(world, etcdAheadMs);
+      world.setEtcdClock(etcdAheadMs);
       await prepare(world);
       expect(await timeToServe(world, aheadMs)).toBeLessThan(200);
     }),
   );
 
-  test('waits only a few seconds for gateways that were killed, and fails no request meanwhile', () =>
+  test('does not wait for gateways that were killed', () =>
     simulate(async (world) => {
-      setEtcd(world, null);
+      world.setEtcdClock(null);
       for (const gateway of await startAll(world, 0, 0)) gateway.kill();
-      expect(await timeToServe(world, 0)).toBeLessThan(6000);
+      expect(await timeToServe(world, 0)).toBeLessThan(200);
     }));
 
   test('does not wait for its own former process', () =>
     simulate(async (world) => {
-      setEtcd(world, AHEAD_MS);
+      world.setEtcdClock(AHEAD_MS);
       const identity = { host: 'a', port: 6379, pid: 1, release: '' };
       const former = start(world, 0, { identity });
       await world.sleep(COMPARED_MS);
@@ -295,7 +303,7 @@ test.each<[string, string, number[], number | null, boolean[]]>([
   ['etcd breaks a tie within a machine', 'aa', [0, 1], 0, [true, false]],
 ])('a machine has one vote: %s', (_, hosts, hours, etcdAheadMs, expected) =>
   simulate(async (world) => {
-    setEtcd(world, etcdAheadMs);
+    world.setEtcdClock(etcdAheadMs);
     const gateways = hours.map((ahead, port) =>
       start(world, ahead * HOUR_MS, { identity: { host: hosts[port]!, port, pid: 1, release: '' } }),
     );
@@ -324,7 +332,7 @@ describe('a gateway with a right clock keeps serving', () => {
 
   test('when another one joins while etcd is wrong', () =>
     simulate(async (world) => {
-      setEtcd(world, HOUR_MS);
+      world.setEtcdClock(HOUR_MS);
       const [first] = await startAll(world, 0);
       const second = start(world);
       await keepServing(world, [first], COMPARED_MS);

@@ -3,11 +3,12 @@
  * its lease ends, so a step back would revive it: such keys stay expired, and are deleted if a client has seen them expire.
  */
 
+import type { ErrorReply } from '../../../base/resp/reply.js';
 import { LEASE, METHODS, MOD_REVISION } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
 import { isDue } from '../../store/keyspace/key-record.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import { expiringAt, type HeldKey } from '../keys/held-key.js';
+import { expiringAt, type HeldKey, type States } from '../keys/held-key.js';
 import { expiryOf } from '../keys/lease-ids.js';
 
 /** Smaller differences between the two clocks are noise. */
@@ -18,6 +19,9 @@ const SEEN_MAX = 20_000;
 const DELETION_MS_MAX = 2000;
 
 type Version = Pick<HeldKey, 'lease' | 'modRevision'>;
+export type NamedVersion = readonly [name: string, version: Version];
+/** Resolves to the error for a command that has found these keys expired, or to null if they are. */
+export type LeaseWitness = (disputed: readonly NamedVersion[]) => Promise<ErrorReply | null>;
 
 export class ExpiryClock {
   /** Those that a command has met. etcd removes the others without telling a gateway. */
@@ -27,10 +31,12 @@ export class ExpiryClock {
   /** The wall clock minus the monotonic clock: now, and when it was last trusted. */
   private offsetMs: number;
   private trustedOffsetMs: number | null = null;
+  /** Likewise for the slowest clock that may have given a key its time. It is infinite if none is behind this one. */
+  private slowestMs = Number.POSITIVE_INFINITY;
   private lastStepBack = { fromMs: 0, revision: 0 };
   /** Keys that commands have found expired, the oldest first. */
   private readonly seen = new Map<string, Version>();
-  private revived: (readonly [name: string, version: Version])[] = [];
+  private revived: NamedVersion[] = [];
   private isDeleting = false;
 
   constructor(
@@ -50,19 +56,26 @@ export class ExpiryClock {
     if (this.host.nowMs() - beforeMs > STEP_MS_MIN) return this.nowMs();
     const stepMs = wallMs - beforeMs - this.offsetMs;
     this.offsetMs += stepMs;
-    const wasTrusted = this.isTrusted;
+    const { isTrusted: wasTrusted, slowestMs } = this;
     if (Math.abs(stepMs) > STEP_MS_MIN) this.stepped();
     if (!this.isTrusted) return Math.floor(beforeMs + (this.trustedOffsetMs ?? this.offsetMs));
     this.trustedOffsetMs = this.offsetMs;
     if (wasTrusted && stepMs < -STEP_MS_MIN) {
-      this.lastStepBack = { fromMs: wallMs - stepMs, revision: this.client.revision };
+      const fromMs = Math.min(beforeMs + slowestMs, wallMs - stepMs);
+      this.lastStepBack = { fromMs, revision: this.client.revision };
       this.revived = [...this.seen].filter(([, { lease }]) => !isDue(expiryOf(lease), wallMs));
     }
     return Math.floor(wallMs);
   }
 
+  /** The time that all clocks have certainly reached. */
+  get agreedMs(): number {
+    return Math.min(this.host.wallMs(), this.host.nowMs() + this.slowestMs);
+  }
+
   /** What has expired only by a wrong clock is alive for all others, so it is forgotten and not deleted. */
-  trust(isTrusted: boolean): void {
+  trust(isTrusted: boolean, slowestMs: number = Number.POSITIVE_INFINITY): void {
+    this.slowestMs = slowestMs;
     if (isTrusted) this.trustedOffsetMs = this.offsetMs;
     if (!isTrusted || !this.isTrusted) {
       this.seen.clear();
@@ -72,18 +85,29 @@ export class ExpiryClock {
     this.isTrusted = isTrusted;
   }
 
-  /** Once true for a version of a key, it stays true. */
-  hasExpired(name: string, { lease, modRevision }: Version, nowMs: number): boolean {
-    const expiresAtMs = expiryOf(lease);
+  /** Once true for a version of a key, it stays true, unless the expiry is disputed. */
+  hasExpired(name: string, version: Version, nowMs: number): boolean {
+    const expiresAtMs = expiryOf(version.lease);
     if (expiresAtMs === null) return false;
-    const seen = this.seen.get(name);
-    if (seen?.modRevision === modRevision && seen.lease === lease) return true;
-    const { fromMs, revision } = this.lastStepBack;
+    if (this.hasSeen(name, version)) return true;
+    const [{ fromMs, revision }, { modRevision }] = [this.lastStepBack, version];
     const wasDue = modRevision <= revision && expiresAtMs < fromMs && expiresAtMs > fromMs - LINGER_MS;
     if (!wasDue && !isDue(expiresAtMs, nowMs)) return false;
-    this.expiredKeys += 1;
-    this.remember(name, { lease, modRevision });
+    if (wasDue || !this.isDisputed(name, version, nowMs)) this.noteExpired(name, version);
     return true;
+  }
+
+  /**
+   * Whether the key has expired at `nowMs`, but perhaps not by the clock that gave it its time. No command may act on that before
+   * `reads/lease-witness.ts` has confirmed it. `nowMs` itself may be from before a correction of the clock.
+   */
+  isDisputed(name: string, version: Version, nowMs: number): boolean {
+    const expiresAtMs = expiryOf(version.lease);
+    return isDue(expiresAtMs, nowMs) && !isDue(expiresAtMs, this.agreedMs) && !this.hasSeen(name, version);
+  }
+
+  disputedIn(looked: States, nowMs: number): NamedVersion[] {
+    return [...looked].filter(([name, held]) => this.isDisputed(name, held, nowMs));
   }
 
   /** The key as a command must see it. */
@@ -117,12 +141,20 @@ export class ExpiryClock {
     );
   }
 
-  private remember(name: string, version: Version): void {
+  noteExpired(name: string, { lease, modRevision }: Version): void {
+    // It must not keep the value alive.
+    const version = { lease, modRevision };
+    this.expiredKeys += 1;
     // The clock may have stepped back already.
     if (!isDue(expiryOf(version.lease), this.host.wallMs())) this.revived.push([name, version]);
     this.seen.delete(name);
     this.seen.set(name, version);
     if (this.seen.size <= SEEN_MAX) return;
     for (const oldest of [...this.seen.keys()].slice(0, SEEN_MAX / 2)) this.seen.delete(oldest);
+  }
+
+  private hasSeen(name: string, { lease, modRevision }: Version): boolean {
+    const seen = this.seen.get(name);
+    return seen?.modRevision === modRevision && seen.lease === lease;
   }
 }

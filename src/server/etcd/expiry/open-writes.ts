@@ -6,7 +6,7 @@
  * - A write cannot wait, because the others may be behind it. It leaves its time instead, and they catch up with that before they run.
  */
 
-import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import { isError, type Reply } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { Answer } from '../../replica/contract/engine.js';
 import type { ClientCommand } from '../../store/command.js';
@@ -16,7 +16,7 @@ import type { HeldKey, States } from '../keys/held-key.js';
 import type { KeyNames } from '../keys/key-names.js';
 import { expiryOf } from '../keys/lease-ids.js';
 import { isDueBetween } from './due-between.js';
-import type { ExpiryClock } from './expiry-clock.js';
+import type { ExpiryClock, LeaseWitness, NamedVersion } from './expiry-clock.js';
 
 interface OpenWrite {
   readonly command: ClientCommand;
@@ -31,9 +31,10 @@ interface OpenWrite {
 export class Look {
   /** The keys whose expiry an open write may still undo. */
   readonly doubtful = new Set<string>();
+  readonly disputed: NamedVersion[] = [];
 
   constructor(
-    private readonly clock: Pick<ExpiryClock, 'hasExpired'>,
+    private readonly clock: ExpiryClock,
     /** It is from before the read. At a later time, a key that was renewed meanwhile would seem expired. */
     readonly nowMs: number,
     /** No write that was open when the attempt began runs before this time. */
@@ -43,11 +44,13 @@ export class Look {
   hasExpired(found: Pick<HeldKey, 'lease' | 'modRevision'> & { readonly key: string }): boolean {
     if (!this.clock.hasExpired(found.key, found, this.nowMs)) return false;
     if (!isDue(expiryOf(found.lease), this.openSinceMs)) this.doubtful.add(found.key);
+    if (this.clock.isDisputed(found.key, found, this.nowMs)) this.disputed.push([found.key, found]);
     return true;
   }
 
   /** Call it with the keys that a command has looked at. */
   note(looked: States): void {
+    for (const named of this.clock.disputedIn(looked, this.nowMs)) this.disputed.push(named);
     if (this.openSinceMs >= this.nowMs) return;
     for (const [name, held] of looked)
       if (isDueBetween(held, this.openSinceMs, this.nowMs)) this.doubtful.add(name);
@@ -62,8 +65,9 @@ export class OpenWrites {
   private readonly reached = new Map<string, number>();
 
   constructor(
-    private readonly clock: Pick<ExpiryClock, 'hasExpired' | 'nowMs'>,
+    private readonly clock: ExpiryClock,
     private readonly names: KeyNames,
+    private readonly witness: LeaseWitness,
   ) {}
 
   /** No open write runs before this time. */
@@ -94,17 +98,18 @@ export class OpenWrites {
     return this.reached.get(name) ?? 0;
   }
 
-  /** Repeats `attempt` until no write can undo an expiry that it has found. A stale read promises no order, so it never waits. */
+  /** Repeats `attempt` until no write can undo an expiry that it has found. A stale read promises nothing, so it never waits. */
   read(consistency: Consistency, attempt: (look: Look, answer: Answer) => void, answer: Answer): void {
     const { clock, count } = this;
     const nowMs = clock.nowMs();
     const begin = (settled: readonly string[]): void => {
-      const look = new Look(clock, nowMs, consistency === 'stale' ? Number.POSITIVE_INFINITY : this.sinceMs);
+      const look = new Look(clock, nowMs, this.sinceMs);
       attempt(look, (reply: Reply) => {
-        const { doubtful } = look;
+        const { disputed, doubtful } = look;
         for (const name of settled) doubtful.delete(name);
-        if (doubtful.size === 0 || (reply instanceof ErrorReply && reply.code === 'CLUSTERDOWN'))
-          answer(reply);
+        const isFinal = consistency === 'stale' || isError(reply, 'CLUSTERDOWN');
+        if (isFinal || doubtful.size + disputed.length === 0) answer(reply);
+        else if (doubtful.size === 0) void this.witness(disputed).then((refusal) => answer(refusal ?? reply));
         else {
           const keys = new Set([...doubtful].map((name) => this.names.placeOf(name)?.key));
           // Even if none is open any more, one may have been stored just after the read.

@@ -1,7 +1,10 @@
 /**
- * Takes a gateway out of service while its clock is wrong, because it would find live keys expired, or give new ones a wrong time. It
- * judges again after each step of the clock, without a call, so no command runs at a time that the others are known to contradict.
- * After its start, commands wait for as long as the first answers of the others could still take it out.
+ * Keeps a wrong clock from doing harm, in two ways.
+ *
+ * - The clock alone expires a key only if no other clock is behind. Otherwise the key's lease decides (`reads/lease-witness.ts`). That
+ *   keeps a lock safe without a majority, and after the gateway that has set it is gone.
+ * - A gateway that the others outvote refuses all commands on keys, because it would give new keys a wrong time. It judges again after each
+ *   step of the clock, without a call, so no command runs at a time that the others are known to contradict.
  *
  * `LOCK` keeps working with a wrong clock, because etcd alone decides when those locks expire.
  */
@@ -10,19 +13,24 @@ import type { ErrorReply } from '../../../base/resp/reply.js';
 import type { Host } from '../../replica/contract/host.js';
 import { hasTimedOut } from '../../replica/contract/timeouts.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import { noMajority, withObstacle, wrongClock } from '../error-replies.js';
+import { noMajority, skewText, wrongClock } from '../error-replies.js';
 import { ExpiryClock } from '../expiry/expiry-clock.js';
-import { ClockSkew, middleMs, ownOffset } from '../members/clock-skew.js';
-import { isFar, outvoting } from './clock-vote.js';
+import { ClockSkew, gapMs, middleMs, type Offset, ownOffset } from '../members/clock-skew.js';
+import { ClockLease } from './clock-lease.js';
+import { type Address, around, isBehind, isFar, outvoting, slowestMs, type Voter } from './clock-vote.js';
 import { GatewayClocks } from './gateway-clocks.js';
-import type { GatewayIdentity } from './gateway-entry.js';
 
 const RETRY_MS = 20;
-/** A write keeps the time of its arrival for half a second. If the clock is set during the comparison, no write may still have the former time. */
-const AFTER_STEP_MS = 1000;
+/** After an election, a gateway that is running has carried the base over by then. */
+const CARRYING_MS = 2000;
+/** After a step, the others have said by then whether their clocks have stepped too. */
+const ANSWERS_MS = 5000;
+const HOUR_MS = 3_600_000;
+const LONG_AGO: Offset = { minMs: Number.NEGATIVE_INFINITY, maxMs: Number.NEGATIVE_INFINITY };
 
 interface GuardSettings {
-  readonly identity?: GatewayIdentity;
+  readonly access: { readonly prefix: string };
+  readonly identity?: Address;
   readonly requestTimeoutMs: number;
 }
 
@@ -32,98 +40,132 @@ export class ClockGuard {
   readonly peers: GatewayClocks;
   /** What commands get; null unless the clock is wrong. */
   refusal: ErrorReply | null = null;
-  private hasJudged = false;
-  private hasServed = false;
-  /** Whether commands wait for the first answers of the others, and for how long they do so at least. */
-  private isComparing = false;
-  private comparesUntilMs = Number.NEGATIVE_INFINITY;
-  private tickedMs: number;
+  hasJudged = false;
+  /** A gateway whose clock is far from this one's. */
+  private dissenter: Voter | undefined;
+  private readonly base: ClockLease;
+  /** When the gateway has started, or its clock has last stepped. */
+  private steppedMs: number;
+  /** The slowest clock of the last hour. Keys keep the times that it has given them, even if it is gone or right by now. */
+  private lag: { readonly offset: Offset; readonly seenMs: number } | null = null;
+  private missedBaseMs: number | null = null;
   /** Whether gateways that it has compared have outvoted it, and it has not served since. */
   private wasOutvoted = false;
 
   constructor(
-    private readonly client: Pick<
-      EtcdClient,
-      'call' | 'certificates' | 'endpoint' | 'endpoints' | 'health' | 'isRejected' | 'revision' | 'transport'
-    >,
+    private readonly client: EtcdClient,
     private readonly host: Pick<Host, 'after' | 'nowMs' | 'timeouts' | 'wallMs'>,
     private readonly settings: GuardSettings,
     /** Called after a step of the clock. */
     stepped: () => void,
   ) {
-    this.tickedMs = host.nowMs();
+    this.steppedMs = host.nowMs() - ANSWERS_MS;
     const changed = (): void => {
       // A step that has not been noticed yet must meet the former judgement.
       this.clock.nowMs();
       this.judge();
     };
     this.skew = new ClockSkew(client, host, changed);
-    this.peers = new GatewayClocks(host, this.skew, changed);
+    this.base = new ClockLease(client, host, settings.access.prefix, () => this.chooseBase(), changed);
+    this.peers = new GatewayClocks(host, this.base, changed);
     this.clock = new ExpiryClock(client, host, () => {
       stepped();
-      if (this.isComparing) this.comparesUntilMs = host.nowMs() + AFTER_STEP_MS;
+      this.steppedMs = host.nowMs();
       this.skew.measureSoon();
+      this.base.readIfDue(true);
       this.judge();
     });
   }
 
-  /** Whether it holds back or refuses commands, and may learn better at any moment. */
+  /** Whether its clock has just stepped, so that the entries of the others may change its judgement at any moment. */
   get awaitsAnswers(): boolean {
-    return this.isComparing || (this.refusal !== null && this.peers.isAsking);
+    return this.dissenter !== undefined && this.host.nowMs() - this.steppedMs < ANSWERS_MS;
+  }
+
+  get warnings(): readonly string[] {
+    const { dissenter, host, refusal, skew } = this;
+    if (refusal !== null) return [`The gateway refuses commands: ${refusal.message}.`];
+    const [own, other] = [ownOffset(host), dissenter?.offset ?? skew.etcd];
+    if (other === null || !isFar(other, own)) return [];
+    const name = dissenter ? `the gateway at ${dissenter.host}:${dissenter.port}` : 'etcd';
+    return [
+      `The clock of the gateway is about ${skewText(middleMs(own) - middleMs(other))} that of ${name}. Gateways whose clocks differ disagree on when a key expires, and may refuse commands. Synchronize the clocks, for example with NTP.`,
+    ];
   }
 
   /** Whether a request has to wait for the first judgement. One that cannot reach etcd anyway should get the reason for that. */
   mustWait(): boolean {
-    if (this.hasJudged) return this.isComparing;
+    if (this.hasJudged) return false;
     this.skew.measureIfDue();
     return !this.client.isRejected && this.client.endpoints.refusal === null;
   }
 
   /** Starts a read unless the clock is wrong. Writes wait in their own queue. */
   admit(start: () => void, refuse: (reply: ErrorReply) => void, sinceMs: number = this.host.nowMs()): void {
-    const { client, host, settings } = this;
+    const { host, settings } = this;
     this.clock.nowMs();
     if (this.refusal !== null) refuse(this.refusal);
     else if (!this.mustWait()) start();
     else if (hasTimedOut(host, sinceMs, settings.requestTimeoutMs))
-      refuse(withObstacle(noMajority(host.nowMs() - sinceMs), client.certificates.obstacle));
+      refuse(noMajority(host.nowMs() - sinceMs));
     else host.after(RETRY_MS, () => this.admit(start, refuse, sinceMs));
   }
 
   tick(): void {
-    const { client, host } = this;
     this.clock.tick();
     this.skew.measureIfDue();
-    // The answers may take longer than a request has, and nothing has failed while etcd serves.
-    if (this.isComparing && client.health.quorum === 'confirmed')
-      host.timeouts?.noteWork('clocks', this.tickedMs);
-    if (this.isComparing || !this.hasJudged) this.judge();
-    this.tickedMs = host.nowMs();
+    if (this.hasJudged) this.base.readIfDue();
+    else this.judge();
+  }
+
+  private chooseBase(): number | null {
+    const { base, host, peers, skew } = this;
+    const own = ownOffset(host);
+    // Without the time of etcd, a base that was set by a wrong clock would otherwise dispute every expiry for good.
+    const isOutdated = skew.etcd === null && !this.dissenter && host.nowMs() - this.steppedMs > HOUR_MS;
+    // If the two agree, the own clock is more exact than a reading.
+    if (base.offsetMs !== null)
+      return isOutdated || !isFar(around(base.offsetMs), own) ? own.minMs : base.offsetMs;
+    this.missedBaseMs ??= host.nowMs();
+    const isRight = skew.etcd !== null && !isFar(skew.etcd, own);
+    return isRight || !peers.knowBase || host.nowMs() - this.missedBaseMs > CARRYING_MS ? own.minMs : null;
   }
 
   private judge(): void {
-    const { peers, skew } = this;
+    const { base, peers, skew } = this;
     const { identity } = this.settings;
     const own = { host: identity?.host ?? '', port: identity?.port ?? 0, offset: ownOffset(this.host) };
     const contradiction = skew.etcd !== null && isFar(skew.etcd, own.offset) ? skew.etcd : null;
     // Without a majority, the entries cannot be read. The time of etcd must then do for the reads that need none.
     const mustTrustEtcd =
       skew.etcd !== null && contradiction === null && this.client.health.quorum === 'lost';
-    this.hasJudged ||= skew.isMeasured && (peers.isListed || identity === undefined || mustTrustEtcd);
+    this.hasJudged ||= skew.isMeasured && (base.isSettled || identity === undefined || mustTrustEtcd);
+    if (peers.isListed && skew.isMeasured) base.readIfDue();
     if (!this.hasJudged) return;
-    const voters = peers.voters(own);
-    const rival = outvoting(own, voters, skew.etcd);
+    const voters = peers.voters(skew.etcd);
+    const reference = skew.etcd ?? (base.offsetMs === null ? null : around(base.offsetMs));
+    const rival = outvoting(own, voters, reference);
     // The clock has not become right just because the others are being restarted.
     const isAlone = voters.every(({ offset }) => isFar(offset, own.offset));
     const right = rival?.offset ?? (this.wasOutvoted && isAlone ? contradiction : null);
-    this.wasOutvoted = right !== null && (this.wasOutvoted || rival?.isPresumed === false);
+    this.wasOutvoted = right !== null && (this.wasOutvoted || rival?.evidence === 'base');
     this.refusal = right && wrongClock(middleMs(own.offset) - middleMs(right));
-    this.isComparing =
-      !this.hasServed &&
-      right === null &&
-      (peers.mayStillOutvote(own) || this.host.nowMs() < this.comparesUntilMs);
-    const serves = right === null && !this.isComparing;
-    this.hasServed ||= serves && (peers.isListed || identity === undefined);
-    this.clock.trust(serves);
+    this.dissenter = voters.find(({ evidence, offset }) => evidence === 'base' && isFar(offset, own.offset));
+    // After a sleep of the machine, all others seem to be behind for a moment.
+    const others = this.awaitsAnswers ? [] : voters.map(({ offset }) => offset);
+    const slow = others.filter((offset) => isBehind(offset, own.offset));
+    if (right === null && reference !== null && isBehind(own.offset, reference)) slow.push(own.offset);
+    this.noteLag(slow);
+    // The base repeats, so a large distance from it may be much larger still.
+    const isUndated = skew.etcd === null && reference !== null && gapMs(reference, own.offset) > HOUR_MS;
+    const slowest = slowestMs(own, voters, isUndated ? LONG_AGO : reference, this.lag?.offset);
+    this.clock.trust(right === null, slowest);
+  }
+
+  private noteLag(slow: readonly Offset[]): void {
+    const seenMs = this.host.nowMs();
+    if (this.lag !== null && seenMs - this.lag.seenMs > HOUR_MS) this.lag = null;
+    for (const offset of slow)
+      if (offset.minMs <= (this.lag?.offset.maxMs ?? offset.minMs)) this.lag = { offset, seenMs };
   }
 }

@@ -3,7 +3,7 @@
  * add fields.
  *
  *     {"host":"web1","port":6379,"pid":32369,"release":"0.11.0","reads":{"keys":5,"values":4,"leases":3},
- *      "consumers":"","clock":{"timeMs":1767225600000,"round":0}}
+ *      "consumers":"","clock":{"timeMs":1767225600000,"round":1,"aheadMs":0}}
  *
  * `reads` has the newest versions of the stored formats that the gateway can read.
  */
@@ -18,10 +18,13 @@ export type GatewayIdentity = Omit<GatewayReport, 'reads'>;
 
 /** See `gateway-clocks.ts`. */
 export interface ClockStamp {
+  /** Only gateways of 0.11.0 and 0.12.0 read it. */
   readonly timeMs: number;
+  /** It rises whenever `aheadMs` changes. */
   readonly round: number;
-  /** Whether the time is far from that of etcd. A new gateway then cannot take etcd's time for this one's. */
-  readonly differs?: true;
+  /** How far the clock is ahead of the base. Those releases lack it, and say instead whether their time is far from that of etcd. */
+  readonly aheadMs?: number | undefined;
+  readonly differs?: boolean;
 }
 
 /** `sightings` are packed: see `gateway-sightings.ts`. */
@@ -40,8 +43,16 @@ export function sightingsIn(value: string): string | null {
 
 /** Null if its release has none. */
 export function stampIn(value: string): ClockStamp | null {
-  const { differs, round, timeMs } = fieldsOf(fieldsOf(attempt((): unknown => JSON.parse(value))).clock);
-  return isCount(timeMs) && isCount(round) ? { timeMs, round, ...(differs === true && { differs }) } : null;
+  const { aheadMs, differs, round, timeMs } = fieldsOf(
+    fieldsOf(attempt((): unknown => JSON.parse(value))).clock,
+  );
+  if (!isCount(timeMs) || !isCount(round)) return null;
+  return {
+    timeMs,
+    round,
+    aheadMs: typeof aheadMs === 'number' ? aheadMs : undefined,
+    differs: differs === true,
+  };
 }
 
 /** Null if the value is not an entry. Any user of the prefix may have written it, so its texts are made safe for a terminal. */

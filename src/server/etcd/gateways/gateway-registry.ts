@@ -36,7 +36,7 @@ const LEAVING_MS_MAX = 500;
 const ENTRIES_MAX = 1000;
 
 interface Dependencies {
-  readonly guard: Pick<ClockGuard, 'awaitsAnswers' | 'peers'>;
+  readonly guard: Pick<ClockGuard, 'awaitsAnswers' | 'hasJudged' | 'peers'>;
   readonly client: Pick<EtcdClient, 'call' | 'keepAlive'>;
   readonly host: Pick<Host, 'nowMs' | 'randomBytes' | 'wallMs'>;
   readonly layout: Pick<PrefixLayout, 'collections' | 'isUsed'>;
@@ -119,18 +119,16 @@ export class GatewayRegistry {
 
   private async read(): Promise<boolean | null> {
     const { guard, host } = this.dependencies;
-    const sentMs = host.nowMs();
     const page = await this.call(METHODS.range, { ...this.range, limit: ENTRIES_MAX });
     this.listed = null;
     if ('type' in page) {
-      if (page.type === 'refused') guard.peers.noteRefused();
-      else guard.peers.noteUnanswered();
+      if (page.type === 'refused') guard.peers.adopt([], '');
       // Commands wait for the first list, so it cannot be left to the next renewal.
       if (!guard.peers.isListed) this.dueMs = host.nowMs();
       return null;
     }
     const { entry } = this;
-    guard.peers.adopt(page.keyValues, entry.key, page.header?.revision ?? 0, sentMs);
+    guard.peers.adopt(page.keyValues, entry.key);
     // A key without a lease is at most the copy of an entry, and would never end.
     const others = page.keyValues.filter(({ key, lease }) => key !== entry.key && lease !== 0n);
     const shared = others.map(({ key, value }) => ({ key, packed: sightingsIn(value), value }));
@@ -146,7 +144,9 @@ export class GatewayRegistry {
 
   private async renew(): Promise<void> {
     const isListed = await this.refresh();
-    if (isListed === null) return;
+    // The entry would soon have to be written again, with a stamp.
+    if (isListed === false && !this.dependencies.guard.hasJudged) this.dueMs = 0;
+    if (isListed === null || this.dueMs === 0) return;
     const isUsed = await resultOf(() => this.dependencies.layout.isUsed());
     this.isUsed = isUsed !== false;
     if (isUsed === false) {
@@ -185,10 +185,9 @@ export class GatewayRegistry {
   private async put(): Promise<CallFailure | null> {
     if (this.hasLeft) return null;
     const listing = this.sightings.listing();
-    const { stamp, stored } = this.dependencies.guard.peers.stamp();
+    const stamp = this.dependencies.guard.peers.stamp();
     this.entry = { ...this.entry, value: encodeEntry(this.identity, packListing(listing), stamp) };
     const put = await this.call(METHODS.put, this.entry);
-    stored(!('type' in put));
     if ('type' in put) return put;
     this.sightings.written = listing;
     return null;

@@ -29,7 +29,7 @@ const TAGS = 2 ** (BODY_BITS - PRIVATE_TIME_BITS);
 /** Open leases of format 2 have the tags below this one. The rest stay free for other prefixes and earlier releases. */
 export const OPEN_TAGS = 48;
 /** etcd deletes a key at least this long after its expiry time, so no gateway misses it too early. */
-const MARGIN_SECONDS = 2;
+export const MARGIN_SECONDS = 2;
 /** The most that etcd accepts. */
 const TTL_SECONDS_MAX = 9_000_000_000;
 
@@ -68,6 +68,11 @@ export function wideLease(expiresAtMs: number, tag: number): bigint | null {
 export function pledgeOf(lease: bigint, prefix: string, user: string | null): bigint {
   const hash = createHash('sha256').update(JSON.stringify([String(lease), prefix, user]));
   return idOf(PLEDGE, hash.digest().readUIntBE(0, BODY_BITS / 8));
+}
+
+/** See `clock-lease.ts`. It has the form of a pledge, but no lease with keys has an id as low as a term. */
+export function clockLeaseOf(term: number, prefix: string): bigint {
+  return pledgeOf(BigInt(term), prefix, null);
 }
 
 /** `random` is in [0, 1). */

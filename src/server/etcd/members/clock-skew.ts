@@ -9,7 +9,6 @@ import type { EtcdClient } from '../client/etcd-client.js';
 const INTERVAL_MS = 30_000;
 /** HTTP gives the time in whole seconds. */
 const RESOLUTION_MS = 1000;
-const TOLERATED_MS = 1000;
 /** Commands wait for the first reading, so members that take longer are left out. */
 const PATIENCE_MS = 500;
 
@@ -45,14 +44,6 @@ export class ClockSkew {
     private readonly host: Pick<Host, 'after' | 'nowMs' | 'wallMs'>,
     private readonly measured: () => void,
   ) {}
-
-  /** How far this gateway is ahead; 0 unless the clocks certainly differ. */
-  get aheadMs(): number {
-    const own = ownOffset(this.host);
-    return this.etcd !== null && gapMs(own, this.etcd) > TOLERATED_MS
-      ? middleMs(own) - middleMs(this.etcd)
-      : 0;
-  }
 
   /** Call it after a step of the clock. The machine may have slept, and then its monotonic clock is what has changed. */
   measureSoon(): void {

@@ -1,12 +1,10 @@
 /** What a gateway reports about itself and about etcd. */
 
-import type { ErrorReply } from '../../../base/resp/reply.js';
 import type { EtcdStatus } from '../../../contracts/report/etcd-report.js';
 import { quotaWarnings } from '../../../contracts/report/etcd-storage.js';
 import type { Configuration, NodeId } from '../../../protocols/consensus/types.js';
 import type { EtcdAccess } from '../client/access.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import type { ClockSkew } from './clock-skew.js';
 import type { Members } from './members.js';
 
 /** Counted since the gateway started. */
@@ -26,7 +24,7 @@ export function describeGateway(
     'certificates' | 'endpoint' | 'endpoints' | 'health' | 'isRejected' | 'watchFailures'
   >,
   statistics: WriteStatistics,
-  clock: { readonly refusal: ErrorReply | null; readonly skew: Pick<ClockSkew, 'aheadMs'> },
+  clock: { readonly warnings: readonly string[] },
 ): Omit<EtcdStatus, 'collections' | 'expiringFields' | 'gateways'> {
   const leader = leaderAmong(reports);
   const isLeader = preferred?.reachable === true && preferred.name === leader;
@@ -55,8 +53,8 @@ export function describeGateway(
     obstacle: client.certificates.obstacle,
     warnings: [
       ...client.certificates.warnings,
-      ...(clock.refusal === null ? [] : [`The gateway refuses commands: ${clock.refusal.message}.`]),
-      ...warningsOf(client, clock.refusal === null ? clock.skew.aheadMs : 0),
+      ...endpointWarnings(client),
+      ...clock.warnings,
       ...client.watchFailures.warnings,
       ...healthWarnings(reports),
       ...quotaWarnings(reports),
@@ -80,20 +78,12 @@ function healthWarnings(reports: Members['reports']): readonly string[] {
     );
 }
 
-function warningsOf(
-  { endpoints: { refusal, unrelated } }: Pick<EtcdClient, 'endpoints'>,
-  skewMs: number,
-): readonly string[] {
-  const warnings =
-    refusal?.type === 'refused' && refusal.reply.code === 'MISCONF'
-      ? [`The gateway refuses commands: ${refusal.reply.message}.`]
-      : unrelated.map((url) => `${url} belongs to a different etcd cluster, so the gateway does not use it.`);
-  if (skewMs === 0) return warnings;
-  const skew = `${Math.round(Math.abs(skewMs) / 1000)} s ${skewMs > 0 ? 'ahead of' : 'behind'}`;
-  return [
-    ...warnings,
-    `The clock of the gateway is about ${skew} that of etcd. Gateways whose clocks differ disagree on when a key expires, and may grant a lock twice. Synchronize the clocks, for example with NTP.`,
-  ];
+function endpointWarnings({ endpoints }: Pick<EtcdClient, 'endpoints'>): readonly string[] {
+  const { proxyObstacle, refusal, unrelated } = endpoints;
+  if (proxyObstacle !== null) return [`The gateway ${proxyObstacle}.`];
+  return refusal?.type === 'refused' && refusal.reply.code === 'MISCONF'
+    ? [`The gateway refuses commands: ${refusal.reply.message}.`]
+    : unrelated.map((url) => `${url} belongs to a different etcd cluster, so the gateway does not use it.`);
 }
 
 /** As the members in the newest term know it: others may still follow a former leader. */

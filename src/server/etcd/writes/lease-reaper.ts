@@ -41,7 +41,7 @@ const LEASES_AT_ONCE = 32;
 const ANSWER_MS_MAX = 10_000;
 
 interface ReaperParts {
-  readonly client: Pick<EtcdClient, 'call' | 'decidedHeader' | 'endpoint'>;
+  readonly client: Pick<EtcdClient, 'ask' | 'call' | 'decidedHeader' | 'endpoint'>;
   readonly pages: RangePages;
   readonly names: KeyNames;
   readonly host: Pick<Host, 'defer' | 'nowMs'>;
@@ -90,11 +90,11 @@ export class LeaseReaper {
     else if (this.untilMs <= overdueMs) this.run(this.search(this.untilMs));
   }
 
-  /** A lease of this time or earlier is overdue by this gateway's clock, and also by that of etcd. */
+  /** A lease of this time or earlier is overdue by this gateway's clock, and also by those of etcd and the others. */
   private overdueMs(): number {
     const { guard, host } = this.parts;
     const etcdMs = host.nowMs() + (guard.skew.etcd?.minMs ?? Number.POSITIVE_INFINITY);
-    return Math.min(guard.clock.nowMs(), etcdMs) - OVERDUE_MS;
+    return Math.min(guard.clock.nowMs(), guard.clock.agreedMs, etcdMs) - OVERDUE_MS;
   }
 
   private run(work: Promise<boolean>): void {
@@ -191,8 +191,7 @@ export class LeaseReaper {
     request: Request,
     mayBeStale = false,
   ): Promise<Answer | CallFailure> {
-    const options = { timeoutMs: ANSWER_MS_MAX, mayBeStale };
-    return new Promise((end) => this.parts.client.call(method, request, options, end, end));
+    return this.parts.client.ask(method, request, { timeoutMs: ANSWER_MS_MAX, mayBeStale });
   }
 }
 

@@ -1,11 +1,11 @@
 /** What a write may need before it can be sent: the keys that it depends on, leases for those that expire, and drafts of large changes. */
 
-import { ErrorReply } from '../../../base/resp/reply.js';
+import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { Host } from '../../replica/contract/host.js';
 import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
 import { DRAFT_LOST, writtenByOthers } from '../error-replies.js';
 import { isDueBetween } from '../expiry/due-between.js';
-import type { ExpiryClock } from '../expiry/expiry-clock.js';
+import type { ExpiryClock, LeaseWitness } from '../expiry/expiry-clock.js';
 import type { ExpiryLeases } from '../expiry/expiry-leases.js';
 import type { OpenWrites } from '../expiry/open-writes.js';
 import { ABSENT, type HeldKey, isSame } from '../keys/held-key.js';
@@ -32,6 +32,7 @@ export interface PreparationParts {
   readonly clock: ExpiryClock;
   readonly open: Pick<OpenWrites, 'reachedMs' | 'sinceMs'>;
   readonly leases: ExpiryLeases;
+  readonly witness: LeaseWitness;
   readonly reader: TrialReader;
   readonly large: LargeCollections;
   readonly host: Pick<Host, 'log' | 'nowMs'>;
@@ -191,23 +192,26 @@ export class WritePreparation {
     // A script may turn to a key that it does not hold, and that another write is prolonging.
     const isDoubtful = ({ looked, nowMs }: Trial): boolean =>
       [...looked].some(([name, held]) => isDueBetween(held, sinceMs, nowMs) && !write.names.includes(name));
+    const end = (reply?: Reply): void => {
+      release();
+      if (reply === undefined) this.queue.resume([write]);
+      else write.answer(reply);
+    };
     this.parts.reader.read(write.names, {
       run: (states) => this.try(write, (name) => states.get(name)),
       done: (trial, states) => {
-        release();
         write.known = states;
         for (const name of new Set([...write.names, ...trial.used])) {
           const held = states.get(name);
           if (held !== undefined) this.parts.cache.put(name, held);
         }
-        if (trial.changes.size === 0 && !isDoubtful(trial) && !this.isOvertaken(trial))
-          write.answer(trial.reply);
-        else this.queue.resume([write]);
+        const disputed = this.parts.clock.disputedIn(trial.looked, trial.nowMs);
+        if (disputed.length > 0)
+          void this.parts.witness(disputed).then((refusal) => end(refusal ?? undefined));
+        else if (trial.changes.size > 0 || isDoubtful(trial) || this.isOvertaken(trial)) end();
+        else end(trial.reply);
       },
-      failed: (reply) => {
-        release();
-        write.answer(reply);
-      },
+      failed: end,
     });
   }
 }

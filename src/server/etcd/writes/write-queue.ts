@@ -150,7 +150,7 @@ export class WriteQueue {
 
   /** Returns false if the write has to wait. */
   private place(write: Write, batch: WriteBatch, isBlocked: (write: Write) => boolean): boolean {
-    const { cache, guard, large } = this.parts;
+    const { cache, clock, guard, large } = this.parts;
     const refusal = write.isWanted?.() === false ? WITHDRAWN : guard.refusal;
     if (refusal !== null) {
       write.answer(refusal);
@@ -188,7 +188,8 @@ export class WriteQueue {
       trial.missing.size === 0 && !(trial.reply instanceof ContentNeeded) && batch.canCheck(write, trial);
     // In a turn, a write that changes nothing is compared along with the others, because a read would keep them all waiting.
     const joinsTurn = write.turn !== 0 && batch.canCompare(write.names.length);
-    if (isKnown && (trial.changes.size > 0 || joinsTurn || batch.decides(write.names))) {
+    const isDisputed = clock.disputedIn(trial.looked, trial.nowMs).length > 0;
+    if (isKnown && !isDisputed && (trial.changes.size > 0 || joinsTurn || batch.decides(write.names))) {
       const wanted = large.planner.plan(trial, write.drafts);
       if (wanted instanceof ErrorReply) write.answer(wanted);
       else if (wanted.size === 0) {
