@@ -8,12 +8,22 @@ import type { Timelines } from './timelines.js';
 import type { World } from './world.js';
 
 const FAULTS_MAX = 16;
+/** Within this time, gateways have told each other of a step, or have read the base of their clocks. */
+export const SETTLING_MS = 4000;
+const REPLAY_MS_MAX = 15_000;
+const SLEEP_MS = 20_000;
 
 export class Nemesis {
   readonly gateways: SimulatedGateway[];
   /** The names of the faults that have struck. */
   readonly struck: string[] = [];
+  /** When all clocks have last stepped together. */
+  sleptMs = Number.NEGATIVE_INFINITY;
   private readonly random: Random;
+  private readonly hasOneAddress: boolean;
+  private disturbedMs = 0;
+  private clockErrors = 0;
+  private hasLagged = false;
   private readonly lasting: unknown[] = [];
   private snapshot: { readonly takenMs: number; readonly restore: (downMs: number) => Promise<void> } | null =
     null;
@@ -29,7 +39,10 @@ export class Nemesis {
   ) {
     const random = world.random.of('nemesis');
     this.random = random;
-    this.gateways = Array.from({ length: random.integer(2, 4) }, () => this.start());
+    this.hasOneAddress = theme.hasWrongClocks === true && random.chance(0.5);
+    this.gateways = Array.from({ length: random.integer(theme.hasWrongClocks ? 1 : 2, 4) }, () =>
+      this.start(),
+    );
     world.etcd.observers.add((events) => {
       // A snapshot that follows a new part has something to lose.
       const hasPart = events.some(({ keyValue: { key, value } }) => key.includes('~parts') && value !== '');
@@ -42,6 +55,8 @@ export class Nemesis {
   async heal(): Promise<void> {
     this.isOver = true;
     await Promise.all(this.lasting);
+    if (this.theme.hasWrongClocks) for (const { clock } of this.gateways) clock.correct();
+    if (this.clockErrors > 0) await this.world.sleep(3 * SETTLING_MS);
   }
 
   private readonly faults: Record<Fault, (call: Call, gateway: SimulatedGateway) => unknown> = {
@@ -79,6 +94,41 @@ export class Nemesis {
       return call.send();
     },
     compaction: (call: Call) => Promise.all([call.send(), this.world.etcd.compact()]),
+    'clock step': (call: Call, { clock }: SimulatedGateway) => {
+      clock.correct();
+      if (this.random.chance(0.7)) clock.jump(this.clockErrorMs());
+      return call.send();
+    },
+    'new machine': async (call: Call, gateway: SimulatedGateway) => {
+      await call.send();
+      if (gateway.isKilled || !this.isSettled()) return;
+      // Only a gateway that has seen a slow clock knows of it.
+      if (this.hasLagged) return;
+      gateway.kill();
+      const next = this.start();
+      next.clock.jump(this.clockErrorMs());
+      this.gateways[this.gateways.indexOf(gateway)] = next;
+    },
+    'prolonged leases': (call: Call) => call.send().then(() => this.isSettled() && this.world.etcd.elect()),
+    sleep: (call: Call) => {
+      this.sleptMs = this.world.nowMs;
+      this.clockErrors += 1;
+      return Promise.all([call.send(), this.world.stepClocks(this.gateways, SLEEP_MS)]);
+    },
+    /** A proxy delivers once more any of the calls that it has passed on, of whatever kind and gateway. */
+    replay: async (call: Call) => {
+      await call.send();
+      const calls = this.gateways.flatMap((gateway) => gateway.calls);
+      await this.world.sleep(this.random.between(0, REPLAY_MS_MAX));
+      await Promise.all(calls.filter(() => this.random.chance(0.7)).map((one) => one.copy()));
+    },
+    /** A member restarts. A balancer has led the streams there, and the calls may be at another one. */
+    'lost tokens': (call: Call, { connections }: SimulatedGateway) => {
+      const { id } = this.random.pick(this.world.members);
+      this.world.etcd.tokens!.get(id)!.clear();
+      for (const connection of connections) connection.moveStreams(id);
+      return call.send();
+    },
     restore: async (call: Call) => {
       const { snapshot } = this;
       if (snapshot === null) return call.send();
@@ -92,7 +142,9 @@ export class Nemesis {
     const { random, world } = this;
     const gateway = world.gateway({
       ...this.options,
-      members: random.sample(world.members, 3),
+      ...(this.hasOneAddress && { identity: { host: 'app', port: 6379, pid: 1, release: 'simulated' } }),
+      // Behind a balancer, a gateway has one endpoint, and no check shows it that another member refuses its token.
+      members: random.sample(world.members, this.theme.hasUser ? random.pick([1, 1, 3]) : 3),
       latencyMs: random.pick([1, 2, 6]),
     });
     gateway.intercept = (call) => {
@@ -106,6 +158,21 @@ export class Nemesis {
     };
     this.started(gateway);
     return gateway;
+  }
+
+  /** No two errors are alike, because two machines with one wrong time would pass for right. */
+  private clockErrorMs(): number {
+    this.clockErrors += 1;
+    const errorMs = this.random.pick([1, 1, -1]) * this.clockErrors * this.random.pick([15_000, 1_000_000]);
+    this.hasLagged ||= errorMs < 0;
+    return errorMs;
+  }
+
+  /** Some gateway has to carry the base over an election, so elections and new machines keep a distance. */
+  private isSettled(): boolean {
+    if (this.world.nowMs - this.disturbedMs < SETTLING_MS / 2) return false;
+    this.disturbedMs = this.world.nowMs;
+    return true;
   }
 
   private durationMs(): number {

@@ -1,6 +1,8 @@
 /** Faults of the gateway that lose data or leave clients waiting. Random runs must find each, which shows that they can. */
 
 import type { SentTransaction } from '../../../../src/contracts/etcd/messages.js';
+import { Logins } from '../../../../src/server/etcd/client/logins.js';
+import { ExpiryClock } from '../../../../src/server/etcd/expiry/expiry-clock.js';
 import { PartedRecord } from '../../../../src/server/etcd/keys/parted-record.js';
 import { SilenceCheck } from '../../../../src/server/etcd/silence-check.js';
 import { randomRun } from './random-run.js';
@@ -39,7 +41,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
     name: 'a silent watch is trusted',
     finding: /does not wake/,
     theme: 'silent watches',
-    run: withoutSilenceCheck,
+    run: (seed) => withMethod(seed, SilenceCheck.prototype, 'judge', () => null),
   },
   {
     name: 'the write barrier is missing',
@@ -86,6 +88,33 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
         success: success.map(({ range }) => ({ range: { ...range, revision: 0 } })),
       })),
   },
+  {
+    name: 'the clock alone expires a key',
+    finding: /lock was taken/,
+    theme: 'wrong clocks',
+    run: (seed) => withMethod(seed, ExpiryClock.prototype, 'isDisputed', () => false),
+  },
+  {
+    name: 'a late copy of an entry passes for the newest',
+    finding: /MISCONF the clock/,
+    theme: 'late copies',
+    run: (seed) =>
+      randomRun(seed, (gateway) => {
+        const usual = gateway.intercept;
+        gateway.intercept = (call) => {
+          const { value } = call.request as { value: string };
+          if (call.method === 'put' && call.text.includes('p/gateways/'))
+            Object.assign(call.request as object, { value: value.replace(/"round":\d+/, '"round":1') });
+          return usual(call);
+        };
+      }),
+  },
+  {
+    name: 'a refused stream leads to no login',
+    finding: /watch of g\d+ stays dead/,
+    theme: 'lost tokens',
+    run: (seed) => withMethod(seed, Logins.prototype, 'noteRefusedStream', () => false),
+  },
 ];
 
 function withoutComparisons(seed: number, keys: RegExp, calls = keys): Promise<unknown> {
@@ -114,11 +143,16 @@ function withChangedCalls(
   });
 }
 
-function withoutSilenceCheck(seed: number): Promise<unknown> {
-  const { judge } = SilenceCheck.prototype;
-  SilenceCheck.prototype.judge = () => null;
+function withMethod<Owner, Name extends keyof Owner>(
+  seed: number,
+  owner: Owner,
+  name: Name,
+  faulty: Owner[Name],
+): Promise<unknown> {
+  const usual = owner[name];
+  owner[name] = faulty;
   return randomRun(seed).finally(() => {
-    SilenceCheck.prototype.judge = judge;
+    owner[name] = usual;
   });
 }
 

@@ -16,6 +16,8 @@ import type { World } from './world.js';
 type Source = Pick<OperationSource, 'next' | 'noteUnknown' | 'reads'>;
 
 const UNKNOWN_WRITES_MAX = 4;
+/** A lease that has this little time left counts as ended. */
+const EARLY_MS_MAX = 2000;
 /** How long a silent watch may delay a waiting client. */
 export const WAKING_MS_MAX = 8000;
 
@@ -98,6 +100,8 @@ export class RandomClients {
       overwrite: () => Promise.all([1, 2, 3].map(() => this.repeat(1, () => this.overwrite()))),
       pipeline: () => this.repeat(3, () => this.pipeline()),
       lock: () => this.repeat(5, () => this.contend()),
+      mutex: () => this.mutex(),
+      probe: () => this.probe(),
     };
     await Promise.all(this.theme.clients.map((kind) => clients[kind]()));
   }
@@ -177,6 +181,37 @@ export class RandomClients {
       throw new Error(`The fencing token ${token} does not rise.`);
     this.tokens.add({ token }, this.world.nowMs);
     await this.random.pick(this.gateways).ask(`LOCK RELEASE lock ${owner}`);
+  }
+
+  /** Takes a lock with `SET NX` whenever it can, and never releases it. */
+  private async mutex(): Promise<void> {
+    let heldUntilMs = 0;
+    for (let left = 60; left > 0; left -= 1) {
+      await this.world.sleep(this.random.between(0, 1000));
+      const [ttlMs, sentMs] = [this.random.pick([3000, 8000, 14_000]), this.world.nowMs];
+      if ((await this.random.pick(this.gateways).ask(`SET mutex 1 NX PX ${ttlMs}`)) !== 'OK') continue;
+      const earlyMs = heldUntilMs - this.world.nowMs;
+      if (earlyMs > EARLY_MS_MAX)
+        throw new Error(`A lock was taken ${Math.round(earlyMs)} ms before its end.`);
+      heldUntilMs = sentMs + ttlMs;
+    }
+  }
+
+  /** Keeps asking all gateways, as a health check does. */
+  private async probe(): Promise<void> {
+    for (let left = 20; left > 0; left -= 1) {
+      await this.world.sleep(1000);
+      await Promise.all(this.gateways.map((gateway) => gateway.ask('SET probe 1 EX 600')));
+    }
+  }
+
+  /** Once the faults are over, a gateway must have a watch that works, and not only poll. */
+  async watch({ engine: { changes }, id }: SimulatedGateway): Promise<void> {
+    const end = changes.subscribe({ changed: () => {}, missed: () => {} });
+    await this.world
+      .until(() => changes.isLive, 5 * WAKING_MS_MAX)
+      .catch(() => Promise.reject(new Error(`The watch of ${id} stays dead.`)));
+    end();
   }
 
   private async record(client: string, gateway: SimulatedGateway, command: HistoryCommand): Promise<Reply> {

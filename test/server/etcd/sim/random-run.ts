@@ -6,8 +6,9 @@
  *   later write.
  * - No outcome is unknown before its timeout, unless the gateway was killed or etcd was compacted. If all faults are
  *   short, no request fails at all.
+ * - No wrong clock takes a lock before its end, and no gateway with a right clock is outvoted.
  * - At every revision, etcd has all parts that a head names.
- * - After the faults, every gateway serves every key and wakes a blocked client, and a flush leaves no part behind.
+ * - After the faults, every gateway serves every key, has a watch and wakes a blocked client, and a flush leaves no part behind.
  */
 
 import { ErrorReply } from '../../../../src/base/resp/reply.js';
@@ -16,7 +17,7 @@ import { decodeValue } from '../../../../src/server/etcd/keys/stored-value.js';
 import { judgeMessages, type Subscription } from '../../../../src/verify/workload/judge-messages.js';
 import { SMALL_PARTS, STORED_PART } from '../parts/small-parts.js';
 import type { EtcdModel } from './etcd-model.js';
-import { Nemesis } from './nemesis.js';
+import { Nemesis, SETTLING_MS } from './nemesis.js';
 import { RandomClients } from './random-clients.js';
 import { REQUEST_MS_MAX, type SimulatedGateway } from './simulated-gateway.js';
 import { themeOf } from './themes.js';
@@ -32,16 +33,24 @@ export function randomRun(seed: number, plant?: (gateway: SimulatedGateway) => v
     etcd.observers.add(
       (events) => events.some(({ keyValue }) => keyValue.key.includes('parts/')) && checkParts(etcd),
     );
+    if (theme.hasWrongClocks) world.setEtcdClock(null);
+    if (theme.hasUser) {
+      etcd.enableAuthentication();
+      etcd.watchRefusal = random.pick(['invalid auth token', 'permission denied']);
+    }
     const options = {
+      user: theme.hasUser ? 'app' : undefined,
       parts: { ...SMALL_PARTS, sweepMs: theme.sweepMs, slackBytes: random.pick([200, 5000]) },
     };
     const timelines = new Timelines(world);
     const subscriptions: Subscription[] = [];
     const failures: string[] = [];
-    const nemesis = new Nemesis(world, theme, timelines, options, (gateway) => {
+    const nemesis: Nemesis = new Nemesis(world, theme, timelines, options, (gateway) => {
       plant?.(gateway);
       gateway.replied = (reply, tookMs) => {
         if (!(reply instanceof ErrorReply)) return;
+        if (reply.code === 'MISCONF' && !theme.hasWrongClocks && world.nowMs - nemesis.sleptMs > SETTLING_MS)
+          failures.push(reply.message);
         const isExcused =
           !theme.isUnnoticed && (tookMs >= REQUEST_MS_MAX || reply.message.includes('compacted'));
         if (!isExcused && (isUnknown(reply) || (theme.isUnnoticed && isRefusal(reply))))
@@ -57,9 +66,11 @@ export function randomRun(seed: number, plant?: (gateway: SimulatedGateway) => v
     await nemesis.heal();
 
     const cold = world.gateway(options);
+    cold.clock.jump(world.members[0]!.clockAheadMs ?? 0);
     await Promise.all([...nemesis.gateways, cold].map((gateway) => clients.readAll(gateway)));
     timelines.check();
     await Promise.all(nemesis.gateways.map((gateway) => clients.wake(gateway, cold)));
+    await Promise.all(nemesis.gateways.map((gateway) => clients.watch(gateway)));
     if (failures.length > 0) throw new Error(`A request has no real reply: ${failures[0]}`);
     const problem = timelines.ended.length === 0 && judgeMessages([...timelines.present], subscriptions);
     if (problem) throw new Error(problem);

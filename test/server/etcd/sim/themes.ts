@@ -26,11 +26,13 @@ const FAULTS = [
   'restore',
 ] as const;
 const LIST_STEPS = ['push', 'read', 'long push', 'rename', 'delete', 'pop', 'trim'] as const;
-export type Fault = (typeof FAULTS)[number];
+/** These need the clients or the surroundings of their themes. */
+type ThemeFault = 'clock step' | 'new machine' | 'prolonged leases' | 'sleep' | 'replay' | 'lost tokens';
+export type Fault = (typeof FAULTS)[number] | ThemeFault;
 export type ListStep = (typeof LIST_STEPS)[number];
 
 export interface Theme {
-  readonly clients: readonly ('lists' | 'commands' | 'overwrite' | 'pipeline' | 'lock')[];
+  readonly clients: readonly ('lists' | 'commands' | 'overwrite' | 'pipeline' | 'lock' | 'mutex' | 'probe')[];
   readonly listSteps: readonly ListStep[];
   readonly faults: readonly Fault[];
   /** Kinds of calls, each with the chance that one is struck. The first kind that matches counts. */
@@ -40,6 +42,10 @@ export interface Theme {
   readonly isUnnoticed?: boolean;
   /** The chance that a gateway has a subscriber, which keeps its watch open. */
   readonly subscriberChance?: number;
+  /** Whether etcd shows no time. A gateway may then be alone, and all may have one host name and port. */
+  readonly hasWrongClocks?: boolean;
+  /** Whether etcd requires a user. */
+  readonly hasUser?: boolean;
 }
 
 const COLLECTION = /deleteRange[^}]*~parts/;
@@ -117,6 +123,31 @@ const THEMES = {
     ],
     sweepMs: 1000,
     isUnnoticed: true,
+  },
+  'wrong clocks': {
+    clients: ['mutex'],
+    listSteps: [],
+    faults: ['clock step', 'clock step', 'new machine', 'prolonged leases'],
+    targets: [[/mutex/, 0.2]],
+    sweepMs: 1000,
+    hasWrongClocks: true,
+  },
+  'late copies': {
+    clients: ['commands', 'lists', 'overwrite', 'pipeline', 'lock', 'probe'],
+    listSteps: ['push', 'long push', 'read', 'rename', 'delete'],
+    faults: ['replay', 'replay', 'sleep'],
+    targets: [[/./, 0.01]],
+    sweepMs: 1000,
+  },
+  'lost tokens': {
+    clients: ['commands', 'commands', 'lock', 'pipeline'],
+    listSteps: [],
+    faults: ['lost tokens'],
+    targets: [[WRITE, 0.1]],
+    sweepMs: 1000,
+    isUnnoticed: true,
+    subscriberChance: 1,
+    hasUser: true,
   },
 } as const satisfies Record<string, Theme>;
 export type ThemeName = keyof typeof THEMES;

@@ -11,7 +11,7 @@ const STEPS_MAX = 5_000_000;
 
 export const isUnknown = (reply: Reply): boolean => isError(reply, 'UNKNOWNOUTCOME');
 export const isRefusal = (reply: Reply): boolean =>
-  isError(reply, 'CLUSTERDOWN') || isError(reply, 'TRYAGAIN');
+  isError(reply, 'CLUSTERDOWN') || isError(reply, 'TRYAGAIN') || isError(reply, 'MISCONF');
 
 export class Timelines {
   /** The operations of the present timeline, without those that were refused. */
