@@ -106,7 +106,7 @@ export const ETCD_FIELDS = {
   unrelated: optionalList(text),
   /** The URLs of members that the gateway has found by itself. */
   learned: optionalList(text),
-  /** Why certificates keep it from every member, so that the state of etcd is unknown. It continues "The gateway". */
+  /** Why certificates or a proxy keep it from every member, so that the state of etcd is unknown. It continues "The gateway". */
   obstacle: orElse(textOrNull, null),
   /** Whole sentences on what the operator should fix. */
   warnings: inInfo(optionalList(text)),

@@ -153,7 +153,11 @@ it.each(['GET a', 'SET a 2', 'KEYS *', 'LOCK ACQUIRE job me 9000'])(
       await world.sleep(1500);
       const obstacle = /gateway reaches only the proxy at http:\/\/e1.invalid, .* status 502/;
       expect(await gateway.ask(command)).toMatch(new RegExp(`^CLUSTERDOWN the ${obstacle.source}`));
-      expect(gateway.engine.status().warnings).toEqual([expect.stringMatching(obstacle)]);
+      const status = gateway.engine.status();
+      expect([status.warnings, `gateway ${status.obstacle}`]).toEqual([
+        [expect.stringMatching(obstacle)],
+        expect.stringMatching(obstacle),
+      ]);
       gateway.intercept = (call) => call.send();
       expect([await gateway.ask('GET a'), gateway.engine.status().warnings]).toEqual(['1', []]);
     }),

@@ -55,7 +55,7 @@ export async function explainRefusal(
     return new UserError(
       'NO_QUORUM',
       `The gateway of "${record.name}" ${obstacle}.`,
-      'It reads renewed certificates by itself.',
+      obstacle.startsWith('cannot connect') ? 'It reads renewed certificates by itself.' : undefined,
     );
   const diagnosis = diagnoseFor(error, home, record, nodes);
   if (diagnosis !== null) {

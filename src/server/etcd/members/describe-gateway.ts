@@ -21,7 +21,7 @@ export function describeGateway(
   { isConnecting, isProxied, preferred, reports }: Members,
   client: Pick<
     EtcdClient,
-    'certificates' | 'endpoint' | 'endpoints' | 'health' | 'isRejected' | 'watchFailures'
+    'certificates' | 'endpoint' | 'endpoints' | 'health' | 'isRejected' | 'obstacle' | 'watchFailures'
   >,
   statistics: WriteStatistics,
   clock: { readonly warnings: readonly string[] },
@@ -50,7 +50,7 @@ export function describeGateway(
     connecting: isConnecting,
     unrelated: client.endpoints.unrelated,
     learned: client.endpoints.learned,
-    obstacle: client.certificates.obstacle,
+    obstacle: client.obstacle,
     warnings: [
       ...client.certificates.warnings,
       ...endpointWarnings(client),
