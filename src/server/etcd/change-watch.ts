@@ -42,12 +42,13 @@ const LINGER_MS = 5000;
 const RETRY_MS = 100;
 const POLL_MS = 200;
 const TAG_BYTES = 8;
+const UNKNOWN = Number.POSITIVE_INFINITY;
 
 export class ChangeWatch implements ChangeFeed {
   /** Why changes were last skipped, if it was for their size. */
   excess: string | null = null;
-  /** Whether the changes that were last skipped include messages. Often they are only the writes of other programs. */
-  skippedMessages: 'none' | 'some' = 'some';
+  /** The revision of the newest message in the last gap. It is 0 if there is none, and infinite after a restore. */
+  skippedMessageRevision = 0;
   /** Gets each event as etcd reports it, with the state of its key if that is in a database. */
   onEvent: ((keyValue: KeyValue, held: HeldKey | null) => void) | null = null;
   private readonly listeners = new ChangeListeners(false);
@@ -164,8 +165,8 @@ export class ChangeWatch implements ChangeFeed {
       { timeoutMs: OPEN_MS_MAX },
       ({ header, keyValues: [newest] }) => {
         this.isAsking = false;
-        const isQuiet = gap && header && !isBefore(header, gap) && (newest?.modRevision ?? 0) <= gap.revision;
-        this.skippedMessages = isQuiet ? 'none' : 'some';
+        const revision = gap && header && !isBefore(header, gap) ? (newest?.modRevision ?? 0) : UNKNOWN;
+        this.skippedMessageRevision = revision < UNKNOWN && revision <= (gap?.revision ?? 0) ? 0 : revision;
         if (header === null || this.listeners.isEmpty) this.close();
         else this.openUnlessFarBehind(header);
       },
@@ -198,7 +199,7 @@ export class ChangeWatch implements ChangeFeed {
     const last = this.position ?? present;
     // etcd was restored from a snapshot, and would wait silently for a revision that it uses for other changes.
     const isRestored = isBefore(present, last);
-    if (isRestored) [this.gap, this.skippedMessages] = [{ ...last, revision: -1 }, 'some'];
+    if (isRestored) [this.gap, this.skippedMessageRevision] = [{ ...last, revision: UNKNOWN }, UNKNOWN];
     const { revision } = isRestored ? present : last;
     this.position = { revision, raftTerm: present.raftTerm };
     this.openedMs = this.host.nowMs();

@@ -56,7 +56,7 @@ export class EtcdCopy implements KeyCopy {
     const { clock, names, pages } = parts;
     const options = { consistency, keysOnly: true, limit: 1 } as const;
     return resultOf(async () => {
-      const nowMs = clock.nowMs();
+      const nowMs = Math.min(clock.nowMs(), clock.agreedMs);
       // One of them may prolong a key that the copy would leave out.
       await writes.answered();
       const { revision } = await pages.read(names.rangeOf(0), options);

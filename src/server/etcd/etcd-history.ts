@@ -37,13 +37,9 @@ export class EtcdHistory implements ChangeHistory {
   ) {}
 
   confirm(done: (present: Present | ErrorReply) => void): void {
-    const { client, parts, timeoutMs } = this;
-    const request = { key: parts.names.rangeOf(0).key, keysOnly: true };
-    const ask = (): Promise<RangeAnswer> =>
-      parts.pages.retry((answered, failed) =>
-        client.call(METHODS.range, request, { timeoutMs }, answered, failed),
-      );
-    void resultOf(ask).then((answer) => {
+    const { names, pages } = this.parts;
+    const request = { key: names.rangeOf(0).key, keysOnly: true };
+    void resultOf(() => pages.call(METHODS.range, request)).then((answer) => {
       if (!(answer instanceof ErrorReply) && answer.header !== null) {
         const { clusterId, raftTerm, revision } = answer.header;
         this.present = { revision, origin: clusterId.toString(16), term: raftTerm };
@@ -124,7 +120,7 @@ export class EtcdHistory implements ChangeHistory {
   private async *piecesIn(scope: WatchScope, revision: number): AsyncGenerator<WatchedChange[], void> {
     const { clock, names, pages } = this.parts;
     const { database } = scope;
-    const nowMs = clock.nowMs();
+    const nowMs = Math.min(clock.nowMs(), clock.agreedMs);
     let range = rangeOf(names.nameOf(database, scope.text), scope.isPrefix);
     for (let hasMore = true; hasMore; ) {
       const page = await pages.read(range, { consistency, revision, keysOnly: true });

@@ -18,7 +18,10 @@ import type { KeyReader } from './reads/key-reader.js';
 import type { PastValues } from './reads/past-values.js';
 
 export interface MessageParts {
-  readonly changes: Pick<ChangeWatch, 'isPolled' | 'reachedRevision' | 'skippedMessages' | 'subscribe'>;
+  readonly changes: Pick<
+    ChangeWatch,
+    'isPolled' | 'reachedRevision' | 'skippedMessageRevision' | 'subscribe'
+  >;
   readonly client: Pick<EtcdClient, 'obstacle'>;
   readonly reader: Pick<KeyReader, 'read'>;
   /** Reads the past values of the key that carries the messages. */
@@ -56,7 +59,7 @@ export class WatchedMessages implements MessageSource {
     this.waiters.add(waiter);
     this.stopWatching ??= changes.subscribe({
       changed: (commit) => this.deliver(commit),
-      missed: () => changes.skippedMessages === 'none' || this.missed(0),
+      missed: () => changes.skippedMessageRevision <= this.polledRevision || this.missed(0),
       poll: () => {
         this.isPollDue = true;
       },

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { KeyValue } from '../../../src/contracts/etcd/messages.js';
 import { stampIn } from '../../../src/server/etcd/gateways/gateway-entry.js';
 import { clockLeaseOf } from '../../../src/server/etcd/keys/lease-ids.js';
+import type { KeyCopy } from '../../../src/server/replica/contract/engine.js';
 import type { GatewayOptions, SimulatedGateway } from './sim/simulated-gateway.js';
 import { simulate, type World } from './sim/world.js';
 
@@ -83,6 +84,21 @@ describe.each([
       expect(await gateway.ask('GET lock')).toBe('a');
     }));
 
+  test('two machines that are a year ahead outvote a right gateway, but do not take its lock', () =>
+    run(async (world) => {
+      await (await start(world)).ask('SET lock a NX EX 100');
+      const [wrong] = await Promise.all([start(world, 8766 * HOUR_MS), start(world, 8766 * HOUR_MS)]);
+      await world.sleep(3500);
+      expect(await wrong.ask(TAKE)).toMatch(DISPUTE);
+    }));
+
+  test('a backup through the wrong clock has the lock', () =>
+    run(async (world) => {
+      const { engine } = await leaveLock(world).then(() => start(world, AHEAD_MS));
+      const copy = (await new Promise<unknown>((answer) => engine.copyKeys(answer))) as KeyCopy;
+      expect(await new Promise((answer) => copy.read(answer))).toMatchObject({ keyCount: 1 });
+    }));
+
   test('a write that has begun at a wrong time takes no lock after the clock is right', () =>
     run(async (world) => {
       const wrong = await leaveLock(world).then(() => start(world, AHEAD_MS));
@@ -94,12 +110,15 @@ describe.each([
       expect([await reply, await wrong.ask('GET lock')]).toEqual([expect.stringMatching(/^MISCONF/), 'a']);
     }));
 
-  test('after a sleep of all machines, keys expire by the new time', () =>
+  test('after a sleep of all machines, keys expire by the new time, also if etcd wakes later', () =>
     run(async (world) => {
       const gateways = await Promise.all([start(world), start(world), start(world)]);
       await gateways[0].ask('SET lock a NX EX 100');
+      const resumes = world.members.map((member) => member.pause());
       await world.stepClocks(gateways, AHEAD_MS);
-      await world.sleep(2000);
+      await world.sleep(7000);
+      for (const resume of resumes) resume();
+      await world.sleep(5000);
       expect(await gateways[1].ask(TAKE)).toBe('OK');
     }));
 
@@ -117,7 +136,7 @@ describe.each([
       const slow = await start(world, -AHEAD_MS);
       await slow.ask('SET lock a NX EX 100');
       const [right] = await Promise.all([start(world), start(world)]);
-      await world.sleep(3500);
+      await world.sleep(15_000);
       await stop(slow);
       await world.sleep(3500);
       expect(await right.ask(TAKE)).toMatch(DISPUTE);
@@ -222,4 +241,47 @@ test('a gateway of 0.12.0 that asks for the time gets a new stamp, once', () =>
     await world.sleep(10_000);
     expect(stampIn(world.etcd.store.keys.get(key)!.value)!.timeMs).toBeGreaterThan(askedMs);
     expect(world.etcd.store.revision).toBe(revision + 1);
+  }));
+
+test('the entry of a gateway that was killed does not confirm a wrong clock that starts after an election', () =>
+  simulate(async (world) => {
+    const right = await start(world);
+    await right.ask('SET lock a NX EX 100');
+    right.kill();
+    world.etcd.elect();
+    expect(await (await start(world, AHEAD_MS)).ask(TAKE)).toMatch(/^MISCONF the clock/);
+  }));
+
+describe('after a restore that starts the lease of the clocks again', () => {
+  async function snapshot(world: World) {
+    const gateways = await Promise.all([start(world), start(world)]);
+    await world.sleep(60_000);
+    await gateways[0].ask('SET lock a EX 30');
+    return { gateways, restore: world.snapshot() };
+  }
+
+  test('a new gateway forgets the entries of the snapshot once they have ended', () =>
+    simulate(async (world) => {
+      const { gateways, restore } = await snapshot(world);
+      await Promise.all(gateways.map(stop));
+      await world.sleep(30_000).then(() => restore());
+      const gateway = await start(world);
+      await world.sleep(9000);
+      expect(await gateway.ask('GET lock')).toBeNull();
+    }));
+
+  test('a new gateway soon learns that the others have replaced it', () =>
+    simulate(async (world) => {
+      const { gateways, restore } = await snapshot(world);
+      for (const gateway of gateways) void world.sleep(700).then(gateway.pause());
+      await restore();
+      expect(await (await start(world)).ask('GET lock')).toBe('a');
+    }));
+});
+
+test('a gateway serves although etcd is too slow to show the base', () =>
+  simulate(async (world) => {
+    const gateway = world.gateway();
+    gateway.intercept = (call) => call.send(call.method === 'leaseTimeToLive' ? 3200 : 0);
+    expect(await gateway.ask('GET a')).toBeNull();
   }));

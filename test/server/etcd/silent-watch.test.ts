@@ -304,3 +304,20 @@ test('a subscriber is closed if a restore hides whether the compacted changes ha
     await afterGap.send();
     await world.until(() => subscriptions.length > 1, 1000);
   }));
+
+test('a subscriber that has got the compacted messages by polling stays', () =>
+  simulate(async (world) => {
+    const { connection, gateway } = await start(world);
+    const subscriptions: string[][] = [];
+    gateway.frontEnd.subscribe(() => subscriptions[subscriptions.push([]) - 1]!);
+    await world.sleep(100);
+    connection.alterWatch = () => null;
+    await gateway.ask('PUBLISH news 1');
+    await world.until(() => subscriptions[0]!.length > 0);
+    for (const _ of [1, 2]) world.etcd.compact();
+    connection.alterWatch = (answer) => answer;
+    await world.until(() => !gateway.engine.changes.isPolled);
+    await gateway.ask('PUBLISH news 2');
+    await world.sleep(100);
+    expect(subscriptions).toEqual([['1', '2']]);
+  }));

@@ -19,7 +19,7 @@ it('catches up only when a late stream has brought the newest messages, and watc
   const changes = Object.assign(new ChangeListeners(true), {
     isPolled: false,
     reachedRevision: 6,
-    skippedMessages: 'some' as const,
+    skippedMessageRevision: 8,
   });
   const names = new KeyNames('/p/');
   const source = new WatchedMessages({

@@ -70,7 +70,7 @@ export class ExpiryClock {
 
   /** The time that all clocks have certainly reached. */
   get agreedMs(): number {
-    return Math.min(this.host.wallMs(), this.host.nowMs() + this.slowestMs);
+    return Math.max(0, Math.floor(Math.min(this.host.wallMs(), this.host.nowMs() + this.slowestMs)));
   }
 
   /** What has expired only by a wrong clock is alive for all others, so it is forgotten and not deleted. */

@@ -23,8 +23,8 @@ import { GatewayClocks } from './gateway-clocks.js';
 const RETRY_MS = 20;
 /** After an election, a gateway that is running has carried the base over by then. */
 const CARRYING_MS = 2000;
-/** After a step, the others have said by then whether their clocks have stepped too. */
-const ANSWERS_MS = 5000;
+/** After a step or an outage, the others have corrected their entries by then, or have lost them. */
+const ANSWERS_MS = 13_000;
 const HOUR_MS = 3_600_000;
 const LONG_AGO: Offset = { minMs: Number.NEGATIVE_INFINITY, maxMs: Number.NEGATIVE_INFINITY };
 
@@ -59,7 +59,7 @@ export class ClockGuard {
     /** Called after a step of the clock. */
     stepped: () => void,
   ) {
-    this.steppedMs = host.nowMs() - ANSWERS_MS;
+    this.steppedMs = host.nowMs();
     const changed = (): void => {
       // A step that has not been noticed yet must meet the former judgement.
       this.clock.nowMs();
@@ -77,9 +77,10 @@ export class ClockGuard {
     });
   }
 
-  /** Whether its clock has just stepped, so that the entries of the others may change its judgement at any moment. */
+  /** Whether an entry that contradicts its clock may just be outdated, as after a sleep of the machine or a restore. */
   get awaitsAnswers(): boolean {
-    return this.dissenter !== undefined && this.host.nowMs() - this.steppedMs < ANSWERS_MS;
+    const nowMs = this.host.nowMs();
+    return this.dissenter !== undefined && nowMs - (this.base.steadyMs ?? nowMs) < ANSWERS_MS;
   }
 
   get warnings(): readonly string[] {
@@ -128,7 +129,9 @@ export class ClockGuard {
       return isOutdated || !isFar(around(base.offsetMs), own) ? own.minMs : base.offsetMs;
     this.missedBaseMs ??= host.nowMs();
     const isRight = skew.etcd !== null && !isFar(skew.etcd, own);
-    return isRight || !peers.knowBase || host.nowMs() - this.missedBaseMs > CARRYING_MS ? own.minMs : null;
+    if (isRight || !peers.knowBase) return own.minMs;
+    // By this gateway's clock, the entries of the others would seem to confirm it.
+    return host.nowMs() - this.missedBaseMs > CARRYING_MS ? middleMs(skew.etcd ?? own) : null;
   }
 
   private judge(): void {
@@ -144,14 +147,14 @@ export class ClockGuard {
     if (!this.hasJudged) return;
     const voters = peers.voters(skew.etcd);
     const reference = skew.etcd ?? (base.offsetMs === null ? null : around(base.offsetMs));
-    const rival = outvoting(own, voters, reference);
+    const known = voters.filter(({ evidence }) => evidence !== 'none');
+    const rival = outvoting(own, known, reference);
     // The clock has not become right just because the others are being restarted.
     const isAlone = voters.every(({ offset }) => isFar(offset, own.offset));
     const right = rival?.offset ?? (this.wasOutvoted && isAlone ? contradiction : null);
     this.wasOutvoted = right !== null && (this.wasOutvoted || rival?.evidence === 'base');
     this.refusal = right && wrongClock(middleMs(own.offset) - middleMs(right));
     this.dissenter = voters.find(({ evidence, offset }) => evidence === 'base' && isFar(offset, own.offset));
-    // After a sleep of the machine, all others seem to be behind for a moment.
     const others = this.awaitsAnswers ? [] : voters.map(({ offset }) => offset);
     const slow = others.filter((offset) => isBehind(offset, own.offset));
     if (right === null && reference !== null && isBehind(own.offset, reference)) slow.push(own.offset);

@@ -25,8 +25,9 @@ export class ClockLease {
   offsetMs: number | null = null;
   /** Whether the base is known, or etcd refuses its lease or is too slow for it. */
   isSettled = false;
-  /** The term of the last reading, and whether etcd has served in it ever since. */
-  private last = { term: 0, isUnbroken: false };
+  /** The first reading since the last election, outage or step of the clock; null until then. */
+  steadyMs: number | null = null;
+  private term = 0;
   private dueMs = 0;
 
   constructor(
@@ -40,28 +41,30 @@ export class ClockLease {
 
   /** Call it regularly. After a step of the clock, the machine may have slept, and then its monotonic clock is what has changed. */
   readIfDue(hasStepped = false): void {
-    const { client, host, last } = this;
+    const { client, host } = this;
     const term = client.decidedHeader?.raftTerm ?? 0;
-    if (last.isUnbroken && (hasStepped || term !== last.term || client.health.quorum !== 'confirmed'))
-      [last.isUnbroken, this.dueMs] = [false, 0];
+    const isBroken = hasStepped || term !== this.term || client.health.quorum !== 'confirmed';
+    if (isBroken && this.steadyMs !== null) [this.steadyMs, this.dueMs] = [null, 0];
     if (term === 0 || host.nowMs() < this.dueMs) return;
     this.dueMs = Number.POSITIVE_INFINITY;
     void this.read(term).then((isDone) => {
       this.isSettled ||= isDone;
-      this.dueMs = host.nowMs() + (isDone ? INTERVAL_MS : RETRY_MS);
+      // Another gateway may yet replace a lease that a restore has brought back, so the pauses begin short.
+      const steadyForMs = host.nowMs() - (this.steadyMs ?? Number.NEGATIVE_INFINITY);
+      this.dueMs = host.nowMs() + (isDone ? Math.min(INTERVAL_MS, steadyForMs + NOISE_MS) : RETRY_MS);
       this.changed();
     });
   }
 
   /** Resolves to false if it should be tried again. */
   private async read(term: number, mayCreate = true): Promise<boolean> {
-    const { client, host, last } = this;
+    const { client, host } = this;
     const sentMs = host.nowMs();
     const found = await client.ask(METHODS.leaseTimeToLive, { id: clockLeaseOf(term, this.prefix) }, CALL);
-    if ('type' in found) return found.type === 'refused';
-    const { grantedSeconds, header, ttlSeconds } = found;
     const tookMs = host.nowMs() - sentMs;
     this.isSettled ||= tookMs > ANSWER_MS_MAX;
+    if ('type' in found) return found.type === 'refused';
+    const { grantedSeconds, header, ttlSeconds } = found;
     // While the leader changes, etcd reports centuries.
     if (header?.raftTerm !== term || ttlSeconds > grantedSeconds || tookMs > ANSWER_MS_MAX) return false;
     if (ttlSeconds < 0) return mayCreate && this.create(term);
@@ -70,11 +73,11 @@ export class ClockLease {
     const offsetMs = timeMs - sentMs - tookMs / 2;
     // A restore of etcd brings back a lease, and starts it again.
     const isBack = this.offsetMs !== null && this.offsetMs - offsetMs > NOISE_MS;
-    if (mayCreate && isBack && !last.isUnbroken) {
+    if (mayCreate && isBack && this.steadyMs === null) {
       await this.revoke(term);
       return this.create(term);
     }
-    [this.offsetMs, this.last] = [offsetMs, { term, isUnbroken: true }];
+    [this.offsetMs, this.term, this.steadyMs] = [offsetMs, term, this.steadyMs ?? sentMs];
     return true;
   }
 
@@ -85,7 +88,7 @@ export class ClockLease {
     const grant = await this.client.ask(METHODS.leaseGrant, { id, ttlSeconds }, CALL);
     if ('type' in grant) return grant.type === 'refused' || this.read(term, false);
     // Each election would prolong the leases of earlier terms.
-    for (const past of new Set([this.last.term, term - 2, term - 1]))
+    for (const past of new Set([this.term, term - 2, term - 1]))
       if (past >= FIRST_TERM && past < term) void this.revoke(past);
     return this.read(term, false);
   }

@@ -58,7 +58,7 @@ export function outvoting<Other extends Voter>(
 
 /**
  * The lower bound of the slowest clock that may have given a key its expiry time, as in `Offset`. It is infinite if none is behind `own`.
- * The reference stands for the gateways that are gone, unless another machine shows that the reference is what is wrong.
+ * The reference stands for the gateways that are gone, unless all other machines show that the reference is what is wrong.
  */
 export function slowestMs(
   own: Voter,
@@ -69,7 +69,8 @@ export function slowestMs(
   if (others.some(({ evidence }) => evidence === 'none')) return Number.NEGATIVE_INFINITY;
   const machines = others.filter(({ evidence, host }) => evidence === 'base' && host !== own.host);
   const offsets = [lag, ...others.map(({ offset }) => offset)];
-  if (reference && machines.every(({ offset }) => isFar(offset, own.offset))) offsets.push(reference);
+  const isConfirmed = machines.length > 0 && !machines.some(({ offset }) => isFar(offset, own.offset));
+  if (reference && !isConfirmed) offsets.push(reference);
   return Math.min(...offsets.filter((offset) => isBehind(offset, own.offset)).map(({ minMs }) => minMs));
 }
 

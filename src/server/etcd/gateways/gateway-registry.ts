@@ -37,7 +37,7 @@ const ENTRIES_MAX = 1000;
 
 interface Dependencies {
   readonly guard: Pick<ClockGuard, 'awaitsAnswers' | 'hasJudged' | 'peers'>;
-  readonly client: Pick<EtcdClient, 'call' | 'keepAlive'>;
+  readonly client: Pick<EtcdClient, 'ask' | 'keepAlive'>;
   readonly host: Pick<Host, 'nowMs' | 'randomBytes' | 'wallMs'>;
   readonly layout: Pick<PrefixLayout, 'collections' | 'isUsed'>;
   readonly names: KeyNames;
@@ -198,18 +198,15 @@ export class GatewayRegistry {
   }
 
   /** No call is repeated, because the next renewal begins anew. */
-  private call<Request, Answer>(
+  private async call<Request, Answer extends object>(
     method: Method<Request, Answer>,
     request: Request,
     timeoutMs: number = ANSWER_MS_MAX,
   ): Promise<Answer | CallFailure> {
     const { client, host } = this.dependencies;
-    return new Promise((resolve) =>
-      client.call(method, request, { timeoutMs }, resolve, (failure) => {
-        if (isPermissionDenied(failure)) this.dueMs = host.nowMs() + DENIED_MS;
-        resolve(failure);
-      }),
-    );
+    const answer = await client.ask(method, request, { timeoutMs });
+    if ('type' in answer && isPermissionDenied(answer as CallFailure)) this.dueMs = host.nowMs() + DENIED_MS;
+    return answer;
   }
 }
 

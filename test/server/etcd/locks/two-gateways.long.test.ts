@@ -213,8 +213,8 @@ describe('a gateway with locks', () => {
   it('passes over a holder and a waiter that have failed, no sooner than asked and without polling', () =>
     simulate(async (world) => {
       const [failing, ahead] = [await start(world), await start(world, { aheadMs: HOUR_MS })];
-      // By then, both have read the lease of their clocks.
-      await world.sleep(500);
+      // By then, they read the lease of their clocks only twice a minute.
+      await world.sleep(50_000);
       const sentMs = world.nowMs;
       const token = await failing.acquire('a holder 4500');
       await failing.send('LOCK ACQUIRE a waiter 100 WAIT 0');
