@@ -1,6 +1,5 @@
 /** A wrong clock takes no lock that is still held, even if nothing outvotes it. `wrong-clock.long.test.ts` has the votes. */
 import { describe, expect, test } from 'vitest';
-import type { KeyValue } from '../../../src/contracts/etcd/messages.js';
 import { stampIn } from '../../../src/server/etcd/gateways/gateway-entry.js';
 import { clockLeaseOf } from '../../../src/server/etcd/keys/lease-ids.js';
 import type { KeyCopy } from '../../../src/server/replica/contract/engine.js';
@@ -11,6 +10,8 @@ const AHEAD_MS = 120_000;
 const HOUR_MS = 3_600_000;
 const DISPUTE = /^MISCONF the clock of this gateway is about \d+ s ahead of the lease that etcd keeps/;
 const TAKE = 'SET lock b NX EX 100';
+
+const entryIn = ({ etcd }: World) => etcd.store.keys.get(etcd.names(/gateways/)[0]!)!;
 
 async function start(world: World, aheadMs = 0, options: GatewayOptions = {}): Promise<SimulatedGateway> {
   const gateway = world.gateway(options);
@@ -90,6 +91,15 @@ describe.each([
       const [wrong] = await Promise.all([start(world, 8766 * HOUR_MS), start(world, 8766 * HOUR_MS)]);
       await world.sleep(3500);
       expect(await wrong.ask(TAKE)).toMatch(DISPUTE);
+    }));
+
+  test('a slow clock does not serve beside one that is wrong in another way', () =>
+    run(async (world) => {
+      const [slow, fast] = await Promise.all([start(world), start(world)]);
+      slow.clock.jump(-AHEAD_MS);
+      fast.clock.jump(AHEAD_MS);
+      await world.sleep(3500);
+      expect(await slow.ask('SET lock a NX EX 100')).toMatch(/^MISCONF the clock .* behind/);
     }));
 
   test('a backup through the wrong clock has the lock', () =>
@@ -187,9 +197,9 @@ describe('if etcd shows no time', () => {
     run(async (world) => {
       const gateway = await start(world);
       await gateway.ask('SET lock a NX EX 100');
-      await stop(gateway);
       const { etcd } = world;
-      const entry = JSON.parse(gateway.calls.findLast(({ method }) => method === 'put')!.text);
+      const entry = entryIn(world);
+      await stop(gateway);
       etcd.leases.delete(clockLeaseOf(etcd.term, 'p/'));
       etcd.leases.set(1n, { ttlSeconds: 9000, sinceMs: world.nowMs });
       etcd.put(entry.key, entry.value.replace(/,"aheadMs":-?\d+/, ''), 1n);
@@ -234,9 +244,9 @@ test('elections cost idle gateways no revision', () =>
 test('a gateway of 0.12.0 that asks for the time gets a new stamp, once', () =>
   simulate(async (world) => {
     const gateway = await start(world);
-    const { key, value } = gateway.calls.findLast(({ method }) => method === 'put')!.request as KeyValue;
+    const { key, value } = entryIn(world);
     world.etcd.leases.set(1n, { ttlSeconds: 9000, sinceMs: world.nowMs });
-    world.etcd.put('p/gateways/old', value.replace(/,"aheadMs":-?\d+/, ''), 1n);
+    world.etcd.put('p/gateways/old', value.replace(/0,"aheadMs":-?\d+/, '1'), 1n);
     const [askedMs, { revision }] = [gateway.clock.wallMs(), world.etcd.store];
     await world.sleep(10_000);
     expect(stampIn(world.etcd.store.keys.get(key)!.value)!.timeMs).toBeGreaterThan(askedMs);

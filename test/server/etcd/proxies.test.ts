@@ -29,11 +29,7 @@ describe('a late copy', () => {
         const events = () =>
           world.etcd.store.events.filter(({ keyValue }) => keyValue.modRevision > revision);
         for (const call of copies) await call.copy();
-        expect(
-          events()
-            .map(({ keyValue }) => keyValue.key)
-            .filter((key) => !key.includes('gateways/')),
-        ).toEqual([]);
+        expect(events()).toEqual([]);
       }),
   );
 

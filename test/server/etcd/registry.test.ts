@@ -64,7 +64,7 @@ test('the list has no garbage and no control characters, and is unknown if etcd 
     const { etcd } = world;
     const [gateway, denied] = [start(world, 'a'), start(world, 'denied')];
     denied.intercept = (call) =>
-      call.method === 'put' && call.text.includes('gateways/') ? call.fail('permission denied') : call.send();
+      call.text.includes('"put":{"key":"p/gateways/') ? call.fail('permission denied') : call.send();
     await world.sleep(200);
     const { lease } = etcd.store.keys.get(entries(world)[0]!)!;
     const long = encodeEntry(identityOf(`b\x1b[2J\n${'x'.repeat(99)}`));

@@ -149,15 +149,17 @@ export class ClockGuard {
     const reference = skew.etcd ?? (base.offsetMs === null ? null : around(base.offsetMs));
     const known = voters.filter(({ evidence }) => evidence !== 'none');
     const rival = outvoting(own, known, reference);
-    // The clock has not become right just because the others are being restarted.
+    this.dissenter = voters.find(({ evidence, offset }) => evidence === 'base' && isFar(offset, own.offset));
+    const isSlow = reference !== null && isBehind(own.offset, reference);
+    // A clock has not become right just because the others are being restarted. A slow one would set locks that no other respects.
     const isAlone = voters.every(({ offset }) => isFar(offset, own.offset));
-    const right = rival?.offset ?? (this.wasOutvoted && isAlone ? contradiction : null);
+    const doubt = isSlow && this.dissenter ? reference : this.wasOutvoted ? contradiction : null;
+    const right = rival?.offset ?? (isAlone ? doubt : null);
     this.wasOutvoted = right !== null && (this.wasOutvoted || rival?.evidence === 'base');
     this.refusal = right && wrongClock(middleMs(own.offset) - middleMs(right));
-    this.dissenter = voters.find(({ evidence, offset }) => evidence === 'base' && isFar(offset, own.offset));
     const others = this.awaitsAnswers ? [] : voters.map(({ offset }) => offset);
     const slow = others.filter((offset) => isBehind(offset, own.offset));
-    if (right === null && reference !== null && isBehind(own.offset, reference)) slow.push(own.offset);
+    if (right === null && isSlow) slow.push(own.offset);
     this.noteLag(slow);
     // The base repeats, so a large distance from it may be much larger still.
     const isUndated = skew.etcd === null && reference !== null && gapMs(reference, own.offset) > HOUR_MS;

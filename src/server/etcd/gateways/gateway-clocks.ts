@@ -1,6 +1,6 @@
 /**
  * The clocks of the other gateways. Each entry has a _stamp_, which says how far its gateway's clock is from the base (see
- * `clock-lease.ts`). That stays true while time passes, so it does not matter when the entry was written or delivered. A gateway writes
+ * `clock-lease.ts`). That stays true while time passes, so it does not matter how old the entry is. A gateway writes
  * it again only if the distance changes, and idle gateways create no revisions.
  */
 
@@ -28,7 +28,7 @@ export class GatewayClocks {
   /** By the key of the entry. */
   private peers: ReadonlyMap<string, Peer> = new Map();
   private createRevision = Number.POSITIVE_INFINITY;
-  private written: { readonly round: number; readonly aheadMs?: number | undefined } = { round: 0 };
+  private writtenAheadMs: number | undefined;
   /** Gateways of 0.11.0 and 0.12.0 do not read the base. They raise their round to ask the others for a new `timeMs`. */
   private isAsked = false;
 
@@ -67,20 +67,15 @@ export class GatewayClocks {
       const offset = this.offsetOf(stamp);
       if (offset !== null) return { host, port, offset, evidence: 'base' };
       if (etcd === null || stamp?.differs) return { host, port, offset: own, evidence: 'none' };
-      return {
-        host,
-        port,
-        offset: stamp || gapMs(etcd, own) > PRESUMED_MS_MIN ? etcd : own,
-        evidence: 'etcd',
-      };
+      const presumed = stamp || gapMs(etcd, own) > PRESUMED_MS_MIN ? etcd : own;
+      return { host, port, offset: presumed, evidence: 'etcd' };
     });
   }
 
   stamp(): ClockStamp {
-    const { hasMoved, written } = this;
-    if (hasMoved) this.written = { round: written.round + 1, aheadMs: this.aheadMs };
+    if (this.hasMoved) this.writtenAheadMs = this.aheadMs;
     this.isAsked = false;
-    return { timeMs: Math.floor(this.host.wallMs()), ...this.written };
+    return { timeMs: Math.floor(this.host.wallMs()), round: 0, aheadMs: this.writtenAheadMs };
   }
 
   /** Takes all entries. Call it with none if etcd refuses to show them. */
@@ -91,10 +86,8 @@ export class GatewayClocks {
     for (const { createRevision, key, lease, value } of entries) {
       const report = key === ownKey || lease === 0n ? null : decodeEntry(value);
       if (report === null) continue;
-      const [former, found] = [this.peers.get(key)?.stamp ?? null, stampIn(value)];
-      // A proxy may deliver an earlier write of the entry once more.
-      const stamp = (found?.round ?? 0) < (former?.round ?? 0) ? former : found;
-      this.isAsked ||= stamp?.aheadMs === undefined && (stamp?.round ?? 0) !== (former?.round ?? 0);
+      const [former, stamp] = [this.peers.get(key)?.stamp, stampIn(value)];
+      this.isAsked ||= (stamp?.round ?? 0) !== (former?.round ?? 0);
       peers.set(key, { host: report.host, port: report.port, stamp, createRevision });
     }
     this.peers = peers;
@@ -108,11 +101,8 @@ export class GatewayClocks {
   }
 
   private get hasMoved(): boolean {
-    const { aheadMs, written } = this;
-    return (
-      aheadMs !== undefined &&
-      Math.abs(aheadMs - (written.aheadMs ?? Number.POSITIVE_INFINITY)) > CHANGE_MS_MIN
-    );
+    const { aheadMs, writtenAheadMs = Number.POSITIVE_INFINITY } = this;
+    return aheadMs !== undefined && Math.abs(aheadMs - writtenAheadMs) > CHANGE_MS_MIN;
   }
 
   private offsetOf(stamp: ClockStamp | null): Offset | null {

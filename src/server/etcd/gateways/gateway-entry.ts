@@ -3,7 +3,7 @@
  * add fields.
  *
  *     {"host":"web1","port":6379,"pid":32369,"release":"0.11.0","reads":{"keys":5,"values":4,"leases":3},
- *      "consumers":"","clock":{"timeMs":1767225600000,"round":1,"aheadMs":0}}
+ *      "consumers":"","clock":{"timeMs":1767225600000,"round":0,"aheadMs":0}}
  *
  * `reads` has the newest versions of the stored formats that the gateway can read.
  */
@@ -18,12 +18,11 @@ export type GatewayIdentity = Omit<GatewayReport, 'reads'>;
 
 /** See `gateway-clocks.ts`. */
 export interface ClockStamp {
-  /** Only gateways of 0.11.0 and 0.12.0 read it. */
-  readonly timeMs: number;
-  /** It rises whenever `aheadMs` changes. */
-  readonly round: number;
-  /** How far the clock is ahead of the base. Those releases lack it, and say instead whether their time is far from that of etcd. */
+  /** How far the clock is ahead of the base. Gateways of 0.11.0 and 0.12.0 lack it, and the other fields are for them. */
   readonly aheadMs?: number | undefined;
+  readonly timeMs: number;
+  readonly round: number;
+  /** Whether the time is far from that of etcd. */
   readonly differs?: boolean;
 }
 

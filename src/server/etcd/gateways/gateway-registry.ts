@@ -7,7 +7,7 @@
  * old to have an entry, or may lack the right to one. That is why `upgrade` still asks the user.
  */
 
-import { METHODS, type Method } from '../../../contracts/etcd/messages.js';
+import { LESS, METHODS, type Method, MOD_REVISION } from '../../../contracts/etcd/messages.js';
 import type { GatewayReport } from '../../../contracts/report/etcd-report.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Host } from '../../replica/contract/host.js';
@@ -37,7 +37,7 @@ const ENTRIES_MAX = 1000;
 
 interface Dependencies {
   readonly guard: Pick<ClockGuard, 'awaitsAnswers' | 'hasJudged' | 'peers'>;
-  readonly client: Pick<EtcdClient, 'ask' | 'keepAlive'>;
+  readonly client: Pick<EtcdClient, 'ask' | 'keepAlive' | 'revision'>;
   readonly host: Pick<Host, 'nowMs' | 'randomBytes' | 'wallMs'>;
   readonly layout: Pick<PrefixLayout, 'collections' | 'isUsed'>;
   readonly names: KeyNames;
@@ -58,6 +58,7 @@ export class GatewayRegistry {
   /** The write of the sightings that is under way, and the one that waits for it. */
   private sharing: Promise<void> | null = null;
   private nextSharing: Promise<void> | null = null;
+  private writtenRevision = 0;
   private isUsed = false;
   /** Whether etcd has refused this gateway's entry, as it then may those of others. */
   private isRefused = false;
@@ -185,10 +186,17 @@ export class GatewayRegistry {
   private async put(): Promise<CallFailure | null> {
     if (this.hasLeft) return null;
     const listing = this.sightings.listing();
-    const stamp = this.dependencies.guard.peers.stamp();
-    this.entry = { ...this.entry, value: encodeEntry(this.identity, packListing(listing), stamp) };
-    const put = await this.call(METHODS.put, this.entry);
+    const { client, guard } = this.dependencies;
+    this.entry = {
+      ...this.entry,
+      value: encodeEntry(this.identity, packListing(listing), guard.peers.stamp()),
+    };
+    // A proxy may deliver the call once more, after a later one. If the condition fails wrongly, the next renewal repairs the entry.
+    const modRevision = Math.max(this.writtenRevision, client.revision) + 1;
+    const compare = [{ result: LESS, target: MOD_REVISION, key: this.entry.key, modRevision }];
+    const put = await this.call(METHODS.transaction, { compare, success: [{ put: this.entry }] });
     if ('type' in put) return put;
+    this.writtenRevision = put.header?.revision ?? 0;
     this.sightings.written = listing;
     return null;
   }

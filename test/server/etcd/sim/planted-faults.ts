@@ -98,16 +98,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
     name: 'a late copy of an entry passes for the newest',
     finding: /MISCONF the clock/,
     theme: 'late copies',
-    run: (seed) =>
-      randomRun(seed, (gateway) => {
-        const usual = gateway.intercept;
-        gateway.intercept = (call) => {
-          const { value } = call.request as { value: string };
-          if (call.method === 'put' && call.text.includes('p/gateways/'))
-            Object.assign(call.request as object, { value: value.replace(/"round":\d+/, '"round":1') });
-          return usual(call);
-        };
-      }),
+    run: (seed) => withoutComparisons(seed, /gateways\//),
   },
   {
     name: 'a refused stream leads to no login',
