@@ -102,6 +102,12 @@ describe.each([
       expect(await slow.ask('SET lock a NX EX 100')).toMatch(/^MISCONF the clock .* behind/);
     }));
 
+  test('a write that does not depend on the key replaces it all the same', () =>
+    run(async (world) => {
+      const wrong = await leaveLock(world).then(() => start(world, AHEAD_MS));
+      expect([await wrong.ask('SET lock b EX 100'), await wrong.ask('GET lock')]).toEqual(['OK', 'b']);
+    }));
+
   test('a backup through the wrong clock has the lock', () =>
     run(async (world) => {
       const { engine } = await leaveLock(world).then(() => start(world, AHEAD_MS));

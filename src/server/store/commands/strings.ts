@@ -76,7 +76,9 @@ function setWithOptions(execution: Execution, commandArguments: readonly BinaryS
     expiresAtMs = parsed;
   }
   const needsValue = options.returnsOld || (options.comparison !== null && options.existence !== 'NX');
-  const old = needsValue ? execution.findString(key) : execution.find(key);
+  // A gateway checks every key that a command looks at, and may not know whether the old one has expired.
+  const needsKey = options.existence !== null || options.keepsExpiry;
+  const old = needsValue ? execution.findString(key) : needsKey ? execution.find(key) : null;
   const allowed = conditionHolds(options, old);
   const oldValue = options.returnsOld ? (old?.reply ?? null) : null;
   if (allowed) {
