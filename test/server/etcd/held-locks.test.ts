@@ -301,3 +301,25 @@ test('a gateway serves although etcd is too slow to show the base', () =>
     gateway.intercept = (call) => call.send(call.method === 'leaseTimeToLive' ? 3200 : 0);
     expect(await gateway.ask('GET a')).toBeNull();
   }));
+
+test('a late copy of an earlier write of an entry does not replace the newest', () =>
+  simulate(async (world) => {
+    const gateway = await start(world);
+    const earlier = gateway.calls.find(({ text }) => text.includes('"put":{"key":"p/gateways/'))!;
+    await world.stepClocks([gateway], AHEAD_MS);
+    await world.sleep(1000);
+    const newest = entryIn(world);
+    await earlier.copy();
+    expect(entryIn(world)).toEqual(newest);
+  }));
+
+test('gateways whose clocks are unknown do not vote for a wrong one', () =>
+  simulate(async (world) => {
+    world.setEtcdClock(null);
+    await start(world);
+    const value = entryIn(world).value.replace(/,"aheadMs":-?\d+/, '');
+    world.etcd.leases.set(1n, { ttlSeconds: 9000, sinceMs: world.nowMs });
+    for (const host of ['old1', 'old2']) world.etcd.put(`p/gateways/${host}`, value.replace('g1', host), 1n);
+    const slow = await start(world, -AHEAD_MS);
+    expect(await slow.ask('SET lock a NX EX 100')).toMatch(/^MISCONF the clock .* behind/);
+  }));
