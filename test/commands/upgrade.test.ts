@@ -54,6 +54,16 @@ test.each([
   expect(modeOf(requireClusterRecord(desk.home, 'default'))).toEqual(mode);
 });
 
+test('where the system does not show who connects, upgrade leads to a generated password', async () => {
+  const desk = await clusterOf(EARLIER, 'up');
+  const pids = desk.pids();
+  desk.system.showsUsers = false;
+  expect((await desk.fails('upgrade', 'NOT_SUPPORTED')).hint).toContain('conclave down && conclave up');
+  expect(desk.pids()).toEqual(pids);
+  await desk.output('down', 'up');
+  expect(requireClusterRecord(desk.home, 'default').password).toMatch(/^\w{48}$/);
+});
+
 test('upgrade does not begin while a node is paused or cut off', async () => {
   const desk = await clusterOf(EARLIER, 'up', 'node pause n3');
   const pids = desk.pids();

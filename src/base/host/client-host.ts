@@ -1,7 +1,7 @@
 /** All that conclave's own client and the endpoint use of their process, so that the simulator can run many of them in one thread. */
 
 import { delaysOf, type Excuses, type Timeout } from '../progress/timeouts.js';
-import type { Connect } from './link.js';
+import type { Connect, Link } from './link.js';
 import type { Scheduler } from './scheduler.js';
 
 export interface ClientHost extends Scheduler {
@@ -11,6 +11,8 @@ export interface ClientHost extends Scheduler {
   readonly pid: number;
   hostname(): string;
   randomBytes(count: number): Buffer;
+  /** The word that spares a new link the lookup of its user; see `system/connection-proof.ts`. A simulated machine has no users. */
+  proofFor?(link: Link, secret: string): string;
   /** Node.js would warn of more than ten listeners. */
   allowManyListeners(signal: AbortSignal): void;
 }

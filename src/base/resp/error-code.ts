@@ -44,6 +44,8 @@ export type ErrorCode =
   | 'OOM'
   /** The client has not sent a password yet, or sent the wrong one. */
   | 'NOAUTH'
+  /** The cluster has no password, and the connection is not known to be its owner's. */
+  | 'DENIED'
   /** The user with which the node calls etcd may not do this. */
   | 'NOPERM'
   | 'WRONGPASS'
@@ -59,3 +61,9 @@ export type ErrorText = `${ErrorCode} ${string}`;
 
 /** Redis has no code for this error, so programs recognise the text. */
 export const TOO_MANY_CLIENTS = 'ERR max number of clients reached' satisfies ErrorText;
+
+/** The only line that a client gets who is not the owner. Redis answers with the same code in its protected mode. */
+export function deniedLine(reason: string): string {
+  const text: ErrorText = `DENIED This connection is refused, because ${reason}. Without a password, only the user who owns the cluster gets in. To let others in, its owner can stop it, and start it with --password-file FILE.`;
+  return `-${text.replace(/\s/g, ' ')}\r\n`;
+}

@@ -10,5 +10,8 @@ function crypto(): typeof Crypto {
 }
 
 export const createHash = (algorithm: string): Crypto.Hash => crypto().createHash(algorithm);
+export const createHmac = (algorithm: string, key: string): Crypto.Hmac =>
+  crypto().createHmac(algorithm, key);
+export const timingSafeEqual = (one: Buffer, other: Buffer): boolean => crypto().timingSafeEqual(one, other);
 export const randomBytes = (size: number): Buffer => crypto().randomBytes(size);
 export const randomUUID = (): string => crypto().randomUUID();

@@ -4,6 +4,7 @@ import { setMaxListeners } from 'node:events';
 import { connect } from 'node:net';
 import { hostname } from 'node:os';
 import type { ClientHost } from '../host/client-host.js';
+import { proofFor } from './connection-proof.js';
 import { randomBytes } from './late-crypto.js';
 import { AWAITING_REPLY, processScheduler } from './process-timeouts.js';
 
@@ -14,5 +15,6 @@ export const processHost: ClientHost = {
   pid: process.pid,
   hostname,
   randomBytes,
+  proofFor,
   allowManyListeners: (signal) => setMaxListeners(0, signal),
 };

@@ -57,7 +57,7 @@ async function askEndpoint(
   nodes: readonly NodeAddress[],
   { cluster, ...options }: SearchOptions,
 ): Promise<Candidate | null> {
-  const connection = await connectToNode(endpoint, options);
+  const connection = await connectToNode(endpoint, { ...options, secret: cluster.clusterSecret });
   try {
     const [{ id }, clients] = await Promise.all([
       nodeReport(connection, cluster.engine, options.timeoutMs),

@@ -14,8 +14,8 @@ const COUNTERS_TIMEOUT_MS = 5000;
 export class ClusterCounters implements CountersReader {
   private constructor(private readonly connections: readonly NodeConnection[]) {}
 
-  static async open({ host, members, password }: ClusterAccess): Promise<ClusterCounters> {
-    const options = { host, password, timeoutMs: COUNTERS_TIMEOUT_MS };
+  static async open({ cluster, host, members, password }: ClusterAccess): Promise<ClusterCounters> {
+    const options = { host, password, secret: cluster?.clusterSecret, timeoutMs: COUNTERS_TIMEOUT_MS };
     const attempts = members.map((member) => connectToNode(member, options));
     try {
       return new ClusterCounters(await Promise.all(attempts));

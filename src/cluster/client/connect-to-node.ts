@@ -22,6 +22,8 @@ import { clusterError } from './translate-errors.js';
 export interface ClusterIdentity {
   readonly clusterId: string;
   readonly engine: EngineName;
+  /** See `ConnectOptions.secret`. */
+  readonly clusterSecret?: string | undefined;
 }
 
 /** What it takes to ask each node of a cluster. */
@@ -39,6 +41,8 @@ const NOT_A_STATUS: readonly ClientErrorCode[] = ['PROTOCOL', 'NOT_SUPPORTED'];
 export interface ConnectOptions extends OpenOptions {
   /** One char per byte, as it is sent; null: no password. */
   readonly password: string | null;
+  /** That of `cluster` by default. Without a password, proving it spares the node the lookup of this process's user. */
+  readonly secret?: string | undefined;
   /** Reads on this connection may be answered from the node's own state, without the leader. */
   readonly stale?: boolean;
   /** Refuse any other program: the port of a node that is down may belong to another cluster by now. */
@@ -76,7 +80,7 @@ export async function connectToNode(
   try {
     const remainingMs = remainingMsOf(host, sinceMs, timeoutMs);
     const checks = [
-      ...greetings(options).map((greeting) => greet(connection, greeting, remainingMs)),
+      ...greetings(connection, options).map((greeting) => greet(connection, greeting, remainingMs)),
       ...(options.cluster === undefined ? [] : [checkMember(connection, options.cluster, remainingMs)]),
       ...(options.runsRaft ? [checkIds(connection, remainingMs)] : []),
     ];
@@ -132,8 +136,11 @@ function beforeFirstCommand(error: unknown): unknown {
   return isLate ? new ClientError('UNREACHABLE', error.message, error.hint) : error;
 }
 
-function greetings(options: ConnectOptions): string[][] {
-  const login = options.password === null ? [] : ['AUTH', 'default', options.password];
+function greetings(connection: NodeConnection, options: ConnectOptions): string[][] {
+  const { cluster, secret = cluster?.clusterSecret } = options;
+  // A node that needs no password accepts any, so the proof can stand in its place.
+  const password = options.password ?? (secret === undefined ? undefined : connection.proofOf(secret));
+  const login = password === undefined ? [] : ['AUTH', 'default', password];
   // Both names are sent, because nodes of 0.3.0 spare a connection from faults only for the last one.
   const probe = options.isVisible === true ? [] : ['SETNAME', PROBE_NAME];
   const tool = options.isApplication === true ? [] : ['SETNAME', TOOL_NAME];

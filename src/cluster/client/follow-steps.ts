@@ -79,7 +79,8 @@ export class StepStream {
       if (!this.isClosed && this.connections.has(member.id)) this.cutOff.add(member.id);
     };
     try {
-      const connection = await connectToNode(member, { host, password, timeoutMs }, { push, closed });
+      const secret = options.cluster?.clusterSecret;
+      const connection = await connectToNode(member, { host, password, secret, timeoutMs }, { push, closed });
       this.connections.set(member.id, connection);
       const report = await memberReport(connection, options, timeoutMs);
       const reply = report === null ? null : await connection.call(['TRACE', 'FOLLOW'], timeoutMs);

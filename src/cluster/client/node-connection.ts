@@ -117,6 +117,11 @@ export class NodeConnection {
     return `${this.socket.localAddress}:${this.socket.localPort}`;
   }
 
+  /** See `ClientHost.proofFor`. */
+  proofOf(secret: string): string | undefined {
+    return this.host.proofFor?.(this.socket, secret);
+  }
+
   /** Whether no call is pending and nothing was received for `ms`. */
   isIdleFor(ms: number): boolean {
     return this.pending.length === 0 && this.host.nowMs() - this.receivedMs > ms;

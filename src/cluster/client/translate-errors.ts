@@ -20,6 +20,7 @@ const MEANINGS: Readonly<Partial<Record<ErrorCode, Meaning>>> = {
   OOM: ['OUT_OF_MEMORY', 'delete keys, or raise --max-memory; "conclave doctor" shows how'],
   NOTSUPPORTED: ['NOT_SUPPORTED', 'list the available commands with `conclave exec -- COMMAND LIST`'],
   NOAUTH: ['WRONG_PASSWORD', 'provide the cluster password'],
+  DENIED: ['WRONG_PASSWORD', 'connect as the user who owns the cluster, or give it a password'],
   WRONGPASS: ['WRONG_PASSWORD', 'check the cluster password'],
 };
 const APPLYING_HINT = 'try again once it has finished; `conclave status` shows how far it is';

@@ -29,6 +29,8 @@ export interface EndpointOptions extends GreetingSettings {
   refresh(): void;
   /** Ends long scripts without a connection. Resolves with whether there were any. */
   killScripts(): Promise<boolean>;
+  /** Whether a client may use a cluster that has no password. If not, it has been refused. `first` is what was read from it. */
+  admits(client: Link, first: Buffer | undefined): Promise<boolean>;
 }
 
 export class Endpoint {
@@ -80,6 +82,8 @@ export class Endpoint {
       this.router.checkUnusedProxy();
       return void client.end(healthReply(this.host.pid), () => client.destroy());
     }
+    // The nodes see only the endpoint's user, so they cannot check this.
+    if (this.router.cluster.password === null && !(await options.admits(client, first))) return;
     const isAnswered = await this.hasKilledScripts(first);
     if (isAnswered) client.write('+OK\r\n');
     const greeting = greetingOf(options, this.hasShards, client.localAddress);

@@ -4,6 +4,7 @@ import { encodeRequest } from '../../base/resp/encode-request.js';
 import { TOO_MANY_CLIENTS } from '../../base/resp/error-code.js';
 
 const LINE_FEED = 10;
+const REFUSALS = [`-${TOO_MANY_CLIENTS}`, '-DENIED '];
 
 export interface GreetingSettings {
   readonly port: number;
@@ -37,6 +38,11 @@ export function withGeneration(greeting: readonly Buffer[], generation: number |
     : [encodeRequest(['ENDPOINT', 'GENERATION', String(generation)]), ...greeting];
 }
 
+/** The node then need not look up the endpoint's user. */
+export function withProof(greeting: readonly Buffer[], proof: string | undefined): readonly Buffer[] {
+  return proof === undefined ? greeting : [encodeRequest(['ENDPOINT', 'PROOF', proof]), ...greeting];
+}
+
 /** Each reply is one line. During an upgrade, it is the error of a node that does not know the command yet. */
 export class GreetingReplies {
   private line = '';
@@ -55,7 +61,7 @@ export class GreetingReplies {
       this.line += rest.toString('latin1', 0, end);
       rest = rest.subarray(end);
       if (!this.line.endsWith('\n')) break;
-      if (this.line.startsWith(`-${TOO_MANY_CLIENTS}`)) return Buffer.from(this.line, 'latin1');
+      if (REFUSALS.some((start) => this.line.startsWith(start))) return Buffer.from(this.line, 'latin1');
       this.line = '';
       this.linesLeft -= 1;
     }

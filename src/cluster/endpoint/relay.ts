@@ -9,7 +9,7 @@ import { SLOW_MACHINE } from '../../base/progress/timeouts.js';
 import { DRAIN_TIMES } from '../../contracts/draining/draining.js';
 import type { Reader } from '../../contracts/draining/unread-replies.js';
 import { invariant } from '../../protocols/consensus/invariant.js';
-import { GreetingReplies, withGeneration } from './greeting.js';
+import { GreetingReplies, withGeneration, withProof } from './greeting.js';
 import type { Route, Router } from './router.js';
 
 const NO_NODE = '-CLUSTERDOWN No node of the cluster accepts connections. See: conclave status\r\n';
@@ -34,7 +34,7 @@ export class Relay {
 
   constructor(
     private readonly host: ClientHost,
-    private readonly router: Pick<Router, 'assign'>,
+    private readonly router: Pick<Router, 'assign' | 'cluster'>,
     private readonly incidents: Incidents,
   ) {}
 
@@ -48,7 +48,7 @@ export class Relay {
         this.incidents.report('outage', 'The endpoint refused a connection, because no node answered');
         return void client.resume().end(NO_NODE, () => client.destroy());
       }
-      if (await this.join(client, route, withGeneration(greeting, route.generation), first)) return;
+      if (await this.join(client, route, greeting, first)) return;
       refused.add(route);
     }
   }
@@ -56,12 +56,12 @@ export class Relay {
   /** False if the node did not accept the connection; then it has received nothing. */
   private async join(
     client: Link,
-    { check: { address }, clients, links, requests }: Route,
+    { check: { address }, clients, generation, links, requests }: Route,
     greeting: readonly Buffer[],
     first: Buffer | undefined,
   ): Promise<boolean> {
     const { host, replies } = this;
-    const hidden = new GreetingReplies(greeting.length);
+    let hidden = new GreetingReplies(greeting.length);
     const reader = { socket: client, sentMs: Number.NEGATIVE_INFINITY };
     this.readers.set(client, reader);
     const receive = (bytes: number): boolean => {
@@ -90,7 +90,9 @@ export class Relay {
       return false;
     }
     invariant(clients.has(client), 'a client was joined to a node that does not count it');
-    node.write(Buffer.concat(greeting));
+    const requestsAhead = withGeneration(withProof(greeting, this.proofFor(node)), generation);
+    hidden = new GreetingReplies(requestsAhead.length);
+    node.write(Buffer.concat(requestsAhead));
     client.once('close', () => node.resume().end());
     client.on('drain', () => node.resume());
     node.on('close', (hasFailed) => {
@@ -111,6 +113,11 @@ export class Relay {
     if (client.readableEnded) node.end();
     else client.once('end', () => node.end());
     return true;
+  }
+
+  private proofFor(node: Link): string | undefined {
+    const { clusterSecret, password } = this.router.cluster;
+    return password === null && clusterSecret ? this.host.proofFor?.(node, clusterSecret) : undefined;
   }
 
   /** Closing a socket that has unread input resets it, which can discard replies. So what still arrives is dropped. */

@@ -125,6 +125,8 @@ export interface Network {
   portClaims(clusterFolder: string): PortClaims;
   /** It needs no answer, since a process that is busy or paused still has its port. */
   acceptsConnections(host: string, port: number, timeoutMs: number): Promise<boolean>;
+  /** Whether the system shows which user holds the other end of a connection. */
+  canTellUsers(): Promise<boolean>;
   isEndpointAnswering(host: string, port: number, pid: number, timeoutMs: number): Promise<boolean>;
   connectToNode(address: NodeAddress, options: Omit<ConnectOptions, 'host'>): Promise<Connection>;
 }

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Log } from '../../base/host/log.js';
 import { SerialQueue } from '../../base/host/serial-queue.js';
+import type { OwnerCheck } from '../../base/process/owner-check.js';
 import type { ListeningPort } from '../redis/connections/client-server.js';
 
 const BACKLOG = 1024;
@@ -17,11 +18,15 @@ export class ClientPort implements ListeningPort {
   private retryTimer: NodeJS.Timeout | null = null;
   /** Attempts to open the port follow each other. */
   private readonly attempts = new SerialQueue();
+  /** The connections whose users are being looked up. */
+  private readonly unchecked = new Set<Socket>();
 
+  /** Without `owners`, every connection is accepted. */
   constructor(
     private readonly address: { readonly host: string; readonly port: number },
     private readonly accept: (socket: Socket) => void,
     private readonly log: Log,
+    private readonly owners: OwnerCheck | null = null,
   ) {}
 
   /** Does nothing if the port is open. Rejects with the error of `listen`, such as EADDRINUSE. */
@@ -47,13 +52,25 @@ export class ClientPort implements ListeningPort {
     if (this.retryTimer !== null) clearTimeout(this.retryTimer);
     this.server?.close();
     this.server = null;
+    // Nothing of them has run, so they end like those that the system has not handed over yet.
+    for (const socket of this.unchecked) socket.destroy();
+  }
+
+  private async admit(socket: Socket, owners: OwnerCheck): Promise<void> {
+    this.unchecked.add(socket);
+    const isAdmitted = await owners.admitsUnread(socket);
+    this.unchecked.delete(socket);
+    if (isAdmitted && !socket.destroyed) this.accept(socket.resume());
   }
 
   private async listen(): Promise<void> {
     if (!this.isWanted || this.server !== null) return;
     // Half open: a client may send its requests, close its side and still wait for the replies.
-    const server = createServer({ allowHalfOpen: true, noDelay: true }, this.accept);
+    const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) =>
+      this.owners === null ? this.accept(socket) : void this.admit(socket, this.owners),
+    );
     await once(server.listen({ ...this.address, backlog: BACKLOG }), 'listening');
+    this.owners?.noteListening();
     // It may have been closed in the meantime.
     if (this.isWanted) this.server = server;
     else server.close();

@@ -2,10 +2,12 @@
 
 import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
+import { OwnerCheck } from '../../base/process/owner-check.js';
 import { onProgress } from '../../base/progress/work-meter.js';
+import { deniedLine } from '../../base/resp/error-code.js';
 import { packageVersion } from '../../base/system/package-version.js';
 import { addWitness, processScheduler } from '../../base/system/process-timeouts.js';
-import type { NodeConfiguration } from '../../contracts/configuration/configuration.js';
+import { isAttached, type NodeConfiguration } from '../../contracts/configuration/configuration.js';
 import { ClusterWitness } from '../../contracts/liveness/cluster-witness.js';
 import { removeScriptFiles } from '../../contracts/liveness/script-files.js';
 import { ENGINES } from '../../contracts/report/engines.js';
@@ -118,6 +120,7 @@ export class ClusterNode {
       { host: self.host, port: self.clientPort },
       (link) => clients.accept(link),
       log,
+      ownerCheckOf(runtime),
     );
     await openPort(self.clientPort, () => clients.listen(port));
     teardown.add(await watchFolder(dataFolder, failed));
@@ -154,6 +157,17 @@ export class ClusterNode {
     // Not at once: the replica may be in the middle of a turn.
     if (this.isStarted) setImmediate(() => this.finished(REMOVED));
   }
+}
+
+/** With a password, the password decides. */
+function ownerCheckOf({ clusterFolder, configuration, log }: Runtime): OwnerCheck | null {
+  if (configuration.password !== null || isAttached(configuration)) return null;
+  return new OwnerCheck({
+    folder: clusterFolder,
+    secret: () => configuration.clusterSecret,
+    refusal: deniedLine,
+    log: (message) => log.warn({}, message),
+  });
 }
 
 function createClients(runtime: Runtime, member: ClusterMember, scripting: Scripting): ClientServer {

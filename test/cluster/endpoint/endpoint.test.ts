@@ -43,6 +43,7 @@ test.each([
       log() {},
       refresh() {},
       killScripts,
+      admits: async () => true,
     },
   );
   const served = once(server, 'connection').then(async ([link]) => {

@@ -37,7 +37,7 @@ async function relayedClient(allowHalfOpen: boolean) {
     generation: null,
     requests: new OpenRequests(() => undefined),
   };
-  const router = { assign: async () => route } as unknown as Router;
+  const router = { assign: async () => route, cluster: { password: null } } as unknown as Router;
   const relay = new Relay(processHost, router, new IncidentFile('/nowhere', Date.now));
   await relay.serve(relayed, []);
   return { client, node, relay, relayed, route };

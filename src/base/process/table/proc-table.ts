@@ -1,6 +1,7 @@
 /** The table of processes on Linux, read from /proc. */
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { attempt } from '../../errors/user-error.js';
+import { usersAtOtherEnds } from './proc-socket-users.js';
 import {
   type Invocation,
   type ListedProcess,
@@ -25,6 +26,7 @@ export const procTable: ProcessTable = {
   list,
   connectionsOf,
   listenersNamed,
+  usersAtOtherEnds,
   isListenedOn: async (port) =>
     tcpSockets().some(({ localPort, state }) => state === LISTEN && localPort === port),
 };

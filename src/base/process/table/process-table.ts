@@ -41,6 +41,14 @@ export interface PortUse {
   readonly port: number;
 }
 
+/** As the side that has accepted it sees it. */
+export interface TcpConnection {
+  readonly localAddress: string;
+  readonly localPort: number;
+  readonly remoteAddress: string;
+  readonly remotePort: number;
+}
+
 /** It never connects to a port. If the system does not answer, a method throws `NO_PROCESS_TABLE`, and never returns an empty result. */
 export interface ProcessTable {
   /** It answers without waiting for another program. */
@@ -58,6 +66,8 @@ export interface ProcessTable {
   /** `lsof` does not show the listeners of other users. */
   listenersNamed(program: RegExp): Promise<readonly PortUse[]>;
   isListenedOn(port: number): Promise<boolean>;
+  /** For each, the uid of whoever has its other end open. Null if nobody here has, or if this user may not see that. It never blocks. */
+  usersAtOtherEnds(connections: readonly TcpConnection[]): Promise<readonly (number | null)[]>;
   /** The path of the file that each process has open at the descriptor. Only a system that hides environments needs it. */
   openFiles?(pids: readonly number[], descriptor: number): Promise<ReadonlyMap<number, string>>;
 }

@@ -10,6 +10,7 @@ import {
   type ProcessRow,
   type ProcessTable,
   stateOfLetter,
+  type TcpConnection,
 } from './process-table.js';
 import { noAnswer, SystemPrograms } from './system-programs.js';
 
@@ -24,6 +25,13 @@ const ROW = /^ *(\d+) +(\d+) +(\d+) +(\S+) +(\w+ \w+ +\d+ [\d:]+ \d+) *(.*)$/gm;
 interface Listing {
   readonly rows: ReadonlyMap<number, ListedProcess & { readonly line: string }>;
   readonly atMs: number;
+}
+
+interface OpenFile {
+  readonly pid: number;
+  readonly command: string;
+  readonly uid: number | null;
+  readonly name: string;
 }
 
 const NO_LISTING: Listing = { rows: new Map(), atMs: Number.NEGATIVE_INFINITY };
@@ -92,6 +100,21 @@ export class PsTable implements ProcessTable {
     return (await this.lsof(`-iTCP:${port}`, '-sTCP:LISTEN')).length > 0;
   }
 
+  async usersAtOtherEnds(connections: readonly TcpConnection[]): Promise<readonly (number | null)[]> {
+    const files = await this.lsof(
+      `-iTCP:${[...new Set(connections.map(({ localPort }) => localPort))].join()}`,
+    );
+    // A socket of IPv6 may be connected to an address of IPv4.
+    const plain = (name: string): string => name.replace(/\[::(?:ffff:)?(\d+\.[\d.]+)\]/g, '$1');
+    const users = new Map(files.map(({ name, uid }) => [plain(name), uid]));
+    const written = (address: string, port: number): string =>
+      `${address.includes(':') ? `[${address}]` : address}:${port}`;
+    return connections.map(
+      ({ localAddress, localPort, remoteAddress, remotePort }) =>
+        users.get(`${written(remoteAddress, remotePort)}->${written(localAddress, localPort)}`) ?? null,
+    );
+  }
+
   async openFiles(pids: readonly number[], descriptor: number): Promise<ReadonlyMap<number, string>> {
     const files = pids.length === 0 ? [] : await this.lsof('-p', pids.join(), '-d', String(descriptor));
     return new Map(files.map(({ name, pid }) => [pid, name]));
@@ -104,11 +127,13 @@ export class PsTable implements ProcessTable {
     return ['-o', COLUMNS, '-p', [...this.watched].join()];
   }
 
-  /** In the output, a line such as `p123` begins a process, `cnode` names its program, and `n127.0.0.1:7404` is one of its files. */
-  private async lsof(...conditions: string[]): Promise<{ pid: number; command: string; name: string }[]> {
-    const text = await this.programs.run('lsof', ['-nPw', '-a', ...conditions, '-Fpcn']);
+  /** In the output, a line such as `p123` begins a process, `cnode` names its program, `u501` its user, and `n127.0.0.1:7404` is one of its files. */
+  private async lsof(...conditions: string[]): Promise<readonly OpenFile[]> {
+    const text = await this.programs.run('lsof', ['-nPw', '-a', ...conditions, '-Fpcun']);
     return text.split(/^p/m).flatMap((part) => {
-      const owner = { pid: Number.parseInt(part, 10), command: /^c(.*)$/m.exec(part)?.[1] ?? '' };
+      const [, command = ''] = /^c(.*)$/m.exec(part) ?? [];
+      const [, uid] = /^u(\d+)$/m.exec(part) ?? [];
+      const owner = { pid: Number.parseInt(part, 10), command, uid: uid === undefined ? null : Number(uid) };
       return [...part.matchAll(/^n(.*)$/gm)].map(([, name = '']) => ({ ...owner, name }));
     });
   }

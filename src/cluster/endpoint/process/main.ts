@@ -7,7 +7,9 @@ import { createServer, type Server } from 'node:net';
 import { basename, dirname, resolve } from 'node:path';
 import { attempt, errorMessage, systemErrorCode, UserError } from '../../../base/errors/user-error.js';
 import { closeLeakedDescriptors } from '../../../base/process/inherited-descriptors.js';
+import { OwnerCheck } from '../../../base/process/owner-check.js';
 import { takeSocketLock } from '../../../base/process/socket-lock.js';
+import { deniedLine } from '../../../base/resp/error-code.js';
 import { isExposed } from '../../../base/system/bind-address.js';
 import { FileChanges } from '../../../base/system/file-changes.js';
 import { isLoopback } from '../../../base/system/loopback.js';
@@ -38,13 +40,21 @@ const name = basename(clusterFolder);
 const home = realHome(resolve(clusterFolder, '../..'));
 const settings = readEndpoint(home, name) ?? process.exit(1);
 const { bind, port } = settings;
-const endpoint = new Endpoint(processHost, readCluster(), {
+let cluster = readCluster();
+const owners = new OwnerCheck({
+  folder: clusterFolder,
+  secret: () => cluster.clusterSecret,
+  refusal: deniedLine,
+  log,
+});
+const endpoint = new Endpoint(processHost, cluster, {
   ...settings,
   isLoopback,
   incidents: new IncidentFile(clusterFolder, Date.now),
   log,
   refresh,
   killScripts: () => killScripts(clusterFolder),
+  admits: (client, first) => owners.admits(client, first),
 });
 const files = new FileChanges([endpointFile(home, name), home.recordFile(name)]);
 const listeners: Server[] = [];
@@ -59,6 +69,7 @@ lockFolder()
   .then(
     (servers) => {
       listeners.push(...servers);
+      owners.noteListening();
       for (const server of servers) server.on('error', (error) => log(error.message));
       log(`listening on port ${port} of localhost${bind === undefined ? '' : ` and ${bind}`}`);
       process.stdout.write(LISTENING);
@@ -90,7 +101,8 @@ function refresh(): void {
   if (!files.mayHaveChanged()) return;
   try {
     if (readEndpoint(home, name)?.port !== port) process.exit(0);
-    endpoint.update(readCluster());
+    cluster = readCluster();
+    endpoint.update(cluster);
   } catch (error) {
     // The nodes keep serving while a file is damaged or cannot be opened, so the endpoint does too.
     if (!(error instanceof UserError) && systemErrorCode(error) === null) throw error;
@@ -98,7 +110,7 @@ function refresh(): void {
   }
 }
 
-function readCluster(): ServedCluster {
+function readCluster(): ServedCluster & { readonly clusterSecret: string } {
   const record = requireClusterRecord(home, name);
   if (isExposed(bind, Boolean(record.password))) {
     log(`the cluster has no password, so it is not served on ${bind}`);

@@ -5,6 +5,7 @@ import { homedir, tmpdir, userInfo } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
 import { namespaceOf } from '../../../base/process/namespaces.js';
+import { canTellUsers } from '../../../base/process/owner-check.js';
 import {
   isEnding,
   maySignal,
@@ -35,7 +36,7 @@ export const realMachine: Machine = {
   ...systemClock,
   ...waitingOn(systemClock),
   ...{ isLocked, removeDeadSocketsBelow, obstacleAt },
-  ...{ ownIdentity, findServers, countMemoryKills, namespaceOf, isTableRefused },
+  ...{ ownIdentity, findServers, countMemoryKills, namespaceOf, isTableRefused, canTellUsers },
   ...{ stateOf, refreshStates, isEnding, maySignal, signalProcess },
   connectToNode: (address, options) => connectToNode(address, { ...options, host: processHost }),
   portClaims: (clusterFolder) => new LinkedClaims(clusterFolder),

@@ -5,3 +5,8 @@ import type { ClusterRecord } from './cluster-record.js';
 export function clientPassword({ password }: ClusterRecord): string | null {
   return password ? Buffer.from(password, 'utf8').toString('latin1') : null;
 }
+
+/** What a tool gets in with; see `ConnectOptions`. */
+export function credentialsOf(record: ClusterRecord): { password: string | null; secret: string } {
+  return { password: clientPassword(record), secret: record.clusterSecret };
+}

@@ -15,6 +15,7 @@ import {
 } from '../ports/reservations.js';
 import { hostOf } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
+import { leaveNotice } from '../registry/notices.js';
 import { withOperationLock } from '../registry/operation-lock.js';
 import { findBasePort } from '../settings/settings-sources.js';
 import { hasProjectPassword, opensEndpoint } from './project-edits.js';
@@ -22,10 +23,15 @@ import type { Observed } from './shape.js';
 
 const LOCK_WAIT_MS = 10_000;
 
-export async function withAddress(home: Home, request: UpRequest, { record }: Observed): Promise<UpRequest> {
+export async function withAddress(home: Home, request: UpRequest, observed: Observed): Promise<UpRequest> {
+  const { record } = observed;
   const { name, settings } = request;
   const reservation = record === null ? readReservation(home, name) : null;
-  const password = passwordFor(request, record, reservation);
+  const mayNeedOne =
+    record === null || (observed.isStopped && record.password === undefined && !record.attached);
+  const password =
+    passwordFor(request, record, reservation) ??
+    (mayNeedOne ? await passwordForLackOfUsers(home, request, reservation) : undefined);
   const isUsable = reservation !== null && settings.endpoint !== false && settings.port === undefined;
   if (!isUsable || !(await home.machine.isPortFree(reservation.port))) return { ...request, password };
   const { standalone = settings.endpoint === undefined && settings.shards === undefined } = settings;
@@ -63,7 +69,8 @@ export async function reserveAddress(
       return made;
     },
   );
-  const password = passwordFor(request, null, reservation);
+  const password =
+    passwordFor(request, null, reservation) ?? (await passwordForLackOfUsers(home, request, reservation));
   const port = settings.port ?? reservation.port;
   const endpointHost = hostOf({ port, standalone: true, bind: settings.bind });
   return {
@@ -91,6 +98,22 @@ function passwordFor(
   if (record === null && file) return readPasswordFile(file);
   const hasSecret = record?.password !== undefined && !hasProjectPassword(record);
   return opensEndpoint(request) && !hasSecret ? (reservation?.password ?? newPassword()) : undefined;
+}
+
+/** Without a password, the nodes admit only their owner. Where the system does not show who connects, they would admit no application. */
+async function passwordForLackOfUsers(
+  home: Home,
+  { firstPort, name }: UpRequest,
+  reservation: Reservation | null,
+): Promise<string | undefined> {
+  if (await home.machine.canTellUsers()) return undefined;
+  // A temporary cluster hands its password to the only program that uses it.
+  if (firstPort === undefined)
+    leaveNotice(
+      home,
+      `Note: "${name}" gets a generated password, because this system does not show\nwhich user connects to a port. To see it: conclave env -c ${name}\n`,
+    );
+  return reservation?.password ?? newPassword();
 }
 
 /** It needs no escapes in a URL, a shell or a dotenv file. */

@@ -16,7 +16,7 @@ import { nodeReport, type ReportDetail } from '../../client/node-report.js';
 import type { Connection } from '../machine.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { clientPassword } from '../registry/password.js';
+import { credentialsOf } from '../registry/password.js';
 
 const WATCHDOG_STEP_MS = 50;
 const IDLE_MS_MAX = 5000;
@@ -51,7 +51,7 @@ export async function queryNode(
 ): Promise<NodeReport | 'wrong password' | null> {
   try {
     return await withWatchdog(home, member.id, timeoutMs, isRunning, async (signal) => {
-      const options = { password: clientPassword(record), timeoutMs: WAIT_MS_MAX, shard, signal };
+      const options = { ...credentialsOf(record), timeoutMs: WAIT_MS_MAX, shard, signal };
       const route = JSON.stringify([record.clusterId, member, shard]);
       const connection =
         (isPolling ? takeIdle(route) : null) ?? (await home.machine.connectToNode(member, options));
@@ -88,7 +88,7 @@ export async function withConnection<T>(
   options: Partial<ConnectOptions>,
   use: (connection: Connection) => Promise<T>,
 ): Promise<T> {
-  const defaults = { password: clientPassword(record), timeoutMs: answerTimeoutMs(record) };
+  const defaults = { ...credentialsOf(record), timeoutMs: answerTimeoutMs(record) };
   const connection = await home.machine.connectToNode(member, { ...defaults, ...options });
   const close = (): void => connection.close();
   options.signal?.addEventListener('abort', close);

@@ -6,7 +6,7 @@ import { ETCD_FIELDS } from '../../../contracts/report/etcd-report.js';
 import { readFields } from '../../../contracts/report/fields.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { clientPassword } from '../registry/password.js';
+import { credentialsOf } from '../registry/password.js';
 
 /** A hold ends by itself after two seconds, so a killed upgrade leaves no gateway that takes no writes. */
 const RENEWAL_MS = 200;
@@ -20,7 +20,7 @@ export async function withWritesHeld<T>(
   restart: () => Promise<T>,
 ): Promise<T> {
   const [gateway] = record.members;
-  const options = { password: clientPassword(record), timeoutMs: WAIT_MS_MAX };
+  const options = { ...credentialsOf(record), timeoutMs: WAIT_MS_MAX };
   const connection = gateway && (await home.machine.connectToNode(gateway, options).catch(() => undefined));
   if (connection === undefined) return restart();
   const hold = (): Promise<unknown> =>

@@ -81,6 +81,7 @@ async function upgradeNodes(
   const restartsEndpoint =
     knownEndpoint(home, cluster) !== null && (upgradesProcesses || mayBeOutdatedEndpoint(home, cluster));
   const ofEndpoint = restartsEndpoint ? ({ endpointChange: 'restarted' } as const) : {};
+  if (upgradesProcesses || restartsEndpoint) await requireKnownUsers(home, record);
   const operation: Operation = { kind: 'upgrade', command: upgradeCommand(record) };
   if (!upgradesProcesses && !(upgradesData && nodes.some(isAlive))) {
     if (!restartsEndpoint) return { ...result, outcome: nodes.some(isAlive) ? 'up to date' : 'not running' };
@@ -108,6 +109,17 @@ async function upgradeNodes(
   endOperation(home, record, operation);
   if (upgradesData) onStep(describeDataUpgrade(cluster, result.version));
   return { ...result, ...ofEndpoint, nodes: done, outcome: 'upgraded' };
+}
+
+/** The new processes would refuse every application, and only a stopped cluster can be given a password. */
+async function requireKnownUsers(home: Home, record: ClusterRecord): Promise<void> {
+  if (record.password || !kindOf(record).ownsNodes || (await home.machine.canTellUsers())) return;
+  const option = clusterOption(record);
+  throw new UserError(
+    'NOT_SUPPORTED',
+    `"${record.name}" needs a password, because this system does not show which user connects to a port.`,
+    `To upgrade it with a generated password: conclave down${option} && conclave up${option}`,
+  );
 }
 
 /** Also true for a process that is not on file, since its version is unknown. */

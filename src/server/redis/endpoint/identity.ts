@@ -56,12 +56,14 @@ export function isMaster(client: Viewer): boolean {
 /**
  * ENDPOINT CLUSTER|STANDALONE port [host]: the endpoint sends it ahead of the requests of each client, so before that authenticates. It
  * changes only how the node describes itself to this connection, and outlasts RESET. So does ENDPOINT GENERATION number.
+ * ENDPOINT PROOF word does nothing here, since the port has checked the word before there was a session.
  */
 export const endpointCommand: NodeBehaviour<Caller> = {
   beforeAuthentication: true,
   run: immediately((client, [, given = '', port = '', host, excess]) => {
     const mode = upperCase(given);
     if (mode === 'GENERATION' && host === undefined) return joinGeneration(client, port);
+    if (mode === 'PROOF' && host === undefined) return OK;
     if ((mode !== 'CLUSTER' && mode !== 'STANDALONE') || !/^\d{1,5}$/.test(port)) return SYNTAX_ERROR;
     if (excess !== undefined || (host !== undefined && isIP(host) === 0)) return SYNTAX_ERROR;
     client.endpoint = { isStandalone: mode === 'STANDALONE', port: Number(port), host };

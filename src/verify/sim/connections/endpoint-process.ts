@@ -52,6 +52,7 @@ export class EndpointProcess {
       log: () => {},
       refresh: () => endpoint.update(this.cluster),
       killScripts: async () => false,
+      admits: async () => true,
     });
     this.machine.loopback.listen(ENDPOINT_PORT, program.process, (link) => {
       endpoint.accept(link).catch(program.failed);

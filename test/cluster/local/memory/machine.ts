@@ -109,6 +109,7 @@ function network(self: MemoryProcess, timeouts: Timeouts): Network {
   const { system } = self;
   const listenerOn = (port: number) => system.sleep(LATENCY_MS).then(() => system.listenerOn(port));
   return {
+    canTellUsers: async () => system.showsUsers,
     isPortFree: async (port) => !(await listenerOn(port)),
     obstacleAt: async ({ port }) => ((await listenerOn(port)) ? IN_USE : null),
     acceptsConnections: async (_, port) => Boolean(await listenerOn(port)),

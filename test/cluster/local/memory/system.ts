@@ -15,6 +15,8 @@ const LIFETIME_MS = 30 * 60_000;
 export class MemorySystem {
   /** The timeouts of the manager find evidence of a slow machine. */
   isSlow = false;
+  /** Whether the table of sockets shows who holds the other end of a connection. */
+  showsUsers = true;
   readonly queue = new EventQueue();
   readonly wallMs = () => EPOCH_MS + Math.floor(this.queue.nowMs);
   readonly disk = new MemoryDisk(this.wallMs);

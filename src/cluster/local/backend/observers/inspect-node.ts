@@ -23,7 +23,7 @@ import { kindOf } from '../../registry/cluster-kind.js';
 import type { ClusterRecord, MemberAddress } from '../../registry/cluster-record.js';
 import type { Home } from '../../registry/home.js';
 import { lastLines } from '../../registry/intact-data.js';
-import { clientPassword } from '../../registry/password.js';
+import { credentialsOf } from '../../registry/password.js';
 
 const LINES_MAX = 50;
 /** A node describes so many entries without missing a heartbeat. */
@@ -87,7 +87,7 @@ async function withLog<T>(
   if (member === undefined) return null;
   const connection = await connectToNode(member, {
     host: processHost,
-    password: clientPassword(record),
+    ...credentialsOf(record),
     shard,
     timeoutMs: answerTimeoutMs(record),
   });
@@ -137,7 +137,7 @@ export async function inspectRegisters(
   key: string,
 ): Promise<readonly RegisterInspection[]> {
   const timeoutMs = answerTimeoutMs(record);
-  const options = { host: processHost, password: clientPassword(record), timeoutMs };
+  const options = { host: processHost, ...credentialsOf(record), timeoutMs };
   const connection = await connectToAny(record.members, options);
   try {
     const found = await someKeys(connection, timeoutMs);
@@ -156,7 +156,7 @@ export async function heldByNode(
   register: string,
 ): Promise<readonly HeldFact[]> {
   const timeoutMs = answerTimeoutMs(record);
-  const options = { host: processHost, password: clientPassword(record), timeoutMs };
+  const options = { host: processHost, ...credentialsOf(record), timeoutMs };
   const connection = await connectToNode(member, options);
   try {
     await connection.call(['SELECT', String(register.charCodeAt(0))], timeoutMs);
@@ -171,7 +171,7 @@ export async function heldByNode(
 /** What the acceptors hold of the key with the highest ballot, among those that `inspectRegisters` finds. */
 export async function heldOfNewestKey(record: ClusterRecord): Promise<readonly HeldFact[]> {
   const timeoutMs = answerTimeoutMs(record);
-  const options = { host: processHost, password: clientPassword(record), timeoutMs };
+  const options = { host: processHost, ...credentialsOf(record), timeoutMs };
   const connection = await connectToAny(record.members, options);
   try {
     const timeMs = Date.now();

@@ -17,7 +17,7 @@ import { type Distance, outOfSightAmong } from '../../processes/out-of-sight.js'
 import type { ClusterRecord, MemberAddress } from '../../registry/cluster-record.js';
 import { faultNames } from '../../registry/fault-files.js';
 import type { Home } from '../../registry/home.js';
-import { clientPassword } from '../../registry/password.js';
+import { credentialsOf } from '../../registry/password.js';
 import { reportLeftIn, withWatchdog } from '../../state/node-probe.js';
 import { nodeProcessState, nodeProcessStateNow } from '../../state/status.js';
 
@@ -134,7 +134,7 @@ export class NodeObserver {
       };
       const options = {
         host: processHost,
-        password: clientPassword(this.record),
+        ...credentialsOf(this.record),
         shard: this.shard,
         timeoutMs: WAIT_MS_MAX,
         signal,
