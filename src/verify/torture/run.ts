@@ -68,7 +68,6 @@ export type Finding =
     }
   | { readonly type: 'node lost'; readonly node: string; readonly message: string };
 
-/** The mode is left out unless the run has started its cluster. */
 export interface TortureRun extends Mode {
   readonly engine: EngineName;
   readonly nodes: readonly string[];
@@ -105,22 +104,24 @@ export interface RecordedRun extends Omit<TortureRun, 'leaders' | 'verdict' | 'r
   readonly incomplete: string | null;
 }
 
-/** Copies the mode out of a plan, a run or its file. */
+/** Copies the mode out of a run or its file. */
 export function modeIn({
   adaptiveHeartbeat,
   backgroundSync,
+  keepConnections,
   leaseReads,
 }: Partial<Record<keyof Mode, true | undefined>>): Mode {
   return {
     ...(backgroundSync && { backgroundSync }),
     ...(leaseReads && { leaseReads }),
     ...(adaptiveHeartbeat && { adaptiveHeartbeat }),
+    ...(keepConnections && { keepConnections }),
   };
 }
 
-/** To follow the number of nodes: `, 16 shards of 3 replicas`, `, lease reads`, or nothing. */
+/** To follow the number of nodes: `, 16 shards of 3 replicas`, `, no lease reads`, or nothing. */
 export function settingsText(run: TortureRun): string {
   const { sharding } = run;
-  if (sharding === undefined) return describeMode(run).replace(/^./, ', $&');
+  if (sharding === undefined) return describeMode(run, run.engine).replace(/^./, ', $&');
   return `, ${formatCount(sharding.shards, 'shard')} of ${formatCount(sharding.replicas, 'replica')}`;
 }

@@ -6,8 +6,8 @@
 import { isAbort } from '../../base/errors/interrupted.js';
 import { longSleep } from '../../base/system/long-sleep.js';
 import { pause, pollUntil } from '../../base/system/poll.js';
-import { type Backend, controlOf } from '../../cluster/api/backend.js';
-import type { ClusterStatus } from '../../cluster/api/status.js';
+import { type Backend, controlOf, countedNodesOf } from '../../cluster/api/backend.js';
+import { type ClusterStatus, nodesAndProxyOf } from '../../cluster/api/status.js';
 import type { ScheduledStep } from '../../cluster/schedule/schedule.js';
 import { type ClusterEvent, isSample } from '../../contracts/trace/events.js';
 import { WRITE_IDS_VERSION } from '../../contracts/versions/write-ids.js';
@@ -38,7 +38,7 @@ import {
   type RunFolder,
 } from './folder/run-folder.js';
 import type { TorturePlan } from './plan.js';
-import { type Finding, type Leader, modeIn, type RecordedRun } from './run.js';
+import type { Finding, Leader, RecordedRun } from './run.js';
 
 const OBSERVE_MS = 250;
 const FIRST_REQUEST_MS_MAX = 20_000;
@@ -109,7 +109,7 @@ class Torture {
 
   constructor(private readonly request: TortureRequest) {
     const { backend, folder, plan, prefix, signal } = request;
-    this.firstMembers = backend.nodes.map(({ id }) => id);
+    this.firstMembers = countedNodesOf(backend).map(({ id }) => id);
     this.signal = AbortSignal.any([signal, this.ending.signal]);
     this.log = new OperationLog(() => this.nowMs(), {
       invoked: (operation) => {
@@ -220,9 +220,9 @@ class Torture {
       incomplete: reason,
       findings: [],
       engine: backend.engine,
-      nodes: backend.nodes.map(({ id }) => id),
+      nodes: this.firstMembers,
       sharding: backend.sharding ?? undefined,
-      ...modeIn(plan),
+      ...backend.mode,
       seed: plan.seed,
       startedAt: this.startedAt,
       healedMs: null,
@@ -299,8 +299,8 @@ class Torture {
       const members = backend.nodes.map(({ id }) => id);
       const status = await backend.describe();
       // A node that is joining may not have started yet.
-      const nodes = status.nodes.filter(({ id }) => members.includes(id));
-      this.lost.see({ ...status, nodes }, atMs, this.nowMs());
+      const nodes = nodesAndProxyOf(status).filter(({ id }) => members.includes(id));
+      this.lost.see({ nodes }, atMs, this.nowMs());
       await folder.flush();
       onProgress({
         elapsedMs: this.nowMs(),
@@ -327,7 +327,7 @@ class Torture {
       engine: backend.engine,
       nodes: this.firstMembers,
       sharding: backend.sharding ?? undefined,
-      ...modeIn(plan),
+      ...backend.mode,
       seed: plan.seed,
       startedAt: this.startedAt,
       healedMs: this.healedMs ?? endedMs,
@@ -347,12 +347,15 @@ class Torture {
     };
   }
 
-  private unavailability({ nodes }: ClusterStatus): readonly Finding[] {
+  private unavailability(first: ClusterStatus): readonly Finding[] {
+    const nodes = nodesAndProxyOf(first);
     // Earlier releases did not make this promise.
     if (nodes.some(({ versions }) => versions !== undefined && versions.cluster < WRITE_IDS_VERSION))
       return [];
     const { disturbances } = this.faults;
-    const learners = nodes.filter(({ role }) => role === 'learner').length;
+    const learners = nodes.filter(
+      ({ id, role }) => role === 'learner' || id === first.endpoint?.proxy?.id,
+    ).length;
     const replicas = this.request.backend.sharding?.replicas ?? null;
     return [
       ...judgeRequests(this.failed, disturbances, { learners, replicas }),

@@ -15,7 +15,7 @@ import {
   TORTURE_KINDS,
 } from '../../../cluster/schedule/draw-schedule.js';
 import { ENGINE_NAMES, ENGINES, type EngineName } from '../../../contracts/report/engines.js';
-import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
+import { CLUSTER_SETTINGS, NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import type { TorturePlan } from '../../../verify/torture/plan.js';
 import { WORKLOAD_NAMES, type WorkloadName } from '../../../verify/workload/workload.js';
 import { requireSettings, settingFlag } from '../clusters/setting-flags.js';
@@ -55,6 +55,11 @@ export const tortureFlags = {
   sync: settingFlag('sync'),
   'lease-reads': settingFlag('lease-reads'),
   'adaptive-heartbeat': settingFlag('adaptive-heartbeat'),
+  'keep-connections': {
+    ...settingFlag('keep-connections'),
+    description:
+      'Give the cluster the proxy that keeps the connections of an endpoint, and send commands through it too (default).',
+  },
   time: durationFlag({
     ...TIME_FLAG,
     default: 60_000,
@@ -119,7 +124,16 @@ export const tortureFlags = {
   existing: boolean({
     description:
       'Use the running cluster that --cluster names. Only keys that begin with "torture:" are changed.',
-    exclusive: ['engine', 'nodes', 'shards', 'replicas', 'sync', 'lease-reads', 'adaptive-heartbeat'],
+    exclusive: [
+      'engine',
+      'nodes',
+      'shards',
+      'replicas',
+      'sync',
+      'lease-reads',
+      'adaptive-heartbeat',
+      'keep-connections',
+    ],
   }),
   output: fileFlag({
     char: 'o',
@@ -134,6 +148,7 @@ export interface TortureFlags extends ShardingChoice {
   readonly sync?: boolean | undefined;
   readonly 'lease-reads'?: boolean | undefined;
   readonly 'adaptive-heartbeat'?: boolean | undefined;
+  readonly 'keep-connections'?: boolean | undefined;
   /** In milliseconds. */
   readonly time: number;
   readonly clients: number;
@@ -149,7 +164,14 @@ export interface TortureFlags extends ShardingChoice {
 export function planOf(flags: TortureFlags, schedule: string | null): TorturePlan {
   const { clients, engine = 'raft', keys, nodes = NODES, rate, time, workload } = flags;
   const sharding = shardingOf(flags, { engine, nodes });
-  const { 'adaptive-heartbeat': adaptiveHeartbeat, 'lease-reads': leaseReads, sync } = flags;
+  const { canAdaptHeartbeat, canLeaseReads } = ENGINES[engine];
+  const {
+    'adaptive-heartbeat': adaptiveHeartbeat = canAdaptHeartbeat &&
+      CLUSTER_SETTINGS['adaptive-heartbeat'].default,
+    'lease-reads': leaseReads = canLeaseReads && CLUSTER_SETTINGS['lease-reads'].default,
+    'keep-connections': keepsConnections = CLUSTER_SETTINGS['keep-connections'].default,
+    sync,
+  } = flags;
   requireSettings({ 'adaptive-heartbeat': adaptiveHeartbeat, 'lease-reads': leaseReads, sync }, engine);
   const usual = sharding === undefined ? allKinds(engine) : [...DRAWABLE_KINDS, ...OF_REPLICAS];
   const all = [...(flags.existing ? DRAWN_KINDS : usual), ...PLANNED_STOPS];
@@ -170,7 +192,7 @@ export function planOf(flags: TortureFlags, schedule: string | null): TorturePla
     engine,
     nodes,
     sharding,
-    ...modeOf({ adaptiveHeartbeat, leaseReads, sync }),
+    ...modeOf({ adaptiveHeartbeat, keepsConnections, leaseReads, sync }),
     durationMs: time,
     clients,
     ratePerSecond: rate,

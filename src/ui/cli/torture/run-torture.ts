@@ -77,15 +77,17 @@ function record(request: TortureRequest, signal: AbortSignal): Promise<Recording
   if (existing !== null) return withKeysOf(existing, (prefix) => recordOn(existing, prefix, request, signal));
   return clusters.withTemporary('torture', async (start) => {
     progress.update('Starting the cluster …');
-    const { adaptiveHeartbeat, backgroundSync, engine, leaseReads, nodes, sharding } = plan;
+    const { adaptiveHeartbeat, backgroundSync, engine, keepConnections, leaseReads, nodes, sharding } = plan;
     const backend = await start(
       {
         engine,
         nodes,
         ...sharding,
+        sync: true,
         backgroundSync,
-        'lease-reads': leaseReads,
-        'adaptive-heartbeat': adaptiveHeartbeat,
+        'lease-reads': leaseReads === true,
+        'adaptive-heartbeat': adaptiveHeartbeat === true,
+        'keep-connections': keepConnections === true,
         wait: true,
       },
       signal,

@@ -1,7 +1,7 @@
 /** Finds nodes whose process ended although no fault ended it. */
 
 import { seconds } from '../../../base/text/figures.js';
-import type { ClusterStatus } from '../../../cluster/api/status.js';
+import type { ProxyStatus } from '../../../cluster/api/status.js';
 import type { FaultPeriod } from '../../../cluster/schedule/schedule.js';
 import type { Finding } from '../run.js';
 import { endsProcesses } from './stopping-faults.js';
@@ -22,7 +22,7 @@ export class LostNodes {
   private readonly awaited = new Map<string, number>();
 
   /** The status was requested at `atMs`. On a busy machine, it may show what a fault did seconds later. */
-  see({ nodes }: ClusterStatus, atMs: number, answeredMs: number): void {
+  see({ nodes }: { readonly nodes: readonly ProxyStatus[] }, atMs: number, answeredMs: number): void {
     for (const { id, process } of nodes) {
       if (process === 'crashed' || process === 'stopped') this.down.push({ node: id, atMs, answeredMs });
     }

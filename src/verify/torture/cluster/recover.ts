@@ -5,6 +5,7 @@ import { type Backend, controlOf } from '../../../cluster/api/backend.js';
 import { type Condition, DIFFERENT_STATES, parseCondition } from '../../../cluster/api/condition.js';
 import type { Patience } from '../../../cluster/api/control.js';
 import { type ClusterFault, isSameFault } from '../../../cluster/api/faults/fault-control.js';
+import { nodesAndProxyOf } from '../../../cluster/api/status.js';
 import type { Finding } from '../run.js';
 
 /** A node may have a long log to read. */
@@ -39,7 +40,7 @@ export async function endFaults(
   const faults = await control.faults.list();
   const ids = faults.filter((fault) => !earlier.some((one) => isSameFault(one, fault))).map(({ id }) => id);
   if (ids.length > 0) await control.faults.heal({ ids, nodes: null });
-  const { nodes } = await backend.describe();
+  const nodes = nodesAndProxyOf(await backend.describe());
   const missing: MissingNode[] = [];
   for (const { id, process } of nodes) {
     if (process === 'running') continue;

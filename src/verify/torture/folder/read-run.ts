@@ -47,7 +47,10 @@ const RESULT = fields({
       replicas: v.number(),
     }),
   ),
-  ...v.entriesFromList(['backgroundSync', 'leaseReads', 'adaptiveHeartbeat'], v.optional(v.literal(true))),
+  ...v.entriesFromList(
+    ['backgroundSync', 'leaseReads', 'adaptiveHeartbeat', 'keepConnections'],
+    v.optional(v.literal(true)),
+  ),
   seed: v.number(),
   startedAt: v.number(),
   incomplete: v.nullable(v.string()),
