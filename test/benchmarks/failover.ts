@@ -1,17 +1,15 @@
 /**
- * Measures how long three nodes accept no writes after the leader is killed. Goal: a median of 600 ms.
+ * Measures how long three nodes accept no writes after the leader is killed. Goal: a median of 50 ms.
  *
- * `npm run benchmark -- failover [--like-init] [--before OTHER/bin/run.js] [--rounds 20] [--only TEXT]`. `--like-init` gives each build the settings of a
- * new project. `--before` compares it with another build in turns, also under load, through the endpoint and after a pause.
- * With both, a kill under load must take at most 0.3 of the time of c14345d1, whose followers wait for the lease of the dead leader.
- * `--heartbeat` instead compares a new project with one that has turned the adaptive heartbeat off, and with etcd.
+ * `npm run benchmark -- failover [--before OTHER/bin/run.js] [--rounds 20] [--only TEXT]`. `--before` compares it with another build in turns,
+ * also under load, through the endpoint and after a pause. `--heartbeat` instead compares it with a cluster that has turned the adaptive
+ * heartbeat off, and with etcd.
  */
 import { parseArgs } from 'node:util';
 import {
   alternately,
   BenchmarkCluster,
   FIXED_HEARTBEAT,
-  LIKE_INIT_BUT_FIXED,
   report,
   requireProgram,
   summary,
@@ -24,14 +22,13 @@ const { values } = parseArgs({
   options: {
     before: { type: 'string' },
     heartbeat: { type: 'boolean' },
-    'like-init': { type: 'boolean' },
     only: { type: 'string', default: '' },
     rounds: { type: 'string', default: '20' },
   },
 });
 const rounds = Number(values.rounds);
 const up = async (cluster: BenchmarkCluster, ...flags: string[]): Promise<string> =>
-  cluster.conclave('up', '--nodes', '3', ...flags, ...(values['like-init'] ? await cluster.initFlags() : []));
+  cluster.conclave('up', '--nodes', '3', ...flags);
 
 if (values.heartbeat) for (const name of ['etcd', 'pgrep']) requireProgram(name);
 await BenchmarkCluster.run((own) => {
@@ -53,11 +50,11 @@ async function compareBuilds(own: BenchmarkCluster, other: BenchmarkCluster): Pr
 }
 
 async function compareHeartbeats(own: BenchmarkCluster, other: BenchmarkCluster): Promise<void> {
-  await own.conclave('up', '--nodes', '3', '--endpoint', ...(await own.initFlags()));
-  await other.conclave('up', '--nodes', '3', '--endpoint', ...LIKE_INIT_BUT_FIXED);
-  await compare(own, other, `a new project and ${FIXED_HEARTBEAT}`);
+  await up(own, '--endpoint');
+  await up(other, '--endpoint', FIXED_HEARTBEAT);
+  await compare(own, other, `the defaults and ${FIXED_HEARTBEAT}`);
   const medians = await alternately(() => failoverMs(own, 0), etcdFailoverMs, rounds);
-  report('failover at a follower after a kill, a new project and etcd', medians, 'ms', 'at most 1');
+  report('failover at a follower after a kill, the defaults and etcd', medians, 'ms', 'at most 1');
 }
 
 async function compare(own: BenchmarkCluster, other: BenchmarkCluster, names: string): Promise<void> {
@@ -76,7 +73,6 @@ async function compare(own: BenchmarkCluster, other: BenchmarkCluster, names: st
       () => gapMs(other),
       rounds,
     );
-    const endsLease = values['like-init'] && way.endsWith('under load');
-    report(`failover ${way}, ${names}`, medians, 'ms', endsLease ? 'at most 0.3 of c14345d1' : 'at most 1');
+    report(`failover ${way}, ${names}`, medians, 'ms', 'at most 1');
   }
 }

@@ -18,12 +18,8 @@ import type { ClusterEvent } from '../../src/contracts/trace/events.js';
 import { connectToNode } from '../connect-to-node.js';
 
 export const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
-const FAST_REQUESTS = ['--no-sync', '--lease-reads'];
-/** The flags of `up` for the settings that `init` writes. */
-const LIKE_INIT = [...FAST_REQUESTS, '--adaptive-heartbeat'];
-/** What a benchmark with `--heartbeat` compares a new project with. */
+/** What a benchmark with `--heartbeat` compares the defaults with. */
 export const FIXED_HEARTBEAT = '--no-adaptive-heartbeat';
-export const LIKE_INIT_BUT_FIXED = [...FAST_REQUESTS, FIXED_HEARTBEAT];
 const COMMAND_MS_MAX = 300_000;
 const CLUSTER = 'default';
 const POLL_MS = 10;
@@ -77,12 +73,6 @@ export class BenchmarkCluster {
       ...process.env,
       CONCLAVE_HOME: this.home.folder,
     });
-  }
-
-  /** The flags of `up` for the settings that the `init` of this build writes. */
-  async initFlags(): Promise<readonly string[]> {
-    const help = await this.conclave('up', '--help');
-    return LIKE_INIT.filter((flag) => help.includes(flag.replace(/^--(no-)?/, ']')));
   }
 
   get members(): ClusterRecord['members'] {

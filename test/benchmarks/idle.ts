@@ -1,11 +1,10 @@
 /**
  * Measures the processor time of a cluster and its endpoint while one client waits in BLPOP, against three idle members of etcd in the
- * same seconds. Goals: 1.3 times that of etcd for three nodes, or 0.4 in a new project, and 0.25 for one node.
+ * same seconds. Goals: 0.4 times that of etcd for three nodes, and 0.25 for one node.
  *
- * `npm run benchmark -- idle [--like-init] [--writes] [--before OTHER/bin/run.js] [SECONDS...]` measures at these ages of the clusters.
- * `--like-init` gives each build the settings of a new project, and `--writes` adds a write each second. `--before` puts three nodes of
- * another build in the place of etcd. `--heartbeat` instead compares a new project with one that has turned the adaptive heartbeat
- * off. It needs Linux.
+ * `npm run benchmark -- idle [--writes] [--before OTHER/bin/run.js] [SECONDS...]` measures at these ages of the clusters. `--writes` adds a
+ * write each second. `--before` puts three nodes of another build in the place of etcd, and `--heartbeat` three that have turned the
+ * adaptive heartbeat off. It needs Linux.
  */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -15,14 +14,7 @@ import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { etcd } from '../../src/verify/bench/rivals/etcd.js';
 import { withRival } from '../../src/verify/bench/rivals/rival.js';
 import { cpuMsIn } from '../../src/verify/bench/rivals/server-process.js';
-import {
-  BenchmarkCluster,
-  FIXED_HEARTBEAT,
-  LIKE_INIT_BUT_FIXED,
-  RUN,
-  report,
-  requireProgram,
-} from './harness.js';
+import { BenchmarkCluster, FIXED_HEARTBEAT, RUN, report, requireProgram } from './harness.js';
 
 const { positionals, values } = parseArgs({
   args: process.argv.slice(3),
@@ -30,7 +22,6 @@ const { positionals, values } = parseArgs({
   options: {
     before: { type: 'string' },
     heartbeat: { type: 'boolean' },
-    'like-init': { type: 'boolean' },
     writes: { type: 'boolean' },
   },
 });
@@ -49,7 +40,7 @@ const withOwn = (nodes: number, work: (own: Idler) => Promise<unknown>): Promise
   withCluster(`a cluster of ${nodes}`, RUN, ['--nodes', String(nodes)], work);
 
 if (values.heartbeat) {
-  await withCluster(FIXED_HEARTBEAT, RUN, ['--nodes', '3', ...LIKE_INIT_BUT_FIXED], (other) =>
+  await withCluster(FIXED_HEARTBEAT, RUN, ['--nodes', '3', FIXED_HEARTBEAT], (other) =>
     withOwn(3, (own) => compare(own, other, 'at most 0.4')),
   );
 } else if (values.before === undefined) {
@@ -65,10 +56,7 @@ if (values.heartbeat) {
       const rival = { name: 'etcd', usedMs };
       await withOwn(3, (three) =>
         withOwn(1, (one) =>
-          Promise.all([
-            compare(three, rival, values['like-init'] ? 'at most 0.4' : 'at most 1.3'),
-            compare(one, rival, 'at most 0.25'),
-          ]),
+          Promise.all([compare(three, rival, 'at most 0.4'), compare(one, rival, 'at most 0.25')]),
         ),
       );
     },
@@ -86,13 +74,11 @@ function withCluster(
   work: (idler: Idler) => Promise<unknown>,
 ): Promise<unknown> {
   return BenchmarkCluster.run(async (cluster) => {
-    const isLikeInit = (values['like-init'] || values.heartbeat) && !flags.includes(FIXED_HEARTBEAT);
-    const settings = isLikeInit ? await cluster.initFlags() : [];
     const { endpoint, nodes }: Required<ClusterStatus> = JSON.parse(
-      await cluster.conclave('up', ...flags, ...settings, '--endpoint', '--json'),
+      await cluster.conclave('up', ...flags, '--endpoint', '--json'),
     );
     const usedMs = async (): Promise<number> =>
-      [endpoint, ...nodes].reduce(
+      [endpoint, ...nodes, ...(endpoint.proxy ? [endpoint.proxy] : [])].reduce(
         (sum, { pid }) => sum + cpuMsIn(readFileSync(`/proc/${pid}/stat`, 'latin1')),
         0,
       );

@@ -5,7 +5,6 @@
  * `npm run benchmark -- page-view [--before OTHER/bin/run.js] [--rounds 5] [--pause MS]`. `--before` compares only with another build, with the
  * file of its own `init`. `--pause` puts a time between two pages. The rows with slow syncs need Linux and cc.
  * `--heartbeat` compares only with a project that has turned the adaptive heartbeat off, and leaves Redis out.
- * `--keep-connections` measures only the cost of that setting, with the settings of `init` and with those of `up`.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -35,13 +34,11 @@ const OWN = 'this build';
 const OTHER = 'the other build';
 const NO_LEASES = 'with --no-lease-reads';
 const FIXED = `with ${FIXED_HEARTBEAT}`;
-const SYNCING = 'with --sync';
+const UNSYNCED = 'with --no-sync';
+const UNKEPT = 'with --no-keep-connections';
 const ONE_NODE = 'with --nodes 1';
-const KEPT = 'with --keep-connections';
-const LIKE_UP = 'with the settings of up';
-const KEPT_LIKE_UP = 'with the settings of up and --keep-connections';
 const SLOW = 'with slow syncs';
-const SLOW_SYNCING = 'with slow syncs and --sync';
+const SLOW_UNSYNCED = 'with slow syncs and --no-sync';
 
 /** The microseconds for one command. */
 type Times = Readonly<Record<'read' | 'write' | 'all', number>>;
@@ -51,7 +48,6 @@ const { values } = parseArgs({
   options: {
     before: { type: 'string' },
     heartbeat: { type: 'boolean' },
-    'keep-connections': { type: 'boolean' },
     rounds: { type: 'string', default: '5' },
     pause: { type: 'string', default: '0' },
   },
@@ -69,15 +65,6 @@ async function chooseContenders(): Promise<Record<string, () => Promise<Times>>>
   const { before, heartbeat } = values;
   const own = { [OWN]: () => underDev([]) };
   if (heartbeat) return { ...own, [FIXED]: () => underDev([FIXED_HEARTBEAT]) };
-  if (values['keep-connections']) {
-    const likeUp = ['--sync', '--no-lease-reads', FIXED_HEARTBEAT];
-    return {
-      ...own,
-      [KEPT]: () => underDev(['--keep-connections']),
-      [LIKE_UP]: () => underDev(likeUp),
-      [KEPT_LIKE_UP]: () => underDev([...likeUp, '--keep-connections']),
-    };
-  }
   const others = before === undefined ? await otherSettings() : { [OTHER]: () => underDev([], {}, before) };
   return { [REDIS]: onRedis, ...own, ...others };
 }
@@ -86,11 +73,12 @@ async function otherSettings(): Promise<Record<string, () => Promise<Times>>> {
   const slowDisk = await buildSlowDisk();
   return {
     [NO_LEASES]: () => underDev(['--no-lease-reads']),
-    [SYNCING]: () => underDev(['--sync']),
+    [UNSYNCED]: () => underDev(['--no-sync']),
+    [UNKEPT]: () => underDev(['--no-keep-connections']),
     [ONE_NODE]: () => underDev(['--nodes', '1']),
     ...(slowDisk !== null && {
       [SLOW]: () => underDev([], slowDisk),
-      [SLOW_SYNCING]: () => underDev(['--sync'], slowDisk),
+      [SLOW_UNSYNCED]: () => underDev(['--no-sync'], slowDisk),
     }),
   };
 }
@@ -111,7 +99,7 @@ async function buildSlowDisk(): Promise<NodeJS.ProcessEnv | null> {
     ]);
     return { LD_PRELOAD: library };
   } catch (error) {
-    console.log(`Skipped "${SLOW}" and "${SLOW_SYNCING}", which need Linux and cc: ${errorMessage(error)}`);
+    console.log(`Skipped "${SLOW}" and "${SLOW_UNSYNCED}", which need Linux and cc: ${errorMessage(error)}`);
     return null;
   }
 }
@@ -143,10 +131,9 @@ function printResults(medians: ReadonlyMap<string, Times>): void {
   compare('all', OWN, FIXED, 'at most 1.1');
   compare('read', OWN, ONE_NODE, 'at most 1.15');
   compare('read', OWN, NO_LEASES, 'at most 0.67');
-  compare('all', KEPT, OWN, 'at most 1.5');
-  compare('all', KEPT_LIKE_UP, LIKE_UP, 'at most 1.5');
-  compare('all', SLOW, OWN, 'at most 1.2');
-  if ((medians.get(SLOW_SYNCING)?.write ?? Number.POSITIVE_INFINITY) < 1000 * SYNC_DELAY_MS)
+  compare('all', OWN, UNKEPT, 'at most 1.5');
+  compare('all', SLOW_UNSYNCED, UNSYNCED, 'at most 1.2');
+  if ((medians.get(SLOW)?.write ?? Number.POSITIVE_INFINITY) < 1000 * SYNC_DELAY_MS)
     throw new Error(
       'The library has not slowed the syncs of the nodes, so the rows with slow syncs are wrong.',
     );
