@@ -30,7 +30,7 @@ export default class Dev extends StartCommand {
 
 A cluster that "dev" started stops when its last user has ended, even by SIGKILL. Its users are "dev", a daemon of your command that is connected to it, and the commands on its data, which start it again. After "conclave up", it keeps running. A new cluster gets a standalone endpoint, or a plain one with shards, unless you choose otherwise. "conclave init" gives each checkout a cluster of its own.
 
-Prints a note if a launcher would drop the variables, if a variable still points to another local Redis, if a process of the command connects to another local Redis, if a client sends a Redis command that the cluster does not support, if the cluster fails a client without an injected fault, if the command ends and no client has come, and if writes wait for a slow disk. To turn these off: conclave config set dev-notes off
+Prints a note if a launcher would drop the variables, if a variable still points to another local Redis, if a process of the command connects to another local Redis, if a client sends a Redis command that the cluster does not support, if the cluster fails a client without an injected fault, if the command ends and no client has come, and once if writes wait for a slow disk. To turn these off: conclave config set dev-notes off
 
 Exits with the code of the command, with 128 plus the number of the signal that ended it, or with 127 if it does not exist. With --json, events and errors of conclave are JSON.`;
   static override examples = [
@@ -71,7 +71,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
         { use: 'dev', command, folder: project?.folder, leftOut: project?.leftOut },
         { backend, variables },
         // Whoever has set "sync" knows of it.
-        async () => (request.settings.sync === undefined ? this.clusters.findSlowSyncs(name) : []),
+        async () => (request.settings.sync === undefined ? this.clusters.findNewSlowSyncs(name) : []),
       );
       // A signal during the last step of the start must not be lost.
       if (this.context.interruption !== null) throw new InterruptedError('Interrupted.');

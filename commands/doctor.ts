@@ -11,7 +11,7 @@ import { ACCEPTS_YES, ignoredGlobals, without } from '../src/ui/cli/flags/ignore
 export default class Doctor extends BaseCommand {
   static override summary = 'Diagnose and repair clusters.';
   static override description =
-    `Checks all clusters for nodes that crashed, are paused or isolated, do not answer, or recently did not for a while; for orphaned processes, stale locks and process IDs, occupied ports, damaged files, leftover data, unfinished operations, and projects whose folder is gone. Logs and snapshots of stopped nodes are read, never changed. If writes wait for a slow disk, or etcd limits transactions or collections, a note says what helps; that is not counted as a problem.
+    `Checks all clusters for nodes that crashed, are paused or isolated, do not answer, or recently did not for a while; for orphaned processes, stale locks and process IDs, occupied ports, damaged files, leftover data, unfinished operations, and projects whose folder is gone. Logs and snapshots of stopped nodes are read, never changed. If a config file turns syncs off, writes wait for a slow disk, or etcd limits transactions or collections, a note says what helps; that is not counted as a problem.
 
 Exits with code 1 if problems remain.`;
   static override examples = ['<%= config.bin %> doctor', '<%= config.bin %> doctor --fix'];
@@ -49,7 +49,8 @@ Exits with code 1 if problems remain.`;
       .finally(() => progress.clear());
     const healthy = findings.every(({ fixed, isOver }) => fixed || isOver);
     this.print(formatFindings(findings, this.paint));
-    const advice = await this.clusters.findAdvice();
+    const { findUnsyncedProjects } = await import('../src/ui/cli/project/unsynced-projects.js');
+    const advice = [...(await findUnsyncedProjects(this.clusters)), ...(await this.clusters.findAdvice())];
     this.print(formatAdvice(advice));
     const slowSyncs = await this.clusters.findSlowSyncs();
     this.remark(formatSlowSyncs(slowSyncs));

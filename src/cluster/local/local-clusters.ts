@@ -161,9 +161,14 @@ export class LocalClusters implements Clusters {
     return findEtcdAdvice(this.home);
   }
 
-  async findSlowSyncs(name?: string): Promise<readonly SlowSyncs[]> {
+  async findNewSlowSyncs(name: string): Promise<readonly SlowSyncs[]> {
+    const { findNewSlowSyncs } = await import('./doctor/slow-syncs.js');
+    return findNewSlowSyncs(this.home, name);
+  }
+
+  async findSlowSyncs(): Promise<readonly SlowSyncs[]> {
     const { findSlowSyncs } = await import('./doctor/slow-syncs.js');
-    return findSlowSyncs(this.home, name);
+    return findSlowSyncs(this.home);
   }
 
   async withTemporary<T>(purpose: string, work: (start: StartCluster) => Promise<T>): Promise<T> {

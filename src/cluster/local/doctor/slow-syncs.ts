@@ -12,6 +12,7 @@ import type { Home } from '../registry/home.js';
 /** From about here, the sync takes most of the time of a write. */
 const SLOW_SYNC_MS = 5;
 const SYNCS = 9;
+const NOTED_FILE = 'noted-slow-syncs';
 const PAGE = new Uint8Array(4096);
 
 /** See `Clusters.findSlowSyncs`. */
@@ -34,6 +35,19 @@ export async function findSlowSyncs(
     });
     if (syncMs !== null) found.push({ cluster: record.name, syncMs });
   }
+  return found;
+}
+
+/** See `Clusters.findNewSlowSyncs`. */
+export async function findNewSlowSyncs(
+  home: Home,
+  name: string,
+  slowMs = SLOW_SYNC_MS,
+): Promise<readonly SlowSyncs[]> {
+  const noted = join(home.clusterFolder(name), NOTED_FILE);
+  if (home.machine.isThere(noted)) return [];
+  const found = await findSlowSyncs(home, name, slowMs);
+  if (found.length > 0) attempt(() => home.machine.save(noted, '', { sync: 'nothing' }));
   return found;
 }
 

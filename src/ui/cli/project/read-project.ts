@@ -74,6 +74,12 @@ export async function readProject({
   return { settings, env: Object.fromEntries(env), text };
 }
 
+/** The line in which the text of a valid file sets `key`. */
+export function lineOfKey(text: string, file: string, key: string): number {
+  const property = propertiesOf(text, file).find(({ children }) => children?.[0]?.value === key);
+  return lineAt(text, property?.offset ?? 0);
+}
+
 function propertiesOf(text: string, file: string): readonly Node[] {
   const errors: ParseError[] = [];
   let root: Node | undefined;

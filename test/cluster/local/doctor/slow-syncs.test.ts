@@ -1,7 +1,7 @@
 /** Times real syncs. The limit decides whether the disk of the tests counts as slow. */
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { findSlowSyncs } from '../../../../src/cluster/local/doctor/slow-syncs.js';
+import { findNewSlowSyncs, findSlowSyncs } from '../../../../src/cluster/local/doctor/slow-syncs.js';
 import { realHome } from '../../../../src/cluster/local/real-machine/real-machine.js';
 import type { ClusterRecord } from '../../../../src/cluster/local/registry/cluster-record.js';
 import type { Home } from '../../../../src/cluster/local/registry/home.js';
@@ -33,6 +33,15 @@ test('a slow disk is named only for the clusters that background syncs would hel
   );
   expect(await findSlowSyncs(home, 'shop', 0)).toMatchObject([{ cluster: 'shop' }]);
   expect(readdirSync(home.nodeFolder('shop', 'n1'))).toEqual([]);
+});
+
+test('dev names a slow disk once for each cluster, and doctor every time', async () => {
+  const home = homeWith({ name: 'blog' }, { name: 'shop' });
+  expect(await findNewSlowSyncs(home, 'shop', Number.POSITIVE_INFINITY)).toEqual([]);
+  expect(await findNewSlowSyncs(home, 'shop', 0)).toMatchObject([{ cluster: 'shop' }]);
+  expect(await findNewSlowSyncs(home, 'shop', 0)).toEqual([]);
+  expect(await findNewSlowSyncs(home, 'blog', 0)).toHaveLength(1);
+  expect(await findSlowSyncs(home, undefined, 0)).toHaveLength(2);
 });
 
 test('a disk that is fast, or cannot be timed, gets no note', async () => {
