@@ -17,18 +17,10 @@ import { SCHEMA_FILE } from '../src/ui/cli/project/project-keys.js';
 /** The path of a global installation would be wrong for the rest of the team. */
 const SCHEMA = `./node_modules/conclave/${SCHEMA_FILE}`;
 
-/** What the keys cost that differ from the defaults of `up`. */
-const COMMENTS = {
-  sync: 'Writes do not wait for the disk. A power failure can lose about the last second.',
-  'lease-reads': "Reads do not wait for followers. They stay up to date, but rely on this machine's clock.",
-  'adaptive-heartbeat':
-    'Idling costs less. An idle cluster notices a leader that hangs up to a second later.',
-};
-
 export default class Init extends BaseCommand {
   static override summary = 'Give each checkout of a project its own cluster.';
   static override description =
-    `Writes a short config file, ${PROJECT_FILE}, into the working directory. Its keys are the flags of "conclave up". In this folder and below it, commands then use a cluster that belongs to the folder. Commit the file, so that every clone and worktree gets one. For speed, the file turns "sync" off, and "lease-reads" and "adaptive-heartbeat" on, and its comments say what that costs.
+    `Writes a short config file, ${PROJECT_FILE}, into the working directory. Its keys are the flags of "conclave up". In this folder and below it, commands then use a cluster that belongs to the folder. Commit the file, so that every clone and worktree gets one.
 
 Looks for the variables that hold the address, host, port or password of a local Redis, and writes them into "env" with their database numbers. Local means this machine, or a name without a dot, such as a Compose service. If two servers use the same number, one gets another. It reads .env files, their examples and Compose files of up to ${FILE_BYTES_MAX / 1024} KiB, at most ${INIT_REACH.depthMax} folders deep. It also takes variables of tests and lines that are commented out, and guesses the name of a port that a host lacks; these are marked. It copies no password, and changes no other file.
 
@@ -73,14 +65,11 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
       ...(existsSync(SCHEMA) && { $schema: SCHEMA }),
       nodes: 3,
       standalone: true,
-      sync: false,
-      'lease-reads': true,
-      'adaptive-heartbeat': true,
       data: [],
       ...additions,
     };
     try {
-      writeFileSync(file, withComments(JSON.stringify(content, null, 2)), { flag: 'wx' });
+      writeFileSync(file, `${JSON.stringify(content, null, 2)}\n`, { flag: 'wx' });
     } catch (error) {
       if (systemErrorCode(error) === 'EEXIST') {
         this.print(`${nextStep}\n`);
@@ -110,14 +99,6 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
       `CONCLAVE_CLUSTER overrides the project, so commands in this shell use\nthe cluster "${visible(named)}". To use that of the project: unset CONCLAVE_CLUSTER`,
     );
   }
-}
-
-function withComments(json: string): string {
-  const lines = json.split('\n').flatMap((line) => {
-    const comment = Object.entries(COMMENTS).find(([key]) => line.startsWith(`  "${key}":`))?.[1];
-    return comment === undefined ? [line] : [`  // ${comment}`, line];
-  });
-  return `${lines.join('\n')}\n`;
 }
 
 async function adviceOnExisting(survey: Survey, place: Pick<Project, 'file' | 'folder'>): Promise<string> {

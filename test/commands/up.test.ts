@@ -64,8 +64,8 @@ test.for([
   ['--max-memory 2mb', { dataBytesMax: 2 * 2 ** 20 }],
   ['--notify-keyspace-events Ex', { keyspaceEvents: 'Ex' }],
   ['--no-sync', { sync: false }],
-  ['--lease-reads', { leaseReads: true }],
-  ['--adaptive-heartbeat', { adaptiveHeartbeat: true }],
+  ['--no-lease-reads', { leaseReads: false }],
+  ['--no-adaptive-heartbeat', { adaptiveHeartbeat: false }],
   ['--no-keep-past', { keepsPast: false }],
 ] as const)(
   'up %s applies to a new or stopped cluster, but not to a running one',
@@ -79,6 +79,13 @@ test.for([
     }
   },
 );
+
+test('up turns on read leases and the adaptive heartbeat with --lease-reads and --adaptive-heartbeat, also in slow motion', async () => {
+  const desk = await deskAfter('up --nodes 1 --tempo slow');
+  expect(await desk.output('status')).toContain('mode no lease reads, no adaptive heartbeat');
+  await desk.output('down', 'up --lease-reads --adaptive-heartbeat');
+  expect(desk.node('n1').configuration).toMatchObject({ leaseReads: true, adaptiveHeartbeat: true });
+});
 
 test('up does not resize a cluster, and names the command that does', async () => {
   const desk = await deskAfter('up --nodes 2', 'up --nodes 2');
@@ -95,7 +102,7 @@ test('up says once that a setting has no effect on the engine', async () => {
 test('up --endpoint, --port and --standalone change the endpoint until --no-endpoint', async () => {
   const desk = await deskAfter('up --nodes 1');
   expect(await desk.output('up --endpoint')).toContain('was started.');
-  expect(desk.running()).toEqual([ENDPOINT, 'n1']);
+  expect(desk.running()).toEqual([ENDPOINT, 'n1', 'p1']);
   expect(await desk.output('up --port 4000')).toMatch(/was restarted.*endpoint 127.0.0.1:4000 +running/s);
   await desk.output('up --standalone', 'down');
   expect((await desk.json('up')).endpoint).toMatchObject({ port: 4000, standalone: true, reachable: true });
@@ -251,13 +258,12 @@ test('up --keep-connections adds the endpoint and a proxy, until it or the endpo
     ['--no-keep-connections', 'p1'],
     ['--no-endpoint', 'p2'],
   ]) {
-    expect(await desk.output('up --keep-connections --no-wait')).toContain('keeps the connections');
+    expect(await desk.output('up --keep-connections --no-wait')).toContain('now has a proxy');
     // An earlier release would strike the proxy with its faults, so it must refuse the record.
     expect(desk.record()).toMatchObject({ version: 6, proxy, learners: [proxy] });
-    expect(await desk.output('down', 'up')).toMatch(/endpoint .* running.*\nmode kept connections/);
+    expect(await desk.output('down', 'up')).toMatch(/endpoint .* running .* keeps connections\n/);
     expect(await desk.output(`up ${off}`)).toContain('The proxy was removed');
     expect([desk.members(), desk.record().version]).toEqual([['n1'], 2]);
   }
-  for (const flags of ['--no-endpoint', '--engine paxos -c other', '--engine etcd -c other'])
-    expect((await desk.fails(`up --keep-connections ${flags}`, 'USAGE', 2)).message).toContain('needs');
+  expect((await desk.fails('up --keep-connections --no-endpoint', 'USAGE', 2)).message).toContain('needs');
 });

@@ -30,10 +30,10 @@ test('upgrade restarts the endpoint, then nodes that are down, and the leader la
   const before = desk.pids();
   expect(await desk.output('status')).toContain('Run: conclave upgrade');
   expect(await desk.output('upgrade')).toMatch(
-    /^Restarting the endpoint.*\nStarting n3.\nUpgrading n2 \(1 of 2\).\nUpgrading the leader n1 .*now runs/s,
+    /^Restarting the endpoint.*\nStarting n3.\nUpgrading n2 \(1 of 3\).\nUpgrading the proxy .*\nUpgrading the leader n1 .*now runs/s,
   );
   const after = desk.pids();
-  expect(after.filter((pid) => !before.includes(pid))).toHaveLength(4);
+  expect(after.filter((pid) => !before.includes(pid))).toHaveLength(5);
   expect(await desk.column('versions')).toEqual(
     Array(3).fill({ conclave: INSTALLED_RELEASE.version, cluster: INSTALLED_RELEASE.clusterVersion }),
   );
@@ -47,7 +47,8 @@ test.each([
 ])('upgrade and the settings of a project that were ignored beside shards, if %s', async (_, lines, mode) => {
   const desk = await clusterOf({ ...EARLIER, clusterVersion: 11 }, 'up --shards 2');
   const record = requireClusterRecord(desk.home, 'default');
-  saveClusterRecord(desk.home, { ...record, lacking: ['sync', 'lease-reads', 'adaptive-heartbeat'] });
+  const off = { leaseReads: undefined, adaptiveHeartbeat: undefined };
+  saveClusterRecord(desk.home, { ...record, ...off, lacking: ['sync', 'lease-reads', 'adaptive-heartbeat'] });
   await desk.output(...lines);
   const projectSettings = { shards: 2, sync: false, 'lease-reads': true, 'adaptive-heartbeat': false };
   await upgradeCluster(desk.home, 'default', { timeoutMs: 5000, projectSettings }, () => {});

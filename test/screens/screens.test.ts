@@ -41,6 +41,8 @@ const STATUS = {
     commitIndex: 1,
     quorum: true,
     electionTimeoutMs: 300,
+    leaseReads: true,
+    adaptiveHeartbeat: true,
   },
   nodes: [1, 2, 3].map((number) => ({
     ...{ id: `n${number}`, process: 'running', reachable: true, role: number === 1 ? 'leader' : 'follower' },

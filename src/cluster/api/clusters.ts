@@ -46,6 +46,8 @@ export interface Difference {
   readonly key: string;
   readonly reason: string;
   readonly hint: string;
+  /** The key was removed from the project's file, so it is the default that cannot be applied. */
+  readonly isRemoved?: true;
 }
 
 export interface UpRequest {
@@ -107,7 +109,7 @@ export interface UpResult {
   readonly outcome: 'created' | 'restarted' | 'completed' | 'already running';
   /** What was done to the endpoint, if anything. `outcome` is only about the nodes. */
   readonly endpointChange?: 'started' | 'resumed' | 'restarted' | 'removed' | undefined;
-  /** Left out if the proxy needed no more than a start. */
+  /** Left out if the proxy has only started together with its cluster. */
   readonly proxyChange?: 'added' | 'repaired' | 'removed' | undefined;
   /** Only for an attached cluster, of which nothing but the gateway is started. */
   readonly gatewayPort?: number | undefined;
@@ -176,9 +178,14 @@ export interface AttachResult {
   readonly advice?: readonly Advice[];
 }
 
-/** What limits some uses of an etcd cluster. That is no fault, and so no finding. */
+/** What limits some uses of a cluster. That is no fault, and so no finding. */
 export interface Advice {
-  readonly kind: 'no expiring fields' | 'short transactions' | 'unknown storage' | 'whole collections';
+  readonly kind:
+    | 'background syncs'
+    | 'no expiring fields'
+    | 'short transactions'
+    | 'unknown storage'
+    | 'whole collections';
   readonly cluster: string;
   readonly message: string;
 }
@@ -240,7 +247,7 @@ export interface Finding {
   readonly isOver?: true;
 }
 
-/** With `sync: false`, a temporary cluster does not even sync in the background. */
+/** What it leaves open has the `TEMPORARY_DEFAULTS`. Without `sync`, the cluster does not even sync in the background. */
 export interface TemporaryRequest extends ClusterSettings, Pick<UpRequest, 'password' | 'wait'> {
   /** It syncs in the background, as a cluster that lasts does with `sync: false`. */
   readonly backgroundSync?: true | undefined;
@@ -314,8 +321,10 @@ export interface Clusters {
    * Runs `work` with a function that starts a temporary cluster, and always removes that cluster afterwards.
    */
   withTemporary<T>(purpose: string, work: (start: StartCluster) => Promise<T>): Promise<T>;
-  /** Times a few syncs on the disk of the cluster, or of each one, unless background syncs would not help it. */
-  findSlowSyncs(name?: string): Promise<readonly SlowSyncs[]>;
+  /** Times a few syncs on the disk of each cluster, unless background syncs would not help it. */
+  findSlowSyncs(): Promise<readonly SlowSyncs[]>;
+  /** Like `findSlowSyncs` for one cluster, but it finds the same cluster only once. */
+  findNewSlowSyncs(name: string): Promise<readonly SlowSyncs[]>;
   /** Asks the running gateways of all etcd clusters. It changes nothing in etcd. */
   findAdvice(): Promise<readonly Advice[]>;
   /** Finds what crashes and other programs left behind. With `fix`, repairs what can be repaired safely. */

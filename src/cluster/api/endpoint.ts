@@ -9,7 +9,10 @@ export const asFlag: Spelling = (name, value = true) =>
   typeof value === 'boolean' ? `--${value ? '' : 'no-'}${name}` : `--${name} ${value}`;
 
 /** What is undefined does not change. `port`, `bind` and a true `standalone` also add the endpoint. */
-export type EndpointChoice = Pick<ClusterSettings, 'endpoint' | 'standalone' | 'port' | 'bind'>;
+export type EndpointChoice = Pick<ClusterSettings, 'endpoint' | 'standalone' | 'port' | 'bind'> & {
+  /** The endpoint gives up its port for one that conclave chooses. */
+  readonly takesFreePort?: true;
+};
 
 /** The proxy is reached through the endpoint. */
 type WithProxy = EndpointChoice & Pick<ClusterSettings, 'keep-connections'>;

@@ -45,8 +45,6 @@ export interface NodeStatus extends Reported {
   readonly reachable: boolean;
   /** Present if its role is `candidate`, but it only asks for pre-votes and has not raised its term. */
   readonly isPreCandidate?: true;
-  /** Present for the learner that holds the connections of the endpoint. */
-  readonly proxy?: true;
   /** Entries that are known to be committed but not yet applied by this node. */
   readonly lag: number | null;
   /** Only under Paxos, where nodes have no role, term or commit index. */
@@ -94,7 +92,12 @@ export type EndpointStatus = Pick<
   readonly bind?: string;
   /** Present if it runs another version than the installed one. */
   readonly otherVersion?: OtherVersion;
+  /** Present if it keeps its connections. */
+  readonly proxy?: ProxyStatus;
 };
+
+/** The node without a vote that holds the connections of the endpoint. Only the status of a whole cluster has the fields of its report. */
+export type ProxyStatus = Pick<NodeStatus, 'id' | 'pid' | 'port' | 'process'> & Partial<NodeStatus>;
 
 export type ShardStatus = Omit<ShardState, 'candidates' | 'electorates' | 'reports'>;
 
@@ -119,18 +122,18 @@ export function modeOf({ adaptiveHeartbeat, keepsConnections, leaseReads, sync }
   };
 }
 
-/** Empty for a cluster with the default settings. */
-export function describeMode({
-  adaptiveHeartbeat,
-  backgroundSync,
-  keepConnections,
-  leaseReads,
-}: Mode): string {
+export const BACKGROUND_SYNC = 'background sync';
+
+/** How the mode differs from the defaults of the engine; empty if it does not. */
+export function describeMode(
+  { adaptiveHeartbeat, backgroundSync, leaseReads }: Mode,
+  engine: EngineName,
+): string {
+  const { canAdaptHeartbeat, canLeaseReads } = ENGINES[engine];
   return [
-    ...(backgroundSync ? ['background sync'] : []),
-    ...(leaseReads ? ['lease reads'] : []),
-    ...(adaptiveHeartbeat ? ['adaptive heartbeat'] : []),
-    ...(keepConnections ? ['kept connections'] : []),
+    ...(backgroundSync ? [BACKGROUND_SYNC] : []),
+    ...(canLeaseReads && !leaseReads ? ['no lease reads'] : []),
+    ...(canAdaptHeartbeat && !adaptiveHeartbeat ? ['no adaptive heartbeat'] : []),
   ].join(', ');
 }
 
@@ -174,6 +177,7 @@ export interface ClusterStatus extends Mode {
   readonly longScripts?: readonly LongScript[];
   /** Present if nodes run another version of conclave than the installed one. */
   readonly otherVersions?: readonly OtherVersion[];
+  /** Without the proxy, which belongs to `endpoint`. */
   readonly nodes: readonly NodeStatus[];
   /** Present if the cluster was created with shards. */
   readonly sharding?: Sharding;
@@ -185,6 +189,11 @@ export interface ClusterStatus extends Mode {
   readonly shards: readonly ShardStatus[];
   /** Present if faults for single commands are in force; each has its number of strikes. */
   readonly commandFaults?: readonly ClusterFault[];
+}
+
+/** Every process that a node's name selects: the nodes, and then the proxy. */
+export function nodesAndProxyOf({ endpoint, nodes }: ClusterStatus): readonly ProxyStatus[] {
+  return endpoint?.proxy === undefined ? nodes : [...nodes, endpoint.proxy];
 }
 
 export function describeOutOfSight(cluster: string): string {
@@ -208,6 +217,14 @@ export function endpointState({
   if (outOfSight) return 'not visible';
   return process === 'running' && !reachable ? 'no answer' : process;
 }
+
+/** For example `keeps connections` or `proxy crashed`. */
+export function describeProxy({ process, reachable }: ProxyStatus): string {
+  if (process !== 'running') return `proxy ${process}`;
+  return reachable === false ? 'proxy does not answer' : KEEPS_CONNECTIONS;
+}
+
+export const KEEPS_CONNECTIONS = 'keeps connections';
 
 const ENDPOINT_TROUBLES: Readonly<Record<NodeProcessState, string>> = {
   running: 'does not answer',

@@ -57,7 +57,6 @@ function settingsOf({ endpoint, password, ...others }: ClusterOptions): ClusterS
   });
   const settings: ClusterSettings = {
     nodes: CLUSTER_SETTINGS.nodes.default,
-    sync: false,
     ...Object.fromEntries(given),
   };
   if (

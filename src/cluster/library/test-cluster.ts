@@ -8,13 +8,13 @@ export interface ClusterOptions {
   readonly endpoint?: boolean;
   /** Adds the endpoint, which then answers as one Redis without cluster support. Not with `shards`. Default: false. */
   readonly standalone?: boolean | undefined;
-  /** Adds the endpoint, and a node that keeps its connections open while a minority of the others fails. Only under Raft. Default: false. */
+  /** Adds the endpoint, and keeps its connections open while a majority of the nodes lives, or of each shard's replicas. Default: false. */
   readonly keepConnections?: boolean | undefined;
   /** Sync each write to disk before acknowledging it. Without this, writes survive killed nodes but not a power failure. */
   readonly sync?: boolean | undefined;
-  /** The leader answers reads without asking the followers while it has a lease. Ignored except under Raft. Default: false. */
+  /** The leader answers reads without asking the followers while it has a lease. Ignored except under Raft. Default: true, except in slow motion. */
   readonly leaseReads?: boolean | undefined;
-  /** Fewer heartbeats while nothing happens, and a quicker failover after a kill. Ignored except under Raft. Default: false. */
+  /** Fewer heartbeats while nothing happens, and a quicker failover after a kill. Ignored except under Raft. Default: true, except in slow motion. */
   readonly adaptiveHeartbeat?: boolean | undefined;
   /** Adds the endpoint, on this port of `localhost`. If the port is taken, the start fails with `PORT_TAKEN`. By default a free one. */
   readonly port?: number | undefined;

@@ -81,7 +81,7 @@ export interface NodeConfiguration extends StoredSettings {
   readonly ephemeral?: boolean | undefined;
   /** The node does not read it. It is here so that a lost record of the cluster can be restored with it. */
   readonly pastBeginning?: PastBeginning | undefined;
-  /** The member that holds the connections of the endpoint. Like `pastBeginning`, it is only here for a lost record. */
+  /** The member that holds the connections of the endpoint. On etcd, it is the one node that runs no member. */
   readonly proxy?: NodeId | undefined;
   /** Only under Raft. Left out: every node has every key. */
   readonly sharding?: Sharding | undefined;

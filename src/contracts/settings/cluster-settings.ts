@@ -45,12 +45,19 @@ export interface Setting {
   readonly description: string;
   /** For the setters to which `description` does not apply. */
   readonly descriptionFor?: Readonly<Partial<Record<Setter, string>>>;
-  /** The value of a new cluster, unless the user has configured another. */
+  /** The value of a cluster whose user has chosen none. */
   readonly default?: boolean | number | string;
+  /** The default of a temporary cluster, if that is another. */
+  readonly temporaryDefault?: boolean;
+  /**
+   * The switch is on by default, but only where the cluster has what it needs. So a start stores it when it turns it on, and it is off
+   * while its field is absent. Only a user's choice stores `false`.
+   */
+  readonly isOffUntilStored?: true;
   readonly changes: keyof typeof CHANGES;
   /**
-   * The name under which the value is stored in `cluster.json`, and reaches each node in its `NodeConfiguration`. The default is stored
-   * as undefined. A setting without a field needs code of its own in `cluster/local/start`.
+   * The name under which the value is stored in `cluster.json`, and reaches each node in its `NodeConfiguration`. See `unstoredValueOf`
+   * for an absent one. A setting without a field needs code of its own in `cluster/local/start`.
    */
   readonly field?: string;
   /** How messages refer to it, as in "running with another memory limit". The default is its name. */
@@ -59,7 +66,7 @@ export interface Setting {
   readonly notFor?: Readonly<Partial<Record<Setter, string>>>;
   /** The engines that refuse it, each with its message. */
   readonly refusedBy?: Readonly<Partial<Record<EngineName, string>>>;
-  /** The trait that any value but the default needs. A cluster that lacks it runs as if the setting were left out. */
+  /** The trait that any value but `unstoredValueOf` needs. A cluster that lacks it runs as if the setting were left out. */
   readonly needs?: keyof EngineTraits;
   /** The commands whose flag also reads a variable, such as `CONCLAVE_TEMPO` for `tempo`. */
   readonly hasVariable?: 'all' | 'except run';
@@ -68,6 +75,9 @@ export interface Setting {
 const PORT = { type: 'port', minimum: PORT_MIN, maximum: PORT_MAX } as const;
 const ONLY_RAFT_NOTIFIES =
   'Keyspace notifications need Raft, under which every node knows the command that changed a key.';
+
+const KEPT_WHILE =
+  "so that an application gets every reply while a majority of the nodes lives, or with shards a majority of each shard's replicas";
 
 const TABLE = {
   nodes: {
@@ -136,15 +146,16 @@ const TABLE = {
   },
   'keep-connections': {
     value: { type: 'switch', isNegatable: true },
-    description:
-      'Add the endpoint, and a node without a vote that holds its connections, so that an application gets every reply while a minority of the other nodes fails. Only under Raft.',
-    default: false,
+    description: `Let the endpoint keep its connections, ${KEPT_WHILE} (default with an endpoint). The flag also adds the endpoint.`,
+    descriptionFor: {
+      file: `Let the endpoint keep its connections, ${KEPT_WHILE} (default with an endpoint: true).`,
+      run: `Add the endpoint, and let it keep its connections, ${KEPT_WHILE} (default: a node that fails closes them, as Redis does).`,
+    },
+    default: true,
+    temporaryDefault: false,
+    isOffUntilStored: true,
     changes: 'at once',
     field: 'keepsConnections',
-    refusedBy: {
-      paxos: 'Keeping connections needs Raft: under Paxos, a node without a vote stores nothing.',
-      etcd: 'Keeping connections needs Raft: conclave cannot add a node without a vote to etcd.',
-    },
   },
   ephemeral: {
     value: { type: 'switch' },
@@ -234,6 +245,7 @@ const TABLE = {
       run: 'Sync each write to disk before acknowledging it, as a cluster of "conclave up" does (default: never sync).',
     },
     default: true,
+    temporaryDefault: false,
     changes: 'restart',
     field: 'sync',
     needs: 'canSyncInBackground',
@@ -241,8 +253,9 @@ const TABLE = {
   'lease-reads': {
     value: { type: 'switch', isNegatable: true },
     description:
-      'Let the leader answer reads without asking the followers while it has a read lease. Reads stay linearizable, but rely on the clock of this machine. Only under Raft.',
-    default: false,
+      'Let the leader answer reads without asking the followers while it has a read lease; reads stay linearizable (default, except in slow motion). Only under Raft.',
+    default: true,
+    isOffUntilStored: true,
     changes: 'restart',
     field: 'leaseReads',
     needs: 'canLeaseReads',
@@ -250,8 +263,9 @@ const TABLE = {
   'adaptive-heartbeat': {
     value: { type: 'switch', isNegatable: true },
     description:
-      'Send heartbeats only once a second while nothing happens, and replace a leader as soon as its process ends. An idle cluster notices a leader that hangs up to a second later. Only under Raft.',
-    default: false,
+      'Send heartbeats only once a second while nothing happens, and replace a leader as soon as its process ends (default, except in slow motion). An idle cluster notices a leader that hangs up to a second later. Only under Raft.',
+    default: true,
+    isOffUntilStored: true,
     changes: 'restart',
     field: 'adaptiveHeartbeat',
     needs: 'canAdaptHeartbeat',
@@ -314,6 +328,22 @@ export const STORED_SETTINGS = settingsFor().flatMap(([name, { field, value }]) 
   return field === undefined ? [] : [{ name, field: field as keyof StoredSettings, type } as const];
 });
 
+/** What a temporary cluster gets instead of the defaults. */
+export const TEMPORARY_DEFAULTS: ClusterSettings = Object.fromEntries(
+  settingsFor().flatMap(([name, { temporaryDefault }]) =>
+    temporaryDefault === undefined ? [] : [[name, temporaryDefault]],
+  ),
+);
+
+/** Every read takes a round, and every heartbeat and timeout can be watched, as in the Raft paper. */
+export const CLASSIC_RAFT = { 'lease-reads': false, 'adaptive-heartbeat': false } as const;
+
+/** The value in force while a record or a node's configuration lacks the field of the setting. */
+export function unstoredValueOf(name: ClusterSettingName): Setting['default'] {
+  const setting: Setting = TABLE[name];
+  return setting.isOffUntilStored ? false : setting.default;
+}
+
 /** The names of those of `settings` that have no effect on such a cluster. */
 export function lackingSettings(
   settings: ClusterSettings,
@@ -322,9 +352,10 @@ export function lackingSettings(
 ): readonly ClusterSettingName[] {
   const traits = ENGINES[engine];
   const own = { ...traits, canReplay: hasPast({ traits, sharding: hasShards ? {} : null }) };
-  return settingsFor().flatMap(([name, { default: usual, needs }]) =>
-    needs !== undefined && (settings[name] ?? usual) !== usual && !own[needs] ? [name] : [],
-  );
+  return settingsFor().flatMap(([name, { needs }]) => {
+    const usual = unstoredValueOf(name);
+    return needs !== undefined && (settings[name] ?? usual) !== usual && !own[needs] ? [name] : [];
+  });
 }
 
 /** Copies the stored settings out of a record or a configuration. */

@@ -30,9 +30,10 @@ export const FORMATS = {
   /**
    * Saved before a node starts. Version 2 keeps out releases before 0.2.0, which do not check the cluster version. Only a cluster
    * with shards has version 3, and version 2 of `node`. Only an attachment with a standalone gateway has version 4, and only a cluster
-   * whose first placement is even has version 5, and version 4 of `node`. Only a cluster that keeps connections has version 6.
+   * whose first placement is even has version 5, and version 4 of `node`. Only a cluster that keeps connections has version 6 under
+   * Raft, and version 7 under another engine.
    */
-  cluster: { version: 6, title: 'cluster record', code: 'HOME_TOO_NEW' },
+  cluster: { version: 7, title: 'cluster record', code: 'HOME_TOO_NEW' },
   /** The version is in the name of the file. */
   moveJournal: { version: 1, title: 'move journal', code: 'HOME_TOO_NEW' },
   /** The version is in the name of the folder. A release ignores a pin that it does not know. */
@@ -78,6 +79,7 @@ export type BinaryFormat = 'log' | 'durableMark' | 'snapshot' | 'store' | 'share
 
 interface Versioned {
   readonly attached?: { readonly isStandalone?: true | undefined } | undefined;
+  readonly engine?: unknown;
   readonly firstPlacementAlgorithm?: unknown;
   readonly hasParts?: unknown;
   readonly keepsConnections?: unknown;
@@ -88,9 +90,17 @@ interface Versioned {
 /** The oldest version that keeps out the releases that would misread the shards of a cluster, its proxy, its parts on etcd, or its standalone gateway. */
 export function versionFor(
   format: 'cluster' | 'node',
-  { attached, firstPlacementAlgorithm, hasParts, keepsConnections, proxy, sharding }: Versioned,
+  {
+    attached,
+    engine = 'raft',
+    firstPlacementAlgorithm,
+    hasParts,
+    keepsConnections,
+    proxy,
+    sharding,
+  }: Versioned,
 ): number {
-  if (format === 'cluster' && (keepsConnections || proxy !== undefined)) return 6;
+  if (format === 'cluster' && (keepsConnections || proxy !== undefined)) return engine === 'raft' ? 6 : 7;
   if (firstPlacementAlgorithm !== undefined) return format === 'cluster' ? 5 : 4;
   if (format === 'cluster' && attached?.isStandalone) return 4;
   if (format === 'cluster') return sharding === undefined ? 2 : 3;

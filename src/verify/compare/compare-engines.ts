@@ -1,9 +1,11 @@
 /**
  * Measures engines one after the other, each on its own cluster: in parallel they would compete for cores.
  */
+
 import type { Clusters } from '../../cluster/api/clusters.js';
 import { parseCondition } from '../../cluster/api/condition.js';
 import type { EngineName } from '../../contracts/report/engines.js';
+import { CLASSIC_RAFT } from '../../contracts/settings/cluster-settings.js';
 import type { EngineRun } from './engine-run.js';
 import { measureEngine } from './measure-engine.js';
 import type { ComparePlan } from './plan.js';
@@ -31,7 +33,10 @@ function runEngine(engine: EngineName, request: CompareRequest): Promise<EngineR
   const onProgress = (doing: string): void => request.onProgress(`${engine}: ${doing}`);
   return clusters.withTemporary(`compare-${engine}`, async (start) => {
     onProgress('starting');
-    const backend = await start({ engine, nodes: plan.nodes, wait: true }, signal);
+    const backend = await start(
+      { ...CLASSIC_RAFT, engine, nodes: plan.nodes, sync: true, wait: true },
+      signal,
+    );
     await backend.waitFor(parseCondition('healthy'), { timeoutMs: HEALTHY_MS_MAX, signal });
     return measureEngine({ backend, plan, signal, onProgress });
   });

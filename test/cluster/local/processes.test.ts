@@ -146,5 +146,5 @@ test('a cluster of dev rests once its last user has left, unless up has taken it
   await dev();
   await desk.output('up');
   await dev();
-  expect([await leave(), desk.pids().length]).toEqual([false, 2]);
+  expect([await leave(), desk.pids().length]).toEqual([false, 3]);
 });

@@ -105,8 +105,8 @@ export class LocalBackend implements Backend {
       clusterStatus(this.home, record, timeoutMs, isPolling),
       endpointStatus(this.home, record, timeoutMs),
     ]);
-    const status = withEndpoint(ofNodes, endpoint);
-    if (status.nodes.every(({ faults }) => faults.length === 0)) return status;
+    const status = withEndpoint(record, ofNodes, endpoint);
+    if (ofNodes.nodes.every(({ faults }) => faults.length === 0)) return status;
     const commandFaults = (await new LocalFaults(this.home, record).list()).filter(
       ({ strikes }) => strikes !== undefined,
     );

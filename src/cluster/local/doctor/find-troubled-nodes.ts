@@ -192,7 +192,7 @@ function describeStrays(
   const stray = (id: string, message: string): Problem =>
     problem(record, 'stray node', message, `conclave node remove ${id}${clusterOption(record)}`);
   const ids = nodes.map(({ member }) => member.id);
-  const foreign = (membersAmong(nodes) ?? []).filter((id) => !ids.includes(id));
+  const foreign = (membersAmong(nodes, record) ?? []).filter((id) => !ids.includes(id));
   return [
     ...nodes
       .filter(({ member, membership }) => membership === 'none' && !isBeingChanged(record, member.id))

@@ -84,5 +84,7 @@ export async function stopCluster(
       home.machine.removeDeadSocketsBelow,
     ),
   );
-  return [...outcomes].filter(([id]) => id !== ENDPOINT).map(([id, outcome]) => ({ id, outcome }));
+  return [...outcomes]
+    .filter(([id]) => id !== ENDPOINT && id !== record.proxy)
+    .map(([id, outcome]) => ({ id, outcome }));
 }

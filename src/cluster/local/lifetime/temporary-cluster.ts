@@ -1,7 +1,8 @@
 /** A temporary cluster that is always removed afterwards, even if its owner is killed. */
 import type { ProcessIdentity } from '../../../base/process/process-identity.js';
 import { builtFile } from '../../../base/system/built-file.js';
-import type { StartCluster } from '../../api/clusters.js';
+import { TEMPORARY_DEFAULTS } from '../../../contracts/settings/cluster-settings.js';
+import type { StartCluster, TemporaryRequest } from '../../api/clusters.js';
 import { chosenPorts, type PortBlock, Ports } from '../ports/ports.js';
 import { listClusterNames } from '../registry/cluster-record.js';
 import { type Home, temporaryNameLock } from '../registry/home.js';
@@ -32,12 +33,13 @@ export async function withTemporaryCluster<T>(
     const cluster = takeName(home, purpose, watchdog.process ?? home.machine.ownIdentity());
     watchdog.begin(cluster);
     try {
-      return await work(async ({ backgroundSync, password, sync, wait, ...settings }, signal) => {
+      return await work(async (wanted, signal) => {
+        const { backgroundSync, password, sync, wait, ...settings } = withTemporaryDefaults(wanted);
         block ??= await new Ports(home, cluster, chosenPorts(settings)).takeBlock();
         const request = {
           name: cluster,
           settings: { ...settings, ephemeral: true, ...(backgroundSync && { sync: false }) },
-          skipsSync: sync === false,
+          skipsSync: !sync && !backgroundSync,
           password,
           wait,
           rollback: true,
@@ -55,6 +57,13 @@ export async function withTemporaryCluster<T>(
   } finally {
     block?.release();
   }
+}
+
+function withTemporaryDefaults(request: TemporaryRequest): TemporaryRequest {
+  const open = Object.entries(TEMPORARY_DEFAULTS).filter(
+    ([name]) => Reflect.get(request, name) === undefined,
+  );
+  return { ...request, ...Object.fromEntries(open) };
 }
 
 /** Removes the cluster, if it exists, and gives up its name. */

@@ -7,7 +7,7 @@ import { errorMessage, UserError } from '../../../base/errors/user-error.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { Patience } from '../../api/control.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
-import { clientUrl, peerUrl } from '../registry/etcd-settings.js';
+import { clientUrl, etcdMembersOf, peerUrl } from '../registry/etcd-settings.js';
 import type { Home } from '../registry/home.js';
 
 /** etcd answers a change of its members only once that is committed. */
@@ -45,7 +45,9 @@ export async function renewEtcdMember(
 
 /** Null if it is done, else why not. */
 async function renew(record: ClusterRecord, id: string, peerURLs: readonly string[]): Promise<string | null> {
-  const others = record.members.filter((member) => member.id !== id).map(clientUrl);
+  const others = etcdMembersOf(record)
+    .filter((member) => member.id !== id)
+    .map(clientUrl);
   let failure = 'no other member answers';
   for (const url of others) {
     try {

@@ -1,13 +1,15 @@
 /**
- * Adds, repairs and removes the _proxy_, the learner to which the endpoint passes its clients under `keep-connections`. It is an ordinary node: like any
- * follower, it forwards writes with ids, and learns their replies after a failover. It differs only in that faults leave it alone.
+ * Adds, repairs and removes the _proxy_, the node without a vote to which the endpoint passes its clients under `keep-connections`. It holds
+ * their sessions, and like any node it learns the real replies of their writes when another node fails. Under Raft it is a learner, under Paxos
+ * a proposer that is no acceptor, and on etcd a gateway without a member. Faults leave it alone.
  */
 
 import { clusterOption } from '../../api/clusters.js';
 import { NodesFailedError, type Patience } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { carryOut } from '../nodes/node-actions.js';
-import { processesBeforeStart } from '../processes/stop-nodes.js';
+import { processesBeforeStart, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import {
   type ClusterRecord,
   idsOf,
@@ -19,10 +21,16 @@ import { awaitCaughtUp } from './catching-up.js';
 import { applyChange } from './change-nodes.js';
 import { joinNodes } from './join-nodes.js';
 import { askForMembers, type MemberOptions, requestContext } from './request-change.js';
-import { earlierChange, registerVoters } from './save-members.js';
+import { earlierChange, forgetMembers, registerVoters } from './save-members.js';
+import { chooseNames, startNewNodes } from './start-new-nodes.js';
 
 /** Makes the proxy match the setting, and run. `NO_QUORUM` if it has to join or leave without a majority. The caller holds the operation lock. */
-export async function arrangeProxy(home: Home, cluster: string, patience: Patience): Promise<void> {
+export async function arrangeProxy(
+  home: Home,
+  cluster: string,
+  patience: Patience,
+  endpointPort?: number,
+): Promise<void> {
   const options = { ...patience, onProgress: () => undefined };
   const record = requireClusterRecord(home, cluster);
   // The record forgets a proxy shortly before its removal ends.
@@ -33,7 +41,7 @@ export async function arrangeProxy(home: Home, cluster: string, patience: Patien
     // It has only copies of the data, so a new one is the quickest cure for a lost folder, a taken port or an interrupted change.
     await removeProxy(home, record, proxy, options);
   }
-  if (keepsConnections) await addProxy(home, requireClusterRecord(home, cluster), options);
+  if (keepsConnections) await addProxy(home, requireClusterRecord(home, cluster), options, endpointPort);
 }
 
 /** False if it cannot start. */
@@ -49,10 +57,22 @@ async function revive(home: Home, record: ClusterRecord, proxy: string, wait: Pa
   }
 }
 
-async function addProxy(home: Home, record: ClusterRecord, options: MemberOptions): Promise<void> {
-  const asked = requestContext(home, record, options);
+async function addProxy(
+  home: Home,
+  record: ClusterRecord,
+  options: MemberOptions,
+  endpointPort: number | undefined,
+): Promise<void> {
+  const asked = { ...requestContext(home, record, options), endpointPort };
   const command = `conclave up${clusterOption(record)}`;
   const change: MemberChange = { kind: 'node add', command, joining: [], nodes: [], isOfProxy: true };
+  // etcd knows nothing of its gateways, so there is nothing to join.
+  if (kindOf(record).runsEtcd) {
+    const joining = chooseNames(record, [], 1, null, 'p');
+    await startNewNodes(asked, { ...change, joining });
+    registerVoters(home, record, joining, false);
+    return;
+  }
   await joinNodes(
     asked,
     await askForMembers(asked),
@@ -70,6 +90,11 @@ async function removeProxy(
   proxy: string,
   options: MemberOptions,
 ): Promise<void> {
+  if (kindOf(record).runsEtcd) {
+    await stopNodes(home, record.name, [proxy], stopGraceMs(record));
+    forgetMembers(home, record, [proxy]);
+    return;
+  }
   const asked = requestContext(home, record, options);
   const command = `conclave up${clusterOption(record)}`;
   const change: MemberChange = { kind: 'node remove', command, joining: [], nodes: [proxy], isOfProxy: true };

@@ -7,6 +7,7 @@
 import { join } from 'node:path';
 import { UserError, usageError, withFileErrors } from '../../../base/errors/user-error.js';
 import { durationText } from '../../../base/text/duration.js';
+import { hasOwnLog } from '../../../contracts/report/engines.js';
 import { decodeLoss, encodeLoss, LOSS_FILE } from '../../../server/wal/loss.js';
 import { NEW_REPLICA } from '../../../server/wal/shared/group-folders.js';
 import { wipeLastBatch } from '../../../server/wal/wipe-last-batch.js';
@@ -37,6 +38,7 @@ import { CatchUpGoal } from '../state/catch-up-goal.js';
 import { awaitNodes } from '../state/node-progress.js';
 import { findLeader, hasQuorum, ledReportOf, type ObservedNode, observeNodes } from '../state/status.js';
 import { diagnose } from '../state/trouble.js';
+import { requireNoProxy } from './change-nodes.js';
 import { renewEtcdMember } from './etcd-members.js';
 import { requireShardMajorities } from './moving-replicas.js';
 import { requestContext } from './request-change.js';
@@ -111,6 +113,7 @@ function checkRequest(record: ClusterRecord, members: readonly string[], id: str
     refuseMissingProxy(id, members);
     throw usageError('UNKNOWN_NODE', `There is no node "${id}". Nodes: ${members.join(', ')}.`);
   }
+  if (!hasOwnLog(kindOf(record))) requireNoProxy(record, [id], 'rebuild');
   if (kindOf(record).hasSharedLog) return;
   throw new UserError(
     'NOT_SUPPORTED',

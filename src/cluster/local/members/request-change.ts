@@ -37,6 +37,8 @@ export interface RequestContext {
   readonly signal?: AbortSignal | undefined;
   /** The subcommands that were sent and not refused. They have taken effect, or may do so later. */
   readonly sent: Set<string>;
+  /** The endpoint is about to listen here, so no new node may. */
+  readonly endpointPort?: number | undefined;
 }
 
 export function requestContext(home: Home, record: ClusterRecord, options: Patience): RequestContext {

@@ -1,13 +1,13 @@
 /** Chooses the names and addresses of new nodes, and starts them. */
 
 import type { MemberReport } from '../../../contracts/report/member-report.js';
+import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import { checkNewName } from '../../api/clusters.js';
 import { type NodeActionResult, NodesFailedError } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { start } from '../nodes/start-actions.js';
 import { PORT_ATTEMPTS_MAX, Ports } from '../ports/ports.js';
 import { processesBeforeStart, ROLLBACK_GRACE_MS, stopNodes } from '../processes/stop-nodes.js';
-import { kindOf } from '../registry/cluster-kind.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import { firstPortOf, portsOf } from '../registry/node-ports.js';
 import type { RequestContext } from './request-change.js';
@@ -25,10 +25,13 @@ export interface NewNodes {
 export async function startNewNodes(requests: RequestContext, change: MemberChange): Promise<NewNodes> {
   const { home, record: known } = requests;
   const names = change.joining;
-  const avoid = new Set(known.members.flatMap(portsOf));
+  const avoid = new Set([...known.members.flatMap(portsOf), requests.endpointPort]);
+  // Users count on the ports right behind those of the nodes, for the endpoint and for further nodes.
+  const first = firstPortOf(known.members) + (change.isOfProxy ? NODES_MAX : 0);
   for (let attempt = 1; ; attempt += 1) {
     const ports = new Ports(home, known.name, avoid);
-    const addresses = await ports.forNodes(names, firstPortOf(known.members), kindOf(known).runsEtcd);
+    // The members of etcd are fixed, so a new node needs no port for one.
+    const addresses = await ports.forNodes(names, first, false);
     const record = registerMembers(home, known, addresses, change);
     try {
       return { record, addresses, started: await startJoining({ ...requests, record }, names) };

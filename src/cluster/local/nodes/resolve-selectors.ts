@@ -73,9 +73,8 @@ export function resolveAmong(status: ClusterStatus, selectors: readonly string[]
   const voters = status.nodes.filter(({ role }) => role !== 'learner').map(({ id }) => id);
   const { cluster, engine, leader } = status;
   const context = { cluster, members, voters, eligible: members, leader, engine, random: Math.random };
-  const proxy = status.nodes.find((node) => node.proxy)?.id;
   const chosen = new Set(
-    selectors.flatMap((selector) => resolveSelector(normalSelector(selector, members, proxy), context)),
+    selectors.flatMap((selector) => resolveSelector(normalSelector(selector, members), context)),
   );
   return members.filter((member) => chosen.has(member));
 }

@@ -58,7 +58,7 @@ export function leadersLast(
   const weightOf = (id: string): number =>
     id === leader ? Number.POSITIVE_INFINITY : shards.filter((shard) => shard.leader === id).length;
   const next = left.reduce((best, id) => (weightOf(id) < weightOf(best) ? id : best));
-  const who = next === leader ? `the leader ${next}` : next;
+  const who = next === leader ? `the leader ${next}` : next === record.proxy ? 'the proxy' : next;
   return { ids: [next], step: `${verb} ${who} (${count - left.length + 1} of ${count})` };
 }
 

@@ -46,7 +46,7 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
   writeWhole(home, home.nodeConfigurationFile(record.name, node), JSON.stringify(configuration, null, 2), {
     sync: record.skipsSync ? 'nothing' : 'content',
   });
-  if (kindOf(record).runsEtcd) {
+  if (kindOf(record).runsEtcd && node !== record.proxy) {
     const settings = etcdSettings(home, record, node, configuration.dataFolder);
     writeJson(home, join(home.nodeFolder(record.name, node), ETCD_FILE), settings);
   }

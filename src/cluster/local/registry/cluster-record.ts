@@ -87,7 +87,7 @@ export interface CommonRecord extends NamedCluster, StoredSettings {
   readonly firstPlacementAlgorithm?: number | undefined;
   /** Members that do not vote. */
   readonly learners?: readonly string[];
-  /** The learner that holds the connections of the endpoint, from the moment it begins to join. See `members/proxy-node.ts`. */
+  /** The node without a vote that holds the connections of the endpoint, from the moment it begins to join. See `members/proxy-node.ts`. */
   readonly proxy?: string | undefined;
   readonly heartbeatMs: number;
   readonly electionTimeoutMs: number;
@@ -319,7 +319,7 @@ const sharding = v.object({
   redirects: v.boolean(),
 });
 const RECORD = v.object({
-  version: v.picklist([1, 2, 3, 4, 5, FORMATS.cluster.version]),
+  version: v.picklist([1, 2, 3, 4, 5, 6, FORMATS.cluster.version]),
   engine: v.picklist(ENGINE_NAMES),
   ...v.entriesFromList(['name', 'clusterId', 'clusterSecret'], v.string()),
   ...v.entriesFromList(['heartbeatMs', 'electionTimeoutMs', 'createdMs'], v.number()),

@@ -38,7 +38,8 @@ export function endpointAfter(
   choice: EndpointChoice,
 ): (Omit<EndpointSettings, 'port'> & Pick<EndpointChoice, 'port'>) | null {
   if (choice.endpoint === false || (present === null && !asksForEndpoint(choice))) return null;
-  const { bind = present?.bind, port = present?.port, standalone = present?.standalone ?? false } = choice;
+  const keptPort = choice.takesFreePort ? undefined : present?.port;
+  const { bind = present?.bind, port = keptPort, standalone = present?.standalone ?? false } = choice;
   return { port, standalone, bind: bind === LOOPBACK ? undefined : bind };
 }
 

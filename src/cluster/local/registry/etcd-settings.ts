@@ -17,8 +17,14 @@ const TRANSACTION_OPERATIONS_MAX = 131_072;
 /** How long etcd keeps former values. Under heavy load, the gateways compact sooner (see server/etcd/members/growth-compactor.ts). */
 const HISTORY_KEPT = '5m';
 
+/** The nodes that run a member of etcd: the proxy is only a gateway. */
+export function etcdMembersOf({ members, proxy }: ClusterRecord): readonly MemberAddress[] {
+  return members.filter(({ id }) => id !== proxy);
+}
+
 /** A node prefers its own member. */
-export function localAccess({ members }: ClusterRecord, node: string): EtcdAccess {
+export function localAccess(record: ClusterRecord, node: string): EtcdAccess {
+  const members = etcdMembersOf(record);
   const own = members.filter(({ id }) => id === node);
   const others = members.filter(({ id }) => id !== node);
   const unprotected = { caFile: null, certificateFile: null, keyFile: null, user: null, passwordFile: null };
@@ -32,7 +38,8 @@ export function etcdSettings(
   node: string,
   dataFolder: string,
 ): Readonly<Record<string, string | number | boolean | readonly string[]>> {
-  const { clusterId, electionTimeoutMs, heartbeatMs, members } = record;
+  const { clusterId, electionTimeoutMs, heartbeatMs } = record;
+  const members = etcdMembersOf(record);
   const own = members.filter(({ id }) => id === node);
   const isSoleSurvivor = home.machine.isThere(join(dataFolder, SURVIVOR_FILE));
   const [clientUrls, peerUrls] = [own.map(clientUrl).join(), own.map(peerUrl).join()];

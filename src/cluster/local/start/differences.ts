@@ -5,6 +5,7 @@ import {
   CLUSTER_SETTINGS,
   type ClusterSettingName,
   STORED_SETTINGS,
+  unstoredValueOf,
 } from '../../../contracts/settings/cluster-settings.js';
 import type { Sharding } from '../../../contracts/shards/slots.js';
 import { clusterOption, resizeCommands } from '../../api/clusters.js';
@@ -21,7 +22,7 @@ export interface Aspect {
   readonly describe: (own: Shape, wanted: Shape) => string;
 }
 
-const ASPECTS: readonly Aspect[] = [
+export const ASPECTS: readonly Aspect[] = [
   {
     keys: ['nodes'],
     fields: ['nodes'],
@@ -55,7 +56,7 @@ const ASPECTS: readonly Aspect[] = [
       fields: [field],
       describe: (own) =>
         type === 'boolean'
-          ? `${name} ${(own[field] ?? CLUSTER_SETTINGS[name].default) ? 'on' : 'off'}`
+          ? `${name} ${(own[field] ?? unstoredValueOf(name)) ? 'on' : 'off'}`
           : `another ${CLUSTER_SETTINGS[name].noun ?? name}`,
     }),
   ),
@@ -68,12 +69,17 @@ const ASPECTS: readonly Aspect[] = [
 
 export function differingAspects(own: Shape, wanted: Shape): readonly Aspect[] {
   return ASPECTS.filter(({ fields }) =>
-    fields.some((field) => JSON.stringify(own[field]) !== JSON.stringify(wanted[field])),
+    fields.some((field) => valueInForce(own, field) !== valueInForce(wanted, field)),
   );
 }
 
+function valueInForce(shape: Shape, field: keyof Shape): string {
+  const stored = STORED_SETTINGS.find((setting) => setting.field === field);
+  return JSON.stringify(shape[field] ?? (stored && unstoredValueOf(stored.name)));
+}
+
 /** Nodes read such settings when they start, and all must have the same. */
-function appliesAtRestart({ keys: [key] }: Aspect): boolean {
+export function appliesAtRestart({ keys: [key] }: Aspect): boolean {
   return CLUSTER_SETTINGS[key].changes === 'restart';
 }
 

@@ -5,6 +5,7 @@ import { checkProtected, isBeyondLoopback } from '../../../base/system/bind-addr
 import { formatCount, listed } from '../../../base/text/count.js';
 import {
   CLUSTER_SETTINGS,
+  type ClusterSettingName,
   lackingSettings,
   STORED_SETTINGS,
 } from '../../../contracts/settings/cluster-settings.js';
@@ -13,6 +14,7 @@ import {
   clusterExists,
   type Difference,
   notStartedHere,
+  type ProjectSummary,
   type UpPlan,
   type UpRequest,
 } from '../../api/clusters.js';
@@ -27,13 +29,14 @@ import { LOOPBACK } from '../registry/node-ports.js';
 import { differingAspects, isApplicable, reasonFor, remedyFor } from './differences.js';
 import {
   type Existing,
-  editsSinceStart,
+  editedData,
   hasProjectPassword,
   opensEndpoint,
   projectMarks,
   unappliedKeys,
 } from './project-edits.js';
-import { changedShape, newShape, type Observed, type Shape, shapeOf } from './shape.js';
+import { restoreDefaults, restoreEndpoint } from './removed-keys.js';
+import { changedShape, newShape, type Observed, type Shape, shapeOf, withRaftDefaults } from './shape.js';
 
 export interface StartPlan extends Pick<UpPlan, 'refused' | 'unapplied'> {
   /** The settings of the cluster once it runs. */
@@ -47,6 +50,8 @@ export interface StartPlan extends Pick<UpPlan, 'refused' | 'unapplied'> {
   /** The files to load; null if no load is due. A load that was killed starts over, even without files. */
   readonly data: readonly string[] | null;
   readonly endpoint: EndpointChoice;
+  /** What the record remembers of the project's file once the start has succeeded. */
+  readonly project?: ProjectSummary | undefined;
   /** See `UpResult`. */
   readonly ignored: readonly string[];
 }
@@ -95,7 +100,9 @@ function ignoredEarlier({ project }: UpRequest, { isStopped, record }: Observed)
 
 function planCreation(request: UpRequest): Omit<StartPlan, 'ignored'> {
   const { settings } = request;
-  const shape = newShape(request);
+  const chosen = newShape(request);
+  const endpoint = newEndpoint(request, chosen);
+  const shape = withProxyDefault(chosen, endpointAfter(null, endpoint) !== null);
   // The default fits a cluster of any size: a small one gets more replicas as it grows.
   shardingOf(settings, {
     engine: shape.engine,
@@ -110,7 +117,8 @@ function planCreation(request: UpRequest): Omit<StartPlan, 'ignored'> {
     changedKeys: [],
     nodes,
     data,
-    endpoint: newEndpoint(request, shape),
+    endpoint,
+    project: request.project?.summary,
     unapplied: [],
     refused: [],
   };
@@ -126,7 +134,20 @@ function planChanges(wanted: UpRequest, existing: Existing): Omit<StartPlan, 'ig
   const { purpose, settings } = request;
   const own = shapeOf(record);
   checkEngine(request, own);
-  const shape = changedShape(own, request);
+  const restored = restoreDefaults(wanted, existing);
+  const changed = changedShape(restored.shape, request);
+  const marks = projectMarks(request, record);
+  const load = purpose === 'wake' || purpose === 'recover' ? undefined : operationOf(record, 'load');
+  const endpoint = changedEndpoint(request, existing, changed, load?.endpoint);
+  // A proxy joins only with a majority, for which a start that just brings nodes back need not wait.
+  const mayGetProxy =
+    purpose !== 'wake' && !existing.hasOtherRelease && (request.wait || existing.endpoint === null);
+  const shape = withProxyDefault(
+    isStopped ? withRaftDefaults(changed, settings, own) : changed,
+    endpointAfter(existing.endpoint, endpoint) !== null,
+    mayGetProxy,
+  );
+  const isGiven = (key: ClusterSettingName): boolean => settings[key] !== undefined;
   const aspects = differingAspects(own, shape);
   const applied = aspects.filter((aspect) => isApplicable(aspect, isStopped));
   const refused: Difference[] = aspects
@@ -142,36 +163,60 @@ function planChanges(wanted: UpRequest, existing: Existing): Omit<StartPlan, 'ig
       reason: `The cluster "${record.name}" does not run etcd, so it needs no etcd program.`,
       hint: 'Leave out --etcd-binary, or create another cluster: conclave up --engine etcd --cluster NAME',
     });
-  const load = purpose === 'wake' || purpose === 'recover' ? undefined : operationOf(record, 'load');
-  // The command that created the cluster was killed before it could add the endpoint.
-  const isStillNew = isStopped && !record.formed && existing.endpoint === null;
-  const chosen = isStillNew ? newEndpoint(request, shape) : endpointChoiceOf(settings, shape);
-  const marks = projectMarks(request, record);
-  const closing =
-    record.isOpenedByProject &&
-    !marks.isOpenedByProject &&
-    existing.endpoint !== null &&
-    chosen.endpoint !== false;
-  const edits = editsSinceStart(wanted, existing, newEndpoint(wanted, newShape(wanted)));
+  // A choice that changes nothing now must still be stored, since it keeps a later default away.
+  const stored = STORED_SETTINGS.map(({ field }) => field).filter((field) => shape[field] !== own[field]);
+  const fields = [...applied.flatMap((aspect) => aspect.fields), ...(refused.length === 0 ? stored : [])];
+  const summary = wanted.project?.summary;
   return {
     shape,
     changes: {
-      ...Object.fromEntries(applied.flatMap(({ fields }) => fields.map((field) => [field, shape[field]]))),
+      ...Object.fromEntries(fields.map((field) => [field, shape[field]])),
       ...marks,
+      ...(marks.hasProjectPassword && shape.password === undefined && { hasProjectPassword: false }),
     },
-    changedKeys: [...applied.flatMap(({ keys }) => keys), 'etcd-binary' as const].filter(
-      (key) => settings[key] !== undefined || key === 'password-file',
-    ),
+    changedKeys: [
+      ...applied.flatMap(({ keys }) => (keys.some(isGiven) ? keys.filter(isGiven) : keys[0])),
+      ...(isGiven('etcd-binary') ? ['etcd-binary'] : []),
+    ],
     nodes: down,
     data: load === undefined ? null : (settings.data ?? record.data ?? []),
-    endpoint: {
-      ...(chosen.endpoint !== false && load?.endpoint),
-      ...(closing && { bind: LOOPBACK }),
-      ...chosen,
-    },
-    unapplied: [...edits.filter(({ key }) => key !== 'data' || load === undefined), ...unapplied],
+    endpoint,
+    project: summary && { ...summary, keys: [...summary.keys, ...restored.pending] },
+    unapplied: [
+      ...restored.unapplied,
+      ...(load === undefined ? editedData(wanted, existing) : []),
+      ...unapplied,
+    ],
     refused,
   };
+}
+
+/** `ofLoad`: what the start that began an unfinished load wanted. */
+function changedEndpoint(
+  request: UpRequest,
+  existing: Existing,
+  shape: Shape,
+  ofLoad: EndpointChoice | undefined,
+): EndpointChoice {
+  const { endpoint, isStopped, record } = existing;
+  const fresh = newEndpoint(request, { ...shape, keepsConnections: request.settings['keep-connections'] });
+  // The command that created the cluster was killed before it could add the endpoint.
+  const isStillNew = isStopped && !record.formed && endpoint === null;
+  const chosen = {
+    ...(isStillNew ? newEndpoint(request, shape) : endpointChoiceOf(request.settings, shape)),
+    ...restoreEndpoint(request, existing, fresh),
+  };
+  if (chosen.endpoint === false) return chosen;
+  const isClosing =
+    record.isOpenedByProject && !projectMarks(request, record).isOpenedByProject && endpoint !== null;
+  return { ...ofLoad, ...(isClosing && { bind: LOOPBACK }), ...chosen };
+}
+
+/** The endpoint keeps its connections unless the user has turned that off. The proxy goes with the endpoint, but that choice stays. */
+function withProxyDefault(shape: Shape, hasEndpoint: boolean, mayGetProxy = true): Shape {
+  if (!hasEndpoint) return shape.keepsConnections ? { ...shape, keepsConnections: undefined } : shape;
+  const { keepsConnections = CLUSTER_SETTINGS['keep-connections'].default } = shape;
+  return mayGetProxy ? { ...shape, keepsConnections } : shape;
 }
 
 function withoutKeys(request: UpRequest, keys: readonly string[]): UpRequest {
@@ -204,7 +249,7 @@ function newEndpoint({ purpose, settings }: UpRequest, shape: Shape): EndpointCh
 
 /** Leaves out what is undefined, so that the result can be spread over another choice. */
 function endpointChoiceOf(choice: EndpointChoice, { keepsConnections }: Shape): EndpointChoice {
-  const { bind, endpoint = keepsConnections, port, standalone } = choice;
+  const { bind, endpoint = keepsConnections || undefined, port, standalone } = choice;
   return Object.fromEntries(
     Object.entries({ bind, endpoint, port, standalone }).filter(([, value]) => value !== undefined),
   );
@@ -234,13 +279,16 @@ export function describePlan({ name }: UpRequest, observed: Observed, plan: Star
         observed.hasEarlierData === true &&
         'Upgrade the data, after which earlier releases cannot open it.',
     ],
-    ['start', nodes.length > 0 && `Start ${nodes.join(', ')}.`],
+    [
+      'start',
+      nodes.length > 0 && `Start ${nodes.map((id) => (id === record?.proxy ? 'the proxy' : id)).join(', ')}.`,
+    ],
     [
       'load',
       data !== null &&
         `${record === null ? 'Load' : 'Delete the keys of an unfinished load, and load'} ${listed(data) || 'nothing'}.`,
     ],
-    ['endpoint', record === null && shape.keepsConnections === true && 'Add the proxy.'],
+    ['endpoint', record === null && shape.keepsConnections === true && 'Add the proxy of the endpoint.'],
     ['endpoint', endpoint === null && present !== null && 'Remove the endpoint.'],
     ['endpoint', endpoint !== null && !(isSame && isEndpointRunning) && `${verb} the ${kind} on ${place}.`],
     [

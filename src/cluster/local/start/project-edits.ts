@@ -1,12 +1,11 @@
 /** Compares a project's file with its existing cluster. Unlike a flag, a key that cannot be applied is no error: it comes with a pull. */
 import { isDeepStrictEqual } from 'node:util';
 import { isBeyondLoopback } from '../../../base/system/bind-address.js';
-import { CLUSTER_SETTINGS, type ClusterSettingName } from '../../../contracts/settings/cluster-settings.js';
+import { CLUSTER_SETTINGS } from '../../../contracts/settings/cluster-settings.js';
 import { clusterOption, type Difference, type UpRequest } from '../../api/clusters.js';
-import { asksForEndpoint, type EndpointChoice } from '../../api/endpoint.js';
 import type { ClusterRecord, CommonRecord } from '../registry/cluster-record.js';
 import { differingAspects, isApplicable, reasonFor, rebuildRemedy, remedyFor } from './differences.js';
-import { changedShape, newShape, type Observed, shapeOf } from './shape.js';
+import { changedShape, type Observed, shapeOf } from './shape.js';
 
 export type Existing = Observed & { readonly record: ClusterRecord };
 
@@ -72,32 +71,12 @@ export function unappliedKeys(
   return differences.filter(({ key }) => usedKeys.includes(key));
 }
 
-/** The cluster itself does not show these edits, so only the first start after one can name it. `fresh`: the endpoint of a new cluster. */
-export function editsSinceStart(
-  request: UpRequest,
-  { endpoint, record }: Existing,
-  fresh: EndpointChoice,
-): readonly Difference[] {
-  const [before, now] = [record.project, request.project?.summary];
-  if (before === undefined || now === undefined) return [];
-  const [own, usual] = [shapeOf(record), newShape(request)];
-  const differing: readonly (ClusterSettingName | false)[] = [
-    ...differingAspects(own, usual).flatMap(({ keys }) => keys),
-    Boolean(endpoint?.standalone) !== Boolean(fresh.standalone) && 'standalone',
-    (endpoint !== null) !== asksForEndpoint(fresh) && 'endpoint',
-    endpoint?.port !== fresh.port && 'port',
-    endpoint?.bind !== fresh.bind && !record.isOpenedByProject && 'bind',
-  ];
-  const removed = before.keys
-    .filter((key) => !now.keys.includes(key) && differing.some((one) => one === key))
-    .map((key) => ({
-      key,
-      reason: 'The key was removed, but the cluster keeps its last value.',
-      hint: 'Put the key back with the value that you want, and conclave will apply it or tell you how.',
-    }));
-  if (now.data.length === 0 || isDeepStrictEqual(before.data, now.data)) return removed;
+/** The cluster itself does not show this edit, so only the first start after it can name it. */
+export function editedData({ project }: UpRequest, { record }: Existing): readonly Difference[] {
+  const [before, now] = [record.project?.data, project?.summary.data ?? []];
+  if (before === undefined || now.length === 0 || isDeepStrictEqual(before, now)) return [];
   const option = clusterOption(record);
   const reason = 'The list of files has changed, but a start loads them only into a new cluster.';
   const hint = `To add the keys of a file: conclave import FILE${option}\nTo delete all keys and load the list: conclave reset${option}`;
-  return [...removed, { key: 'data', reason, hint }];
+  return [{ key: 'data', reason, hint }];
 }

@@ -1,10 +1,13 @@
 /** The two things that a start compares: the cluster that it finds, and the wanted one with all defaults filled in. */
 import type { EngineName } from '../../../contracts/report/engines.js';
 import {
+  CLASSIC_RAFT,
   CLUSTER_SETTINGS,
+  lackingSettings,
   STORED_SETTINGS,
   type StoredSettings,
   storedSettingsOf,
+  unstoredValueOf,
 } from '../../../contracts/settings/cluster-settings.js';
 import { DEFAULT_REPLICAS, type Sharding } from '../../../contracts/shards/slots.js';
 import type { UpRequest } from '../../api/clusters.js';
@@ -26,6 +29,8 @@ export interface Observed {
   readonly isStopped: boolean;
   /** The data still has the cluster version of an earlier release. */
   readonly hasEarlierData?: boolean;
+  /** Nodes run another release than the installed one. Only observed if the start could add a proxy. */
+  readonly hasOtherRelease?: boolean;
 }
 
 export interface Shape extends Timing, StoredSettings {
@@ -59,7 +64,8 @@ export function newShape({ defaults = {}, password, settings }: Wanted): Shape {
   const { engine = CLUSTER_SETTINGS.engine.default, nodes = CLUSTER_SETTINGS.nodes.default } = defaults;
   const tempo = settings.tempo ?? defaults.tempo ?? CLUSTER_SETTINGS.tempo.default;
   const base = { ...chooseTiming(tempo), engine, nodes, ephemeral: false };
-  return changedShape(base, { password, settings: { ...settings, tempo } });
+  const chosen = changedShape(base, { password, settings: { ...settings, tempo } });
+  return withRaftDefaults(chosen, settings);
 }
 
 /** Keeps what the request does not set. Throws `BAD_TIMING`. */
@@ -71,12 +77,12 @@ export function changedShape(base: Shape, { password = base.password, settings }
   } = settings;
   const stored = STORED_SETTINGS.flatMap(({ field, name }) => {
     const value = settings[name];
-    return value === undefined ? [] : [[field, value === CLUSTER_SETTINGS[name].default ? undefined : value]];
+    const isImplied = value === CLUSTER_SETTINGS[name].default && value === unstoredValueOf(name);
+    return value === undefined ? [] : [[field, isImplied ? undefined : value]];
   });
   return {
     ...base,
     ...Object.fromEntries(stored),
-    ...(settings.endpoint === false && { keepsConnections: undefined }),
     ...((tempo ?? heartbeat ?? electionTimeoutMs) !== undefined &&
       chooseTiming(tempo ?? 'normal', heartbeat, electionTimeoutMs)),
     nodes: settings.nodes ?? base.nodes,
@@ -86,4 +92,21 @@ export function changedShape(base: Shape, { password = base.password, settings }
     basePort: settings['base-port'] ?? base.basePort,
     password,
   };
+}
+
+/**
+ * Turns on what the user has not turned off, where the engine has it. Slow motion gets classic Raft, which it is there to show.
+ * All nodes must agree on these settings, so this is only for a cluster that is new or stopped. `before` is its shape so far.
+ */
+export function withRaftDefaults(shape: Shape, settings: Wanted['settings'], before: Timing = shape): Shape {
+  const { engine, messageDelayMs, sharding } = shape;
+  const open = STORED_SETTINGS.filter(({ name }) => name in CLASSIC_RAFT && settings[name] === undefined);
+  const fields = open.flatMap(({ field, name }) => {
+    const isSlowedDown = messageDelayMs > 0 && before.messageDelayMs === 0;
+    if (isSlowedDown && shape[field]) return [[field, undefined]];
+    const usual = CLUSTER_SETTINGS[name].default;
+    const isLacking = lackingSettings({ [name]: usual }, engine, sharding !== undefined).length > 0;
+    return messageDelayMs > 0 || isLacking ? [] : [[field, shape[field] ?? usual]];
+  });
+  return { ...shape, ...Object.fromEntries(fields) };
 }

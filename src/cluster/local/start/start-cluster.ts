@@ -10,6 +10,7 @@ import {
   type UpResult,
 } from '../../api/clusters.js';
 import { NodesFailedError } from '../../api/control.js';
+import { asksForEndpoint } from '../../api/endpoint.js';
 import { operationOf } from '../../api/operation.js';
 import {
   arrangeEndpoint,
@@ -89,11 +90,10 @@ export async function startLocked(
 ): Promise<StartedCluster> {
   const { home } = context;
   const { name, purpose } = request;
-  const observed = await observe(home, name);
-
-  const plan = planStart(await withAddress(home, request, observed), observed);
+  const { observed, plan, stopping } = await observeAndPlan(home, request);
   requireNoRefusal(plan);
   await checkEndpointPlace(home, name, plan.endpoint);
+  if (stopping !== undefined) await stopNodes(home, name, [stopping], ROLLBACK_GRACE_MS);
 
   return withInitialData(context, request, plan, options, async (load) => {
     const isNew = observed.record === null;
@@ -132,8 +132,10 @@ export async function startLocked(
       return {
         ...nodes,
         record,
+        started: nodes.started.filter((id) => id !== record.proxy),
+        proxyChange: proxyChangeOf(observed, nodes),
         outcome: outcomeOf(observed),
-        status: withUnfinished(home, record, withEndpoint(status, endpoint?.status ?? null)),
+        status: withUnfinished(home, record, withEndpoint(record, status, endpoint?.status ?? null)),
         endpointChange: endpoint?.change,
         hasOtherAddress: promisedPort !== undefined && promisedPort !== endpoint?.status?.port,
         loaded: plan.data ?? undefined,
@@ -144,45 +146,72 @@ export async function startLocked(
         ignored: plan.ignored,
       };
     } catch (error) {
-      // Nodes that have failed have exited on their own, and the others are sound.
-      const keepsNodes = !isNew && (nodes !== undefined || error instanceof NodesFailedError);
-      if (!request.rollback || keepsNodes) throw error;
-      await stopNodes(home, name, isNew ? [ENDPOINT, ...plan.nodes] : plan.nodes, ROLLBACK_GRACE_MS);
+      if (!request.rollback || (!isNew && nodes !== undefined)) throw error;
+      // Nodes that have failed have exited on their own, and the others are sound. But without a majority, the proxy is of no use.
+      const keepsNodes = !isNew && error instanceof NodesFailedError;
+      const unwanted = plan.nodes.filter((id) => !keepsNodes || id === planned.proxy);
+      await stopNodes(home, name, isNew ? [ENDPOINT, ...unwanted] : unwanted, ROLLBACK_GRACE_MS);
       if (isNew) removeCluster(home, name);
       throw isNew && error instanceof NodeEndedError ? error.afterRollback() : error;
     }
   });
 }
 
-async function withProxy(home: Home, nodes: RunningNodes, options: UpOptions): Promise<RunningNodes> {
+async function withProxy(home: Home, nodes: RunningNodes, options: NodesOptions): Promise<RunningNodes> {
   const { keepsConnections, name, proxy } = nodes.record;
   const isRunning = nodes.status.nodes.every(({ id, process }) => id !== proxy || process === 'running');
   if (isRunning && isProxyArranged(nodes.record)) return nodes;
   saveClusterRecord(home, { ...requireClusterRecord(home, name), keepsConnections });
   const { arrangeProxy } = await import('../members/proxy-node.js');
-  await arrangeProxy(home, name, options);
+  await arrangeProxy(home, name, options, options.endpointPort);
   const record = requireClusterRecord(home, name);
   const failed = nodes.failed.filter(({ id }) => id !== proxy);
   const proxyChange = record.proxy === undefined ? 'removed' : proxy === undefined ? 'added' : 'repaired';
-  const replacement = record.proxy !== undefined && failed.length < nodes.failed.length ? [record.proxy] : [];
-  const started = [...nodes.started, ...replacement];
+  const started = nodes.started.filter((id) => id !== proxy);
   return { ...nodes, record, started, failed, proxyChange, status: await clusterStatus(home, record) };
+}
+
+/** That a proxy starts with its cluster is not worth a word. */
+function proxyChangeOf({ isStopped, record }: Observed, nodes: RunningNodes): UpResult['proxyChange'] {
+  if (record === null) return undefined;
+  const isRevived = !isStopped && nodes.started.some((id) => id === record.proxy);
+  return nodes.proxyChange ?? (isRevived ? 'repaired' : undefined);
 }
 
 function outcomeOf({ down, isStopped, record }: Observed): UpResult['outcome'] {
   if (record === null) return 'created';
-  return isStopped ? 'restarted' : down.length > 0 ? 'completed' : 'already running';
+  if (isStopped) return 'restarted';
+  return down.some((id) => id !== record.proxy) ? 'completed' : 'already running';
 }
 
 /** See `Clusters.plan`. */
 export async function previewStart(home: Home, request: UpRequest): Promise<UpPlan> {
   await requireInSight(home, request.name);
-  const observed = await observe(home, request.name);
+  const { observed, plan } = await observeAndPlan(home, request);
   if (observed.record !== null && observed.isStopped) warnOfFractions(home, observed.record, true);
-  return describePlan(request, observed, planStart(await withAddress(home, request, observed), observed));
+  return describePlan(request, observed, plan);
 }
 
-async function observe(home: Home, name: string): Promise<Observed> {
+/** A proxy that has outlived all nodes keeps its clients, unless it is all that stands in the way of a change. It is then `stopping`. */
+async function observeAndPlan(
+  home: Home,
+  request: UpRequest,
+): Promise<{ readonly observed: Observed; readonly plan: StartPlan; readonly stopping?: string }> {
+  const observed = await observe(home, request);
+  const plan = planStart(await withAddress(home, request, observed), observed);
+  const { down, record } = observed;
+  const obstacles = ({ refused, unapplied }: StartPlan): number => refused.length + unapplied.length;
+  if (record?.proxy === undefined || obstacles(plan) === 0) return { observed, plan };
+  const ids = neededMembersOf(record);
+  if (ids.filter((id) => !down.includes(id)).join() !== record.proxy) return { observed, plan };
+  const stopped = { ...observed, down: ids, isStopped: true };
+  const after = planStart(await withAddress(home, request, stopped), stopped);
+  return obstacles(after) < obstacles(plan)
+    ? { observed: stopped, plan: after, stopping: record.proxy }
+    : { observed, plan };
+}
+
+async function observe(home: Home, { name, settings }: UpRequest): Promise<Observed> {
   const record = readClusterRecord(home, name);
   const ids = record === null ? [] : neededMembersOf(record);
   const processes = record && (await processesBeforeStart(home, record, [...ids, ENDPOINT]));
@@ -198,6 +227,12 @@ async function observe(home: Home, name: string): Promise<Observed> {
     down,
     isStopped,
     hasEarlierData: record !== null && hasEarlierData(home, record),
+    hasOtherRelease:
+      record !== null &&
+      record.keepsConnections === undefined &&
+      !isStopped &&
+      (endpoint !== null || asksForEndpoint(settings)) &&
+      (await clusterStatus(home, record)).otherVersions !== undefined,
   };
 }
 
@@ -251,15 +286,15 @@ async function startBesideEndpoint(
 /** A start that has waited for the cluster is also the last step of a recovery. */
 function saveOutcome(
   home: Home,
-  { name, project, purpose, wait }: UpRequest,
-  { changes }: StartPlan,
+  { name, purpose, wait }: UpRequest,
+  { changes, project }: StartPlan,
   planned: ClusterRecord,
 ): ClusterRecord {
   const present = requireClusterRecord(home, name);
   const record = {
     ...withEtcdProgram(present, planned.etcdProgram),
     ...changes,
-    ...(project && { project: project.summary }),
+    ...(project && { project }),
     ...(present.dev && purpose === undefined && { dev: undefined }),
     ...(present.isResting && { isResting: undefined }),
     ...(present.hasLostPower && purpose !== 'wake' && { hasLostPower: undefined }),

@@ -1,11 +1,11 @@
 /** Finds out whether the endpoint of a cluster works. Every tool that reports on it asks here. */
 
-import type { ClusterStatus, EndpointStatus } from '../../api/status.js';
+import type { ClusterStatus, EndpointStatus, ProxyStatus } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import { type RecordedProcess, readIfAllowed } from '../processes/node-files.js';
 import { outOfSightAmong } from '../processes/out-of-sight.js';
 import { processesOf } from '../processes/process-table.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
+import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import { ENDPOINT, hostOf, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { otherEndpointVersions } from './other-versions.js';
@@ -45,6 +45,7 @@ export async function endpointStatus(
     reachable || distance === 'hidden'
       ? 'running'
       : nodeProcessStateNow(home, name, ENDPOINT, alive ?? onFile);
+  const proxy = record.members.find(({ id }) => id === record.proxy);
   const [otherVersion] = otherEndpointVersions(home, record, distance === 'hidden');
   return {
     host,
@@ -56,11 +57,32 @@ export async function endpointStatus(
     ...(standalone ? { standalone } : {}),
     ...(bind === undefined ? {} : { bind }),
     ...(otherVersion && { otherVersion }),
+    ...(proxy && { proxy: proxyStatus(home, name, proxy, distance === 'hidden') }),
   };
 }
 
-export function withEndpoint(status: ClusterStatus, endpoint: EndpointStatus | null): ClusterStatus {
-  return endpoint === null ? status : { ...status, endpoint };
+/** `isHidden`: the endpoint runs where its process cannot be seen, and so does its proxy. */
+function proxyStatus(
+  home: Home,
+  cluster: string,
+  { clientPort, id }: MemberAddress,
+  isHidden: boolean,
+): ProxyStatus {
+  const identity = readIfAllowed(home, cluster, id);
+  const process = isHidden ? 'running' : nodeProcessStateNow(home, cluster, id, identity);
+  const isAlive = !isHidden && (process === 'running' || process === 'paused');
+  return { id, process, pid: isAlive ? (identity?.pid ?? null) : null, port: clientPort };
+}
+
+/** The status that users get, in which the proxy is a part of the endpoint. */
+export function withEndpoint(
+  record: ClusterRecord,
+  status: ClusterStatus,
+  endpoint: EndpointStatus | null,
+): ClusterStatus {
+  const proxy = status.nodes.find(({ id }) => id === record.proxy);
+  const nodes = status.nodes.filter((node) => node !== proxy);
+  return { ...status, nodes, ...(endpoint && { endpoint: { ...endpoint, ...(proxy && { proxy }) } }) };
 }
 
 function sharesNetwork(home: Home, recorded: RecordedProcess | null): boolean {

@@ -4,7 +4,7 @@ import { errorMessage } from '../../../base/errors/user-error.js';
 import type { ListedCluster } from '../../api/clusters.js';
 import { outOfSightAmong } from '../processes/out-of-sight.js';
 import { processesOf } from '../processes/process-table.js';
-import { idsOf, listClusterNames, requireClusterRecord } from '../registry/cluster-record.js';
+import { listClusterNames, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { endpointStatus } from './endpoint-status.js';
 
@@ -22,7 +22,8 @@ export function listClusters(home: Home): Promise<readonly ListedCluster[]> {
 
 async function describe(home: Home, name: string): Promise<ListedCluster> {
   const record = requireClusterRecord(home, name);
-  const ids = idsOf(record);
+  const members = record.members.filter(({ id }) => id !== record.proxy);
+  const ids = members.map(({ id }) => id);
   const states = [...processesOf(home, name, ids).values()].map((processes) =>
     processes.map(home.machine.stateOf),
   );
@@ -38,7 +39,7 @@ async function describe(home: Home, name: string): Promise<ListedCluster> {
     ...((distances.size > 0 || endpoint?.outOfSight) && { outOfSight: true }),
     ephemeral: record.ephemeral,
     ...(record.sharding === undefined ? {} : { sharding: record.sharding }),
-    ports: record.members.map((member) => member.clientPort),
+    ports: members.map((member) => member.clientPort),
     ...(endpoint === null ? {} : { endpoint }),
     ...(record.project === undefined ? {} : { folder: record.project.folder }),
     problem: null,

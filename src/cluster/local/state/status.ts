@@ -116,7 +116,7 @@ function nodesBehind({ attached }: ClusterRecord): (gateway: ObservedNode) => re
 
 /** Marks the nodes that the cluster does not know, or not for certain. One that has a vote counts, whatever the record says. */
 function withMembership(record: ClusterRecord, nodes: readonly ObservedNode[]): readonly ObservedNode[] {
-  const members = membersAmong(nodes);
+  const members = membersAmong(nodes, record);
   const voters = electoratesAmong(nodes).flat();
   return nodes.map((node) => {
     const { id } = node.member;
@@ -203,9 +203,15 @@ export function electoratesAmong(nodes: readonly ObservedNode[]): Electorates {
 }
 
 /** All members, as a node that is one of them knows them; null if no such node answers. */
-export function membersAmong(nodes: readonly ObservedNode[]): readonly string[] | null {
+export function membersAmong(
+  nodes: readonly ObservedNode[],
+  record: ClusterRecord,
+): readonly string[] | null {
   const report = bestInformed(reportsOf(nodes));
-  return report === null ? null : membersOf(report);
+  if (report === null) return null;
+  // Gateways do not know the proxy beside them.
+  const unknown = kindOf(record).runsEtcd && record.proxy !== undefined ? [record.proxy] : [];
+  return [...new Set([...membersOf(report), ...unknown])];
 }
 
 /** Those of the gateway to an attached etcd. A local etcd can only run out of room. */
@@ -236,6 +242,7 @@ function indexesOf(report: ObservedNode['report']): ReturnType<typeof ledReportO
     : ledReportOf(report);
 }
 
+/** The proxy is among its nodes, until `withEndpoint` puts it where users see it. */
 export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[]): ClusterStatus {
   const commits = nodes.flatMap(({ report }) => indexesOf(report)?.commitIndex ?? []);
   const commitIndex = commits.length === 0 ? null : Math.max(...commits);
@@ -321,11 +328,7 @@ async function observeNode(
   return answer !== null ? node : { ...node, savedFaults: faultNames(home, record.name, member.id) };
 }
 
-function describeNode(
-  { engine, proxy }: ClusterRecord,
-  node: ObservedNode,
-  commitIndex: number | null,
-): NodeStatus {
+function describeNode({ engine }: ClusterRecord, node: ObservedNode, commitIndex: number | null): NodeStatus {
   const { member, process, identity, report, savedFaults, wantsPassword, membership, place } = node;
   const applying = applyingOf(node);
   const isAlive = process === 'running' || process === 'paused';
@@ -340,7 +343,6 @@ function describeNode(
     ...(node.health && { health: node.health }),
     role: led?.role ?? null,
     ...(led !== null && roleName(led) === 'pre-candidate' && { isPreCandidate: true }),
-    ...(member.id === proxy && { proxy: true }),
     term: led?.term ?? null,
     leader: led?.leader ?? null,
     commitIndex: indexes?.commitIndex ?? null,

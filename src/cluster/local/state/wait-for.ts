@@ -72,7 +72,7 @@ export async function waitFor(
       (isStarting ? '"conclave up" has not finished' : null) ??
       (requirement.sameData ? await missingSameData(context, requirement, deadline, signal) : null) ??
       (await missingByRound(context, requirement));
-    if (missing === null) return withEndpoint(summarize(record, nodes), endpoint);
+    if (missing === null) return withEndpoint(record, summarize(record, nodes), endpoint);
     if (deadline.isOver) {
       const timedOut = `Timed out after ${durationText(timeoutMs)} waiting for "${requirement.name}"`;
       if (isStopped({ nodes }) && !home.machine.isThere(home.clusterFolder(record.name)))

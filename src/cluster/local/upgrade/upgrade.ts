@@ -229,7 +229,7 @@ function planUpgrade(home: Home, record: ClusterRecord, nodes: readonly Observed
     );
   }
   const alive = nodes.filter(isAlive);
-  const members = kindOf(record).ownsNodes ? membersAmong(nodes) : null;
+  const members = kindOf(record).ownsNodes ? membersAmong(nodes, record) : null;
   const down = neededMembersOf(record).filter(
     (id) => members?.includes(id) !== false && !alive.some(({ member }) => member.id === id),
   );

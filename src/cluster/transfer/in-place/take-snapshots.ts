@@ -12,12 +12,17 @@ import { type KeysBackend, withOwnKeys } from './own-keys.js';
 /** A node that answers at all may need this long for gigabytes on a slow disk. */
 const WRITING_MS_MAX = 600_000;
 
+interface Seen {
+  readonly id: string;
+  readonly reachable?: boolean;
+}
+
 export interface SnapshotBackend
   extends KeysBackend,
     Pick<Backend, 'engine' | 'name' | 'needsOption' | 'resolve' | 'traits'> {
   describe(
     timeoutMs: number,
-  ): Promise<{ readonly nodes: readonly { readonly id: string; readonly reachable: boolean }[] }>;
+  ): Promise<{ readonly nodes: readonly Seen[]; readonly endpoint?: { readonly proxy?: Seen } }>;
 }
 
 export interface TakenSnapshots {
@@ -40,7 +45,7 @@ export async function takeSnapshots(
   for (const id of ids) {
     progress.update(`${id} writes a snapshot (${nodes.length + failed.length + 1} of ${ids.length}) …`);
     try {
-      const node = status.nodes.find((one) => one.id === id);
+      const node = [...status.nodes, status.endpoint?.proxy].find((one) => one?.id === id);
       if (node?.reachable !== true) throw await backend.explain(SILENT, [id], null);
       nodes.push({ id, ...(await takeSnapshot(backend, id, signal)) });
     } catch (error) {

@@ -31,7 +31,12 @@ export function describeGateway(
   return {
     id,
     engine: 'etcd',
-    role: preferred?.isLearner ? 'learner' : isLeader ? 'leader' : 'follower',
+    role:
+      preferred?.isLearner || configuration.learners.includes(id)
+        ? 'learner'
+        : isLeader
+          ? 'leader'
+          : 'follower',
     // That of the leader. The preferred member may have ended in an earlier one.
     term: newestTerm(reports),
     leader,

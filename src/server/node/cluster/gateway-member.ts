@@ -1,7 +1,11 @@
 /** A gateway to etcd. Gateways do not talk to each other, so what a node hears from its peers comes from their entries in etcd. */
 
 import { join } from 'node:path';
-import { ETCD_FILE } from '../../../contracts/configuration/configuration.js';
+import {
+  CONFIGURATION_FILE,
+  ETCD_FILE,
+  type MemberAddress,
+} from '../../../contracts/configuration/configuration.js';
 import { PeerTraffic } from '../../../contracts/report/peer-traffic.js';
 import type { ProcessReport } from '../../../contracts/report/process-report.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
@@ -12,13 +16,15 @@ import { QUIET_POLLS_VERSION } from '../../store/revised-commands.js';
 import { MemberNames } from '../etcd/election-events.js';
 import { EtcdProcess } from '../etcd/etcd-process.js';
 import { withGatewaysHeld } from '../etcd/hold-gateways.js';
+import { FatalError } from '../process/fatal-error.js';
+import { readConfiguration } from '../process/read-configuration.js';
 import type { Runtime } from '../runtime.js';
 import type { ClusterMember, OpenReplica } from './cluster-member.js';
 
 type GatewayEngine = Extract<Engine, { kind: 'etcd' }>;
 
 export async function openGatewayMember(runtime: Runtime, open: OpenReplica): Promise<ClusterMember> {
-  const { electionTimeoutMs, members, nodeId, password } = runtime.configuration;
+  const { electionTimeoutMs, nodeId, password } = runtime.configuration;
   const etcd = await startEtcd(runtime);
   // This is for a stop during the start. After `close`, etcd has ended already.
   runtime.teardown.add(() => etcd?.stop(electionTimeoutMs));
@@ -48,15 +54,25 @@ export async function openGatewayMember(runtime: Runtime, open: OpenReplica): Pr
     async close(stopping) {
       replica.stop();
       await replica.close();
+      if (etcd === null) return;
       // A member of etcd hands over by itself when it stops.
-      const staying = members.filter(({ id }) => id !== nodeId && !stopping.includes(id));
-      if (etcd !== null)
-        await withGatewaysHeld(staying, password, (release) => etcd.stop(electionTimeoutMs, release));
+      const staying = presentGateways(runtime).filter(({ id }) => id !== nodeId && !stopping.includes(id));
+      await withGatewaysHeld(staying, password, (release) => etcd.stop(electionTimeoutMs, release));
     },
   };
 }
 
-/** The member of etcd that belongs to this node; null if etcd runs elsewhere. */
+/** The proxy may have joined since this node started. The manager has then rewritten its file. */
+function presentGateways({ configuration, folder }: Runtime): readonly MemberAddress[] {
+  try {
+    return readConfiguration(join(folder, CONFIGURATION_FILE)).members;
+  } catch (error) {
+    if (error instanceof FatalError) return configuration.members;
+    throw error;
+  }
+}
+
+/** The member of etcd that belongs to this node; null for the proxy, and if etcd runs elsewhere. */
 function startEtcd({
   configuration,
   events,
@@ -65,9 +81,9 @@ function startEtcd({
   log,
   self,
 }: Runtime): Promise<EtcdProcess> | null {
-  const { clusterId, etcd, etcdProgram = null, members } = configuration;
+  const { clusterId, etcd, etcdProgram = null, members, proxy } = configuration;
   const [own] = etcd?.endpoints ?? [];
-  if (etcdProgram === null || own === undefined) return null;
+  if (etcdProgram === null || own === undefined || self.id === proxy) return null;
   return EtcdProcess.start({
     program: etcdProgram,
     settingsFile: join(folder, ETCD_FILE),

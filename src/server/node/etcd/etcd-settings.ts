@@ -18,17 +18,21 @@ const MEMBERS_FILE = 'etcd-members';
 
 /** Throws a `FatalError` that names the file if one cannot be used. */
 export async function etcdSettings(configuration: NodeConfiguration): Promise<EtcdSettings> {
-  const { etcd, limits, members, nodeId } = configuration;
+  const { etcd, limits, members, nodeId, proxy } = configuration;
   if (etcd === undefined) {
     throw new FatalError('BAD_CONFIGURATION', 'The configuration of a gateway to etcd needs a part "etcd".');
   }
   return {
     id: nodeId,
     // etcd itself knows its voters. None is missing here, since the members of a local cluster only change if it is recovered.
-    configuration: newConfiguration(
-      members.map(({ id }) => id),
-      members,
-    ),
+    // The proxy comes and goes, so only it knows of itself.
+    configuration: {
+      ...newConfiguration(
+        members.flatMap(({ id }) => (id === proxy ? [] : id)),
+        members.filter(({ id }) => id !== proxy || id === nodeId),
+      ),
+      learners: nodeId === proxy ? [nodeId] : [],
+    },
     requestTimeoutMs: limits.requestTimeoutMs,
     electionTimeoutMs: configuration.electionTimeoutMs,
     pin: readPin(configuration),

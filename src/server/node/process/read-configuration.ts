@@ -69,6 +69,7 @@ const GATEWAY = v.object({
     passwordSource: v.optional(text),
   }),
   hasParts: v.optional(v.literal(true)),
+  proxy: v.optional(text),
   etcdProgram: v.nullish(text, null),
   idleMsMax: v.nullish(whole(1), null),
   isStandalone: v.optional(v.literal(true)),

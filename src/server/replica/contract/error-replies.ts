@@ -8,11 +8,12 @@ import { type Applying, describeApplying } from '../../../contracts/report/apply
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { ChangeOutcome, FailureReason } from '../../../protocols/paxos/effects.js';
 
+const OF_THE_NODES = 'majority of the nodes';
 const STEP_DOWN = 'conclave leader step-down';
 
 export function noLeaderFound(waitedMs: number): ErrorReply {
   return new ErrorReply(
-    `CLUSTERDOWN no leader was found within ${Math.round(waitedMs)} ms; a majority of the nodes must be up. Nothing was done`,
+    `CLUSTERDOWN no leader was found within ${Math.round(waitedMs)} ms; a ${OF_THE_NODES} must be up. Nothing was done`,
   );
 }
 
@@ -25,12 +26,13 @@ export function inShard(
   if (code === 'MISCONF' && detail.endsWith(STEP_DOWN))
     return new ErrorReply(`${code} ${detail} --shard ${shard.id}`);
   if (code !== 'CLUSTERDOWN' && code !== 'UNKNOWNOUTCOME') return error;
-  return new ErrorReply(`${code} shard ${shard.id} (${[...shard.replicas].sort().join(', ')}): ${detail}`);
+  const own = detail.replace(OF_THE_NODES, "majority of this shard's replicas");
+  return new ErrorReply(`${code} shard ${shard.id} (${[...shard.replicas].sort().join(', ')}): ${own}`);
 }
 
 export function readUnconfirmed(waitedMs: number): ErrorReply {
   return new ErrorReply(
-    `CLUSTERDOWN the read could not be confirmed with a majority of the nodes within ${Math.round(waitedMs)} ms`,
+    `CLUSTERDOWN the read could not be confirmed with a ${OF_THE_NODES} within ${Math.round(waitedMs)} ms`,
   );
 }
 
@@ -120,7 +122,7 @@ export function notSupported(name: string): ErrorReply {
 
 export function noMajorityAnswered(waitedMs: number): ErrorReply {
   return new ErrorReply(
-    `CLUSTERDOWN no majority of the nodes answered within ${Math.round(waitedMs)} ms. Nothing was done`,
+    `CLUSTERDOWN no ${OF_THE_NODES} answered within ${Math.round(waitedMs)} ms. Nothing was done`,
   );
 }
 

@@ -16,14 +16,17 @@ import {
   describeEndpoint,
   describeMode,
   describeOutOfSight,
+  describeProxy,
   endpointState,
   isServing,
   isStopped,
+  KEEPS_CONNECTIONS,
   killScriptCommand,
   type NodeProcessState,
   type NodeStatus,
   OUT_OF_SIGHT_HINT,
   type PartialMembership,
+  type ProxyStatus,
 } from '../../../cluster/api/status.js';
 import { describeOtherVersion, UNKNOWN_VERSION } from '../../../cluster/api/upgrade.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
@@ -47,8 +50,7 @@ interface EngineText {
 const LED_COLUMNS: readonly EngineColumn[] = [
   {
     title: 'ROLE',
-    text: ({ isPreCandidate, membership, proxy, role }, paint) => {
-      if (proxy) return 'proxy';
+    text: ({ isPreCandidate, membership, role }, paint) => {
       if (role === 'leader') return paint('bold', 'leader');
       return membership === 'none' || role === null ? '-' : roleName({ role, isPreCandidate });
     },
@@ -142,6 +144,7 @@ export function formatStatus(
   const notes = [
     ...longScriptNotes(status, option),
     ...status.nodes.flatMap((node) => notesOn(node, status)),
+    ...proxyNotes(status, option),
   ];
   for (const { id, strikes = 0, text } of status.commandFaults ?? [])
     notes.push(`${id} has struck ${formatCount(strikes, 'time')}: ${text}`);
@@ -164,7 +167,7 @@ export function formatStatus(
     notes.push(...wrapWords(text, width));
   const paragraph =
     notes.length === 0 ? '' : `\n${notes.map((text) => `${paint('yellow', text)}\n`).join('')}`;
-  const mode = describeMode(status);
+  const mode = describeMode(status, status.engine);
   const shards = status.sharding === undefined ? '' : `\n${formatShards(status, paint)}`;
   const gateways = status.gateways === undefined ? '' : `\n${describeGateways(status.gateways)}\n`;
   const head = `${formatHeadline(status, paint, option)}\n${formatEndpoint(status, paint)}${mode && `mode ${mode}\n`}`;
@@ -182,19 +185,31 @@ function foldedFacts(line: string, width: number): string {
 /** The role and log of a node are those of the metadata group, which say nothing about keys. */
 function shardColumns({ shards }: ClusterStatus): readonly EngineColumn[] {
   return [
-    number('SHARDS', ({ id, proxy }) =>
-      proxy ? 'proxy' : shards.filter(({ replicas }) => replicas.includes(id)).length,
-    ),
+    number('SHARDS', ({ id }) => shards.filter(({ replicas }) => replicas.includes(id)).length),
     number('LEADS', ({ id }) => shards.filter((shard) => isServing(shard) && shard.leader === id).length),
   ];
 }
 
 function formatEndpoint({ endpoint }: ClusterStatus, paint: Paint): string {
   if (endpoint === undefined) return '';
-  const { bind, host, pid, port, standalone } = endpoint;
+  const { bind, host, pid, port, process, proxy, standalone } = endpoint;
   const state = endpointState(endpoint);
   const wildcard = bind === undefined || bind === host ? '' : `bound to ${bind}   `;
-  return `endpoint ${bracketed(host)}:${port}   ${wildcard}${standalone ? 'standalone   ' : ''}${paint(state === 'no answer' || state === 'not visible' ? 'yellow' : PROCESS_COLOURS[state], state)}${pid === null ? '' : `   pid ${pid}`}\n`;
+  return `endpoint ${bracketed(host)}:${port}   ${wildcard}${standalone ? 'standalone   ' : ''}${paint(state === 'no answer' || state === 'not visible' ? 'yellow' : PROCESS_COLOURS[state], state)}${pid === null ? '' : `   pid ${pid}`}${formatProxy(proxy, process, paint)}\n`;
+}
+
+function formatProxy(proxy: ProxyStatus | undefined, ofEndpoint: NodeProcessState, paint: Paint): string {
+  if (proxy === undefined || (proxy.process === 'stopped' && ofEndpoint === 'stopped')) return '';
+  const text = describeProxy(proxy);
+  return FACT_GAP + (text === KEEPS_CONNECTIONS ? text : paint('yellow', text));
+}
+
+function proxyNotes({ endpoint, nodes }: ClusterStatus, option: string): readonly string[] {
+  const proxy = endpoint?.proxy;
+  if (proxy === undefined) return [];
+  const faults = (proxy.faults ?? []).map((fault) => `proxy: ${fault}`);
+  if (proxy.process === 'running' || !nodes.some(({ reachable }) => reachable)) return faults;
+  return [...faults, `Without its proxy, the endpoint does not keep connections. Run: conclave up${option}`];
 }
 
 function endpointVersionNotes(

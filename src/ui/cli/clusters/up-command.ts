@@ -108,7 +108,7 @@ export function formatPlan({ cluster, refused, steps, unapplied }: UpPlan): stri
 }
 
 const PROXY_CHANGES = {
-  added: 'A proxy, which is a node without a vote, keeps the connections of the endpoint open.',
+  added: 'The endpoint now has a proxy, which keeps its connections open when a node fails.',
   repaired: 'The proxy was repaired, and keeps the connections of the endpoint open again.',
   removed: 'The proxy was removed, so a node that fails closes its connections again.',
 } as const;

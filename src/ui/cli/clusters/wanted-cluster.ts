@@ -59,14 +59,16 @@ export function notOverridden(
     ...(asksForEndpoint(flags) ? ['endpoint'] : []),
     ...(flags.shards === undefined ? [] : ['standalone']),
     ...(flags.standalone || !canShard(flags.engine ?? 'raft') ? ['shards', 'replicas', 'redirects'] : []),
-    ...(canShard(flags.engine ?? 'raft') ? [] : ['keep-connections']),
     ...(flags.tempo === undefined ? [] : ['heartbeat', 'election-timeout']),
   ];
   return Object.fromEntries(Object.entries(ofFile).filter(([key]) => !overridden.includes(key)));
 }
 
-export function describeUnapplied({ hint, key, reason }: Difference, verb = 'was not'): string {
-  return `"${key}" in ${PROJECT_FILE} ${verb} applied. ${reason}\n${hint}`;
+export function describeUnapplied({ hint, isRemoved, key, reason }: Difference, verb = 'was not'): string {
+  const subject = isRemoved
+    ? `"${key}" was removed from ${PROJECT_FILE}, but its default`
+    : `"${key}" in ${PROJECT_FILE}`;
+  return `${subject} ${verb} applied. ${reason}\n${hint}`;
 }
 
 export interface ListedSetting extends Pick<SettingState, 'description'> {

@@ -33,5 +33,11 @@ export async function watchInPipe(
 function withoutClocks(status: ClusterStatus): unknown {
   const ignored = { uptimeMs: null, rssBytes: null, longestPauseMs: null };
   const longScripts = status.longScripts?.map((script) => ({ ...script, runningMs: null }));
-  return { ...status, longScripts, nodes: status.nodes.map((node) => ({ ...node, ...ignored })) };
+  const { endpoint } = status;
+  return {
+    ...status,
+    longScripts,
+    ...(endpoint?.proxy && { endpoint: { ...endpoint, proxy: { ...endpoint.proxy, ...ignored } } }),
+    nodes: status.nodes.map((node) => ({ ...node, ...ignored })),
+  };
 }

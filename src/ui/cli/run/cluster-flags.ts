@@ -79,11 +79,7 @@ export abstract class TemporaryCommand extends BaseCommand {
     if (defaults.isExploring && keepsConnections)
       this.warning('Exploring needs connections that close, so it ignores "keep-connections".');
     const given: ClusterSettings = defaults.isExploring ? others : chosen;
-    const {
-      engine = own.value('engine'),
-      nodes = defaults.nodes ?? own.value('nodes'),
-      sync = false,
-    } = given;
+    const { engine = own.value('engine'), nodes = defaults.nodes ?? own.value('nodes') } = given;
     const { bind, endpoint, 'password-file': passwordFile, shards } = given;
     checkSettings({ ...given, engine, nodes });
     checkProtected(bind, flags['password-file'] !== undefined);
@@ -101,7 +97,6 @@ export abstract class TemporaryCommand extends BaseCommand {
       ...given,
       engine,
       nodes,
-      sync,
       standalone,
       endpoint: hasEndpoint,
       password,

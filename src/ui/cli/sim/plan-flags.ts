@@ -12,7 +12,7 @@ import { shardingOf } from '../../../cluster/api/sharding.js';
 import { FAULT_KINDS, findKind, requireKind } from '../../../contracts/faults/catalogue.js';
 import type { FaultKind } from '../../../contracts/faults/fault-kind.js';
 import { OWN_ENGINE_NAMES, type OwnEngineName } from '../../../contracts/report/engines.js';
-import { CLUSTER_SETTINGS, NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
+import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import { DEFAULT_REPLICAS, SHARDS_MAX } from '../../../contracts/shards/slots.js';
 import { choicesOf, engineOf } from '../../../verify/sim/bugs/bugs.js';
 import type { PlantedBug } from '../../../verify/sim/bugs/planted-bug.js';
@@ -179,7 +179,7 @@ function requireProxy(engine: OwnEngineName, workload: SimulatedWorkload = 'conn
   if (engine !== 'raft')
     throw usageError(
       'WRONG_ENGINE',
-      CLUSTER_SETTINGS['keep-connections'].refusedBy[engine],
+      'The simulator keeps connections only under Raft.',
       'Leave out --keep-connections.',
     );
   if (workload !== 'connections')

@@ -6,8 +6,9 @@ import {
   type ClusterState,
   emptyState,
   type NodeState,
+  nodesAfter,
+  nodesAndProxy,
   ringMembersOf,
-  unknownNode,
 } from './cluster-state.js';
 import { memberChangeBetween } from './member-change.js';
 import type { Membership } from './observation.js';
@@ -25,6 +26,9 @@ export function endpointChanged(
   endpoint: EndpointStatus | null,
 ): ClusterState {
   if (state.endpoint === null) return { ...state, endpoint };
+  // The reports of the proxy already tell the timeline about it.
+  const withoutProxy = (one: EndpointStatus | null): string => JSON.stringify({ ...one, proxy: null });
+  if (withoutProxy(state.endpoint) === withoutProxy(endpoint)) return { ...state, endpoint };
   const text = endpoint === null ? 'the endpoint was removed' : describeEndpoint(endpoint);
   const account = noted('cluster', null, timeMs, endpoint?.reachable ? 'good' : 'trouble', text);
   return { ...state, endpoint, timeline: addAccount(state.timeline, account) };
@@ -35,11 +39,12 @@ export function endpointChanged(
  * entries of the old one.
  */
 export function membershipChanged(state: ClusterState, timeMs: number, membership: Membership): ClusterState {
-  const { cluster, engine, identity = null, nodes } = membership;
+  const { cluster, engine, identity = null } = membership;
   const isAnother = identity !== state.identity;
   const kept = isAnother ? { ...emptyState(membership), endpoint: state.endpoint } : moved(state, membership);
   // The nodes of an attached cluster are known only once its gateway has answered, so nothing has changed.
   if (!isAnother && state.nodes.every(isUnseen)) return kept;
+  const { nodes } = kept;
   const size = `${nodes.length} ${engine} ${nodes.length === 1 ? 'node' : 'nodes'}`;
   const account = isAnother
     ? noted(
@@ -69,7 +74,7 @@ function isUnseen({ process, report }: NodeState): boolean {
 function changeText(before: ClusterState, after: Membership): string | null {
   const { joined, left } = memberChangeBetween(
     before.nodes.map(({ id }) => id),
-    after.nodes.map(({ id }) => id),
+    after.nodes.flatMap(({ id }) => (id === after.proxy ? [] : id)),
   );
   const texts = [
     ...(joined.length === 0
@@ -82,12 +87,11 @@ function changeText(before: ClusterState, after: Membership): string | null {
   return texts.length === 0 ? null : texts.join('; ');
 }
 
-function moved(state: ClusterState, { mode = {}, nodes, proxy }: Membership): ClusterState {
-  const known = new Map(state.nodes.map((node) => [node.id, node]));
+function moved(state: ClusterState, membership: Membership): ClusterState {
   return {
     ...state,
     absent: null,
-    mode,
-    nodes: nodes.map(({ id, port }) => ({ ...(known.get(id) ?? unknownNode(id, port, { proxy })), port })),
+    mode: membership.mode ?? {},
+    ...nodesAfter(nodesAndProxy(state), membership),
   };
 }

@@ -90,8 +90,8 @@ export interface NodeState {
   readonly proposals: ProposalHistory;
   /** Whether its newest campaign is a PreVote, by its events. The reports of earlier releases do not tell. */
   readonly isPreCandidate?: boolean;
-  /** Set for the proxy, and in a scenario for a node without a vote. Their own reports may not say so. */
-  readonly standing?: 'learner' | 'proxy' | 'removed' | undefined;
+  /** Set in a scenario for a node without a vote. Its own reports may not say so. */
+  readonly standing?: 'learner' | 'removed' | undefined;
   /** The picture shows its role even while it is cut off, because what it believes is the point of a scenario. */
   readonly showsRole?: boolean;
   /** In a scenario: whether a client waits for it. Elsewhere, only its messages tell that it proposes. */
@@ -115,6 +115,8 @@ export interface ClusterState {
   /** The latest time that was observed. */
   readonly nowMs: number;
   readonly nodes: readonly NodeState[];
+  /** It is shown as a part of the endpoint. Under Paxos, it proposes for the application, so its counters count. */
+  readonly proxy?: NodeState | undefined;
   /** The names of the nodes before the last change of the members; null if none was observed. */
   readonly formerNodes: readonly string[] | null;
   /** Null without shards, and before the first report. */
@@ -133,7 +135,7 @@ export interface ClusterState {
 }
 
 export function emptyState(membership: Membership): ClusterState {
-  const { cluster, engine, identity = null, mode = {}, nodes, shards = null } = membership;
+  const { cluster, engine, identity = null, mode = {}, shards = null } = membership;
   return {
     cluster,
     identity,
@@ -144,7 +146,7 @@ export function emptyState(membership: Membership): ClusterState {
     shard: null,
     absent: null,
     nowMs: 0,
-    nodes: nodes.map(({ id, port }) => unknownNode(id, port, membership)),
+    ...nodesAfter([], membership),
     formerNodes: null,
     placement: null,
     endpoint: null,
@@ -157,18 +159,29 @@ export function emptyState(membership: Membership): ClusterState {
   };
 }
 
+/** The nodes and the proxy of `membership`, with what is `known` of them. */
+export function nodesAfter(
+  known: readonly NodeState[],
+  { nodes, proxy }: Membership,
+): Pick<ClusterState, 'nodes' | 'proxy'> {
+  const all = nodes.map(({ id, port }) => ({
+    ...(known.find((node) => node.id === id) ?? unknownNode(id, port)),
+    port,
+  }));
+  return { nodes: all.filter(({ id }) => id !== proxy), proxy: all.find(({ id }) => id === proxy) };
+}
+
+export function nodesAndProxy({ nodes, proxy }: Pick<ClusterState, 'nodes' | 'proxy'>): readonly NodeState[] {
+  return proxy === undefined ? nodes : [...nodes, proxy];
+}
+
 /** What the views show and the keys act on: the opened shard, or else the cluster. */
 export function focusOf(state: ClusterState): ClusterState {
   return state.opened ?? state;
 }
 
-export function unknownNode(
-  id: string,
-  port: number | null,
-  { proxy }: Pick<Membership, 'proxy'> = {},
-): NodeState {
+export function unknownNode(id: string, port: number | null): NodeState {
   return {
-    ...(id === proxy && { standing: 'proxy' }),
     id,
     port,
     process: 'unknown',
@@ -341,19 +354,17 @@ export function figuresOfNode(node: NodeState): PaxosFigures | null {
 
 /** The totals of all nodes that have ever reported; null before the first report, and under Raft. */
 export function paxosFigures(state: ClusterState): PaxosFigures | null {
-  return sumOfFigures(state.nodes.flatMap((node) => figuresOfNode(node) ?? []));
+  return sumOfFigures(nodesAndProxy(state).flatMap((node) => figuresOfNode(node) ?? []));
 }
 
-/** The nodes that run and answer are on the ring, except the proxy. */
+/** The nodes that run and answer are on the ring. */
 export function ringMembersOf({ nodes }: ClusterState): RingMembers {
-  const counted = nodes.filter(({ standing }) => standing !== 'proxy');
-  return { all: counted.map(({ id }) => id), running: counted.filter(isPresent).map(({ id }) => id) };
+  return { all: nodes.map(({ id }) => id), running: nodes.filter(isPresent).map(({ id }) => id) };
 }
 
 /** The role as text names it; undefined without a report, and under Paxos. */
-export function roleOf(node: NodeState): RoleName | 'proxy' | undefined {
+export function roleOf(node: NodeState): RoleName | undefined {
   const report = ledReport(node);
   if (report === null) return undefined;
-  if (node.standing === 'proxy') return node.standing;
   return roleName({ ...report, isPreCandidate: raftReport(node)?.isPreCandidate ?? node.isPreCandidate });
 }

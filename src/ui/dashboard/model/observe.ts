@@ -8,7 +8,7 @@ import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import { applicationAfter } from './application.js';
 import { ballotsAfter } from './ballots.js';
 import { clusterAbsent, endpointChanged, membershipChanged } from './change-of-cluster.js';
-import { type ClusterState, highestCommit, type NodeState } from './cluster-state.js';
+import { type ClusterState, highestCommit, type NodeState, nodesAndProxy } from './cluster-state.js';
 import { recordDecisions } from './decision-history.js';
 import { withKnownLogs } from './lag.js';
 import type { NodeReport, Observation, PaxosReport } from './observation.js';
@@ -54,7 +54,7 @@ function decidedIn(state: ClusterState): number | null {
     return state.nodes.some(({ process }) => process === 'unknown') ? null : totalCommit(state) || null;
   if (ENGINES[state.engine].hasSharedLog) return highestCommit(state) || null;
   if (state.nodes.every(({ report }) => report === null)) return null;
-  return state.nodes.reduce((total, { proposals }) => total + proposals.chosen, 0);
+  return nodesAndProxy(state).reduce((total, { proposals }) => total + proposals.chosen, 0);
 }
 
 function timeOf(observation: Observation): number {
@@ -69,6 +69,8 @@ function take(state: ClusterState, observation: Observation): ClusterState {
     case 'report':
       return takeReport(state, observation);
     case 'message':
+      // The picture has no place for the proxy.
+      if (isOfProxy(state, observation)) return state;
       return { ...state, traffic: trafficAfterMessage(state.traffic, observation) };
     case 'ballot':
       return { ...state, ballots: ballotsAfter(state, observation.fact) };
@@ -99,6 +101,13 @@ function take(state: ClusterState, observation: Observation): ClusterState {
       };
     }
   }
+}
+
+function isOfProxy(
+  { proxy }: ClusterState,
+  { from, to }: Extract<Observation, { type: 'message' }>,
+): boolean {
+  return proxy !== undefined && (from === proxy.id || to === proxy.id);
 }
 
 function takeLongScripts(
@@ -138,7 +147,7 @@ function takeEvent(state: ClusterState, event: ClusterEvent): ClusterState {
   const timeline = timelineAfter(state, event);
   // The reports here are those of the metadata group.
   if (event.shard !== undefined) return { ...state, timeline };
-  const nodes = changeNode(state.nodes, event.node, (node) => {
+  const changed = changeNode(state, event.node, (node) => {
     const discarded =
       event.type === 'entriesDiscarded'
         ? { fromIndex: event.fromIndex, toIndex: event.fromIndex + event.count - 1, timeMs: event.time }
@@ -155,14 +164,14 @@ function takeEvent(state: ClusterState, event: ClusterEvent): ClusterState {
   });
   const ballots =
     event.type === 'nodeStarted' ? withoutAcceptor(state.ballots, event.node, event.time) : state.ballots;
-  return { ...state, timeline, nodes, ballots, traffic: trafficAfterEvent(state.traffic, event) };
+  return { ...state, ...changed, timeline, ballots, traffic: trafficAfterEvent(state.traffic, event) };
 }
 
 function takeReport(
   state: ClusterState,
   observation: Extract<Observation, { type: 'report' }>,
 ): ClusterState {
-  const before = state.nodes.find(({ id }) => id === observation.node);
+  const before = nodesAndProxy(state).find(({ id }) => id === observation.node);
   if (before === undefined) return state;
   const node = reportTaken(before, observation);
   // The first report after a restart may arrive before the event that the node has started.
@@ -174,7 +183,7 @@ function takeReport(
   const timeline = news.reduce(addAccount, state.timeline);
   const updated = isRestartReported ? { ...node, skippedFrom: null } : node;
   const placement = placementAfter(state.placement, observation.report);
-  return { ...state, timeline, placement, nodes: changeNode(state.nodes, node.id, () => updated) };
+  return { ...state, timeline, placement, ...changeNode(state, node.id, () => updated) };
 }
 
 function reportTaken(
@@ -231,11 +240,12 @@ function proposalsAfter(
 }
 
 function changeNode(
-  nodes: readonly NodeState[],
+  { nodes, proxy }: ClusterState,
   id: string,
   change: (node: NodeState) => NodeState,
-): readonly NodeState[] {
-  return nodes.map((node) => (node.id === id ? change(node) : node));
+): Partial<Pick<ClusterState, 'nodes' | 'proxy'>> {
+  if (id === proxy?.id) return { proxy: change(proxy) };
+  return { nodes: nodes.map((node) => (node.id === id ? change(node) : node)) };
 }
 
 /** Whether a change is visible enough to be a step in the history. */

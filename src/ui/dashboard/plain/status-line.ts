@@ -1,7 +1,7 @@
 /** The state of a cluster as one line of text, and as one JSON value. */
 
 import { formatCount } from '../../../base/text/count.js';
-import { describeMode, endpointState } from '../../../cluster/api/status.js';
+import { BACKGROUND_SYNC, describeProxy, endpointState } from '../../../cluster/api/status.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { nameScript } from '../../../contracts/report/long-script.js';
 import { roundsPerOperation } from '../../../contracts/report/paxos-report.js';
@@ -41,11 +41,14 @@ export function statusLine(state: ClusterState): string {
 }
 
 function factsLine(state: ClusterState): string {
+  const proxy = state.endpoint?.proxy === undefined ? '' : `, ${describeProxy(state.endpoint.proxy)}`;
   const endpoint =
-    state.endpoint === null ? '' : `; endpoint ${state.endpoint.port} ${endpointState(state.endpoint)}`;
+    state.endpoint === null
+      ? ''
+      : `; endpoint ${state.endpoint.port} ${endpointState(state.endpoint)}${proxy}`;
   if (state.shards !== null) return shardsLine(state, state.shards) + endpoint;
   const facts = ENGINES[state.engine].hasLeader ? leaderFacts(state) : proposalFacts(state);
-  const mode = describeMode(state.mode);
+  const mode = state.mode.backgroundSync ? BACKGROUND_SYNC : '';
   return `${facts.join(', ')}; ${state.nodes.map((node) => nodeText(node, state)).join(', ')}${endpoint}${mode && `; ${mode}`}`;
 }
 

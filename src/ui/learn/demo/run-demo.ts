@@ -1,6 +1,8 @@
 /** Shows a story as text: performs its steps on a temporary cluster. */
+
 import { InterruptedError, isAbort } from '../../../base/errors/interrupted.js';
 import type { Clusters, StartCluster } from '../../../cluster/api/clusters.js';
+import { CLASSIC_RAFT } from '../../../contracts/settings/cluster-settings.js';
 import { DemoCluster, since, TIMEOUT_MS } from './demo-cluster.js';
 import { AudienceLeftError, type Stage } from './stage.js';
 import { type DemoPlan, nodesFor, storyOf } from './stories/story-of.js';
@@ -34,7 +36,10 @@ async function perform(
     `Start: ${nodes === 3 ? 'three' : 'five'} real processes, each with its own port and data folder`,
   );
   const startedMs = performance.now();
-  const backend = await start({ ...plan, ...plan.sharding, nodes, wait: true }, signal);
+  const backend = await start(
+    { ...CLASSIC_RAFT, sync: true, ...plan, ...plan.sharding, nodes, wait: true },
+    signal,
+  );
   for (const node of (await backend.describe(TIMEOUT_MS)).nodes) {
     stage.say(`${node.id}: pid ${node.pid}, listening on ${node.host}:${node.port}`);
   }

@@ -1,6 +1,8 @@
 /** Opens the dashboard with a guided tour, on a temporary cluster. */
+
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
+import { CLASSIC_RAFT } from '../../../contracts/settings/cluster-settings.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { WriteListener } from '../../dashboard/actions.js';
 import type { CommandLine } from '../../dashboard/command-line.js';
@@ -25,7 +27,10 @@ export function runTour(
   signal: AbortSignal,
 ): Promise<NodeJS.Signals | null> {
   return clusters.withTemporary('demo', async (start) => {
-    const backend = await start({ ...plan, ...plan.sharding, nodes: nodesFor(plan), wait: false }, signal);
+    const backend = await start(
+      { ...CLASSIC_RAFT, sync: true, ...plan, ...plan.sharding, nodes: nodesFor(plan), wait: false },
+      signal,
+    );
     const commandLine = (await openSession?.(backend.name, LINE_TIMEOUT_MS)) ?? null;
     const { openDashboard } = await import('../../dashboard/open-dashboard.js');
     const actions = commandLine === null ? null : new TourActions(clusters, backend.name, TIMEOUT_MS);

@@ -17,6 +17,7 @@ export interface TriedOperation {
   readonly nodes: readonly string[];
   /** The nodes begin with an earlier release. */
   readonly isUpgrade?: true;
+  readonly losesProxy?: true;
 }
 
 export const control = (clusters: Clusters) => clusters.open('default').control!;
@@ -61,23 +62,30 @@ export const OPERATIONS = {
     prepare: ({ clusters }) => control(clusters).act('kill', 'n3', PATIENCE),
   },
   'up --keep-connections': {
-    prepare: ignore,
+    prepare: ({ clusters }) => up(clusters, PATIENCE, { 'keep-connections': false }),
     run: (clusters, patience) => up(clusters, patience, { 'keep-connections': true }),
-    nodes: [...FOUNDERS, 'new'],
+    nodes: FOUNDERS,
   },
   'up --no-keep-connections': {
-    prepare: ({ clusters }) => up(clusters, PATIENCE, { 'keep-connections': true }),
+    prepare: ignore,
     run: (clusters, patience) => up(clusters, patience, { 'keep-connections': false }),
     nodes: FOUNDERS,
+    losesProxy: true,
   },
   upgrade: { ...onRunning((nodes, patience) => nodes.upgrade(patience, ignore)), isUpgrade: true },
 } satisfies Record<string, TriedOperation>;
 
 export type OperationName = keyof typeof OPERATIONS;
 
+/** What `nodesOf` must return after the operation. */
+export function nodesAfter({ losesProxy, nodes }: TriedOperation): readonly string[] {
+  return losesProxy || nodes.length === 0 ? nodes : [...nodes, 'proxy'];
+}
+
 /** A node that was taken out again has used up its name, so all later ones count as `new`. */
 export function nodesOf({ home }: Computer): readonly string[] {
-  return (readClusterRecord(home, 'default')?.members ?? []).map(({ id }) =>
-    FOUNDERS.includes(id) ? id : 'new',
-  );
+  const record = readClusterRecord(home, 'default');
+  return (record?.members ?? [])
+    .map(({ id }) => (FOUNDERS.includes(id) ? id : id === record?.proxy ? 'proxy' : 'new'))
+    .sort();
 }

@@ -18,6 +18,7 @@ import { INSTALLED_RELEASE, nodesIn } from '../memory/node.js';
 import { DISTURBANCES, type Disturbance, DisturbedCommand } from './disturbances.js';
 import {
   control,
+  nodesAfter,
   nodesOf,
   OPERATIONS,
   type OperationName,
@@ -38,10 +39,10 @@ const SETUPS = { raft: {}, paxos: { engine: 'paxos' }, shards: { shards: 2 } } s
 >;
 type Setup = keyof typeof SETUPS;
 
-/** Under Paxos, a node cannot be rebuilt, and there is no proxy. */
+/** Under Paxos, a node cannot be rebuilt. */
 export function operationsOn(setup: Setup): OperationName[] {
   return (Object.keys(OPERATIONS) as OperationName[]).filter(
-    (name) => setup !== 'paxos' || !/rebuild|keep-connections/.test(name),
+    (name) => setup !== 'paxos' || name !== 'node rebuild',
   );
 }
 
@@ -58,7 +59,7 @@ export async function disturbEverywhere(
   const plain = await Trial.of(setup, [operation]);
   const undisturbed = new DisturbedCommand(plain.computer);
   assert.ifError(await plain.run(undisturbed, operation));
-  assert.deepEqual(nodesOf(plain.computer), operation.nodes);
+  assert.deepEqual(nodesOf(plain.computer), nodesAfter(operation));
   await plain.check(random);
 
   const problems: string[] = [];
@@ -71,7 +72,7 @@ export async function disturbEverywhere(
         const error = await trial.run(command, operation);
         assert.equal(command.calls[at], undisturbed.calls[at], 'the same seed must give the same calls');
         if (error === undefined)
-          assert.deepEqual(nodesOf(trial.computer), operation.nodes, 'a false success');
+          assert.deepEqual(nodesOf(trial.computer), nodesAfter(operation), 'a false success');
         await trial.check(random);
       } catch (error) {
         problems.push(`${disturbance} at ${at} (${command.calls[at]}): ${errorMessage(error)}`);
@@ -166,9 +167,9 @@ class Trial {
       const isDue =
         operation.isUpgrade ||
         unfinished().length + findUnfinishedRebuilds(home).length > 0 ||
-        !isDeepStrictEqual(nodesOf(this.computer), operation.nodes);
+        !isDeepStrictEqual(nodesOf(this.computer), nodesAfter(operation));
       if (isDue) await operation.run(clusters, PATIENCE, {});
-      assert.deepEqual(nodesOf(this.computer), operation.nodes);
+      assert.deepEqual(nodesOf(this.computer), nodesAfter(operation));
       for (const { release } of nodesIn(this.computer.system)) assert.equal(release, INSTALLED_RELEASE);
     }
     assert.deepEqual(unfinished(), []);

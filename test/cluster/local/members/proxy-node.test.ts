@@ -11,10 +11,37 @@ import { INSTALLED_RELEASE } from '../memory/node.js';
 
 const KEEPING = 'up --keep-connections';
 
+test.for(['', '--shards 2', '--engine paxos'])(
+  'the endpoint of "up %s" has a proxy unless that is turned off',
+  async (flags) => {
+    const desk = await deskAfter(`up --endpoint ${flags}`.trim());
+    const { endpoint, nodes } = await desk.json('status');
+    expect([nodes.length, endpoint?.proxy]).toMatchObject([
+      3,
+      { id: 'p1', process: 'running', reachable: true },
+    ]);
+    expect(await desk.output('down')).toContain('3 nodes stopped');
+    await desk.output('up --no-keep-connections', 'down', 'up --no-endpoint', 'up --endpoint');
+    expect(desk.members()).toEqual(['n1', 'n2', 'n3']);
+  },
+);
+
+test('the proxy takes no port that the endpoint or the next node would get', async () => {
+  const desk = await deskAfter('up --nodes 1 --base-port 4000', 'up --endpoint', 'node add');
+  const { endpoint, nodes } = await desk.json('status');
+  expect([endpoint?.port, nodes[1]?.port, endpoint?.proxy?.port]).toEqual([4001, 4002, 4009]);
+  await desk.output('up -c other --nodes 1 --base-port 5000 --port 5009');
+});
+
+test('a release that has no proxy under Paxos must refuse the record', async () => {
+  const desk = await deskAfter('up --endpoint --engine paxos --nodes 1');
+  expect(desk.record()).toMatchObject({ version: 7, proxy: 'p1' });
+});
+
 test('status shows the proxy, which counts neither as one of the nodes nor for a majority', async () => {
   const desk = await deskAfter(KEEPING, 'up --nodes 3');
-  expect(await desk.output('status')).toMatch(/mode kept connections\n.*\np1 +running +proxy /s);
-  expect((await desk.json('status')).nodes.at(-1)).toMatchObject({ role: 'learner', proxy: true });
+  expect(await desk.output('status')).toMatch(/\nendpoint .* keeps connections\n/);
+  expect(await desk.output('status', 'ls')).not.toContain('p1');
   expect((await desk.json<Record<string, string>>('env')).CONCLAVE_NODES?.split(',')).toHaveLength(3);
   expect(await desk.outcomes('node add')).toBe('n4 added');
   await desk.output('node kill n3,n4');
@@ -24,7 +51,6 @@ test('status shows the proxy, which counts neither as one of the nodes nor for a
 test('with shards, the proxy has no replicas', async () => {
   const desk = await deskAfter(`${KEEPING} --nodes 2 --shards 2`);
   expect((await desk.json('status')).shards.flatMap(({ replicas }) => replicas)).not.toContain('p1');
-  expect(await desk.output('status')).toMatch(/\np1 +running +proxy /);
 });
 
 test('words for nodes leave the proxy alone, unless they bring it back', async () => {
@@ -52,8 +78,9 @@ test.for(['up', 'doctor --fix'])('%s repairs the proxy', async (repair) => {
   for (const action of ['kill', 'stop', 'pause']) {
     await desk.output(`node ${action} p1`);
     expect((await desk.findings()).map(({ kind }) => kind)).toEqual(['failed proxy']);
+    expect(await desk.output('status')).toContain('does not keep connections. Run: conclave up');
     await desk.output(repair);
-    expect(await desk.column('reachable')).toEqual([true, true]);
+    expect((await desk.json('status')).endpoint?.proxy).toMatchObject({ reachable: true });
   }
   await desk.output('node kill p1');
   desk.lose('p1');
@@ -79,7 +106,8 @@ test('a recovered cluster gets a new proxy', async () => {
   const desk = await deskAfter(KEEPING, 'node kill all');
   desk.lose('n2', 'n3');
   expect(await desk.output('recover --from n1 --yes')).toContain('node add 2');
-  expect(await desk.column('role')).toEqual(['leader', 'learner']);
+  expect(await desk.column('role')).toEqual(['leader']);
+  expect((await desk.json('status')).endpoint?.proxy).toMatchObject({ role: 'learner' });
 });
 
 test('upgrade restarts the proxy too', async () => {
@@ -98,7 +126,16 @@ test('nodes of an earlier release have to be upgraded first', async () => {
 
 test('the advice to stop an ephemeral cluster names the proxy', async () => {
   const desk = await deskAfter(`${KEEPING} --nodes 1 --ephemeral`);
-  expect((await desk.fails('up --lease-reads', 'CLUSTER_DIFFERS', 2)).hint).toContain('node stop n1,p1');
+  expect((await desk.fails('up --no-sync', 'CLUSTER_DIFFERS', 2)).hint).toContain('node stop n1,p1');
+});
+
+test('a proxy that has outlived the nodes restarts only for a change of settings', async () => {
+  const desk = await deskAfter(`${KEEPING} --nodes 1`);
+  const proxy = desk.node('p1');
+  await desk.output('node stop all', 'up');
+  expect(desk.node('p1')).toBe(proxy);
+  await desk.output('node stop all', 'up --no-sync');
+  for (const id of ['n1', 'p1']) expect(desk.node(id).configuration.sync).toBe(false);
 });
 
 test('torture draws no fault for the proxy of an existing cluster', async () => {

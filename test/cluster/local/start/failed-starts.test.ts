@@ -17,7 +17,7 @@ describe('a new cluster', () => {
     const desk = new Desk();
     desk.behave({ n2: once(({ configuration }) => desk.occupy(configuration.members[1]!.clientPort)) });
     expect(await desk.output('up --endpoint')).toContain('3 new nodes');
-    expect([desk.pids().length, desk.record().portsFixed]).toEqual([4, false]);
+    expect([desk.pids().length, desk.record().portsFixed]).toEqual([5, false]);
   });
 
   test('never leaves the ports that the user chose', async () => {
@@ -126,7 +126,7 @@ describe('up of an existing cluster', () => {
     expect(desk.pids()).toEqual([]);
     program.ports = [4000];
     await desk.fails('up', 'PORT_TAKEN');
-    expect(desk.running()).toEqual(['n1']);
+    expect(desk.running()).toEqual(['n1', 'p1']);
   });
 });
 

@@ -14,6 +14,11 @@ import { clusterRecord } from '../cluster-record.js';
 const IDS = ['n1', 'n2', 'n3'];
 const MEMBERS = IDS.map((id, at) => ({ id, host: '127.0.0.1', clientPort: 7401 + at }));
 const SHARDED = { sharding: { shards: 16, replicas: 3, redirects: false } };
+/** What the record of a cluster with an endpoint has once the defaults are applied. */
+const DEFAULTS = { keepsConnections: true, leaseReads: true, adaptiveHeartbeat: true };
+/** The record of the release that had these off by default. */
+const UNDECIDED = { keepsConnections: undefined, leaseReads: undefined, adaptiveHeartbeat: undefined };
+const CLASSIC = { leaseReads: false, adaptiveHeartbeat: false };
 const SUMMARY = { folder: '/shop', keys: [], data: [] };
 
 function planOf(
@@ -22,7 +27,7 @@ function planOf(
   record: Partial<ClusterRecord> = {},
 ) {
   const observed = {
-    record: state === 'new' ? null : clusterRecord(MEMBERS, record),
+    record: state === 'new' ? null : clusterRecord(MEMBERS, { ...DEFAULTS, ...record }),
     endpoint: state === 'new' ? null : { port: 7404, standalone: false, bind: undefined },
     isEndpointRunning: state === 'running',
     down: state === 'stopped' ? IDS : [],
@@ -64,7 +69,12 @@ const CHANGES: Record<string, Change> = {
     says: 'an election timeout of 300 ms',
     changes: { electionTimeoutMs: 900 },
   },
-  tempo: { settings: { tempo: 'slow' }, says: 'a heartbeat of 50 ms', changes: { messageDelayMs: 500 } },
+  tempo: {
+    settings: { tempo: 'slow' },
+    record: CLASSIC,
+    says: 'a heartbeat of 50 ms',
+    changes: { messageDelayMs: 500 },
+  },
   'password-file': {
     settings: { 'password-file': '/secret' },
     says: 'running with no password',
@@ -78,9 +88,9 @@ const CHANGES: Record<string, Change> = {
     }),
   ),
   'keep-connections': {
-    settings: { 'keep-connections': true },
+    settings: { 'keep-connections': false },
     says: 'Change keep-connections.',
-    changes: { keepsConnections: true },
+    changes: { keepsConnections: false },
   },
 };
 
@@ -115,7 +125,7 @@ describe.each(['running', 'stopped'] as const)('on a %s cluster', (state) => {
       if (when === 'at once' || (when === 'restart' && state === 'stopped')) {
         expect(byFlag).toMatchObject({ refused: [], unapplied: [], changes: changes ?? {} });
         expect(byFlag.texts).toContain(when === 'at once' ? says : `Change ${name}.`);
-        expect(byFile).toMatchObject(byFlag);
+        expect(byFile).toMatchObject({ ...byFlag, project: SUMMARY });
         return;
       }
       const difference = {
@@ -136,7 +146,7 @@ describe.each(['running', 'stopped'] as const)('on a %s cluster', (state) => {
       replicas: 3,
       tempo: 'normal',
       sync: true,
-      'lease-reads': false,
+      'lease-reads': true,
       'base-port': 7401,
     } as const;
     for (const password of ['same', undefined])
@@ -178,7 +188,7 @@ describe('background syncs and lease reads', () => {
       ignored: [],
       shape: fields,
     });
-    const record = { ...SHARDED, lacking };
+    const record = { ...SHARDED, lacking, leaseReads: undefined };
     expect(planOf('stopped', { settings }, record).changes).toEqual(fields);
     expect(planOf('running', { settings }, record)).toEqual(planOf('running', {}, record));
     expect(planOf('running', { settings, project }, record).unapplied.map(({ key }) => key)).toEqual(lacking);
@@ -187,13 +197,13 @@ describe('background syncs and lease reads', () => {
   test('a stopped cluster can give them up again', () => {
     const back = { settings: { sync: true, 'lease-reads': false } };
     const record = { sync: false, leaseReads: true };
-    expect(planOf('stopped', back, record).changes).toStrictEqual({ sync: undefined, leaseReads: undefined });
+    expect(planOf('stopped', back, record).changes).toStrictEqual({ sync: undefined, leaseReads: false });
     expect(planOf('stopped', {}, record).shape).toMatchObject(record);
   });
 
   test.each([
-    [{ engine: 'paxos' }, { engine: 'paxos' }],
-    [{ engine: 'etcd' }, { engine: 'etcd' }],
+    [{ engine: 'paxos' }, { ...UNDECIDED, keepsConnections: true, engine: 'paxos' }],
+    [{ engine: 'etcd' }, { ...UNDECIDED, keepsConnections: true, engine: 'etcd' }],
   ] as const)('a cluster with %j runs without them, and says so once', (kind, record) => {
     const created = planOf('new', { settings: { ...settings, ...kind } });
     expect(created).toMatchObject({ ignored: lacking, changes: { lacking } });
@@ -202,10 +212,14 @@ describe('background syncs and lease reads', () => {
       for (const request of [{ settings }, { settings, project }]) {
         expect(planOf(state, request, record)).toEqual({
           ...planOf(state, {}, record),
+          project: request.project?.summary,
           ignored: lacking,
           changes: { lacking },
         });
-        expect(planOf(state, request, { ...record, lacking })).toEqual(planOf(state, {}, record));
+        expect(planOf(state, request, { ...record, lacking })).toEqual({
+          ...planOf(state, {}, record),
+          project: request.project?.summary,
+        });
       }
   });
 
@@ -214,10 +228,103 @@ describe('background syncs and lease reads', () => {
       settings: { ...settings, engine: 'paxos' },
       project: { ...project, usedKeys: ['engine', ...lacking] },
     } as const;
-    expect(planOf('stopped', request)).toMatchObject({
+    expect(planOf('stopped', request, { leaseReads: false })).toMatchObject({
       ignored: [],
       unapplied: [{ key: 'engine' }],
       changes: { sync: false, leaseReads: true },
+    });
+  });
+});
+
+describe('defaults', () => {
+  test.each([
+    [{}, DEFAULTS],
+    [{ shards: 4 }, DEFAULTS],
+    [{ engine: 'paxos' }, { keepsConnections: true }],
+    [{ engine: 'etcd' }, { keepsConnections: true }],
+    [{ tempo: 'slow' }, { keepsConnections: true }],
+  ] as const)('a new cluster with %j syncs, and gets what its engine has', (settings, expected) => {
+    const { adaptiveHeartbeat, keepsConnections, leaseReads, sync } = planOf('new', {
+      settings: { ...settings, endpoint: true },
+    }).shape;
+    expect({ adaptiveHeartbeat, keepsConnections, leaseReads, sync }).toEqual(expected);
+  });
+
+  test('a cluster without an endpoint gets no proxy', () => {
+    expect(planOf('new', {})).toMatchObject({
+      endpoint: {},
+      texts: [expect.anything(), 'Start n1, n2, n3.'],
+    });
+  });
+
+  test('an existing cluster gets them at its next start, except where its user has chosen', () => {
+    expect(planOf('stopped', {}, UNDECIDED).changes).toEqual(DEFAULTS);
+    expect(planOf('running', {}, UNDECIDED)).toMatchObject({
+      refused: [],
+      changes: { keepsConnections: true },
+    });
+    const chosen = { keepsConnections: false, leaseReads: false, adaptiveHeartbeat: false, sync: false };
+    expect(planOf('stopped', {}, chosen).changes).toEqual({});
+  });
+
+  test('slow motion has classic Raft, and normal tempo the defaults again', () => {
+    const slow = planOf('stopped', { settings: { tempo: 'slow' } }).changes;
+    expect(slow).toMatchObject({ leaseReads: undefined, adaptiveHeartbeat: undefined });
+    expect(planOf('stopped', {}, slow).changes).toEqual({});
+    expect(planOf('stopped', { settings: { tempo: 'normal' } }, slow).shape).toMatchObject(DEFAULTS);
+  });
+
+  test('a choice is stored although it changes nothing yet', () => {
+    const settings = { 'lease-reads': false, 'keep-connections': false };
+    expect(planOf('running', { settings }, UNDECIDED)).toMatchObject({
+      refused: [],
+      changes: { leaseReads: false, keepsConnections: false },
+    });
+  });
+
+  test('a start that does not wait, or only wakes the cluster, adds no proxy', () => {
+    for (const request of [{ wait: false }, { purpose: 'wake' }] as const)
+      expect(planOf('stopped', request, UNDECIDED).shape.keepsConnections).toBeUndefined();
+  });
+});
+
+describe('a key that is removed from the file', () => {
+  const project = { summary: SUMMARY, usedKeys: [] };
+  const having = (...keys: string[]) => ({ project: { ...SUMMARY, keys } });
+
+  test.each([
+    ['sync', { sync: false }, { sync: undefined }],
+    ['lease-reads', { leaseReads: false }, { leaseReads: true }],
+    ['max-memory', { dataBytesMax: 2 ** 20 }, { dataBytesMax: undefined }],
+    ['heartbeat', { heartbeatMs: 100, electionTimeoutMs: 600 }, { heartbeatMs: 50, electionTimeoutMs: 300 }],
+  ])('%s gets its default at the next start after a stop', (key, before, after) => {
+    const record = { ...before, ...having(key) };
+    const running = planOf('running', { project }, record);
+    expect(running).toMatchObject({ unapplied: [{ key, isRemoved: true }], project: { keys: [key] } });
+    expect(planOf('stopped', { project }, record)).toMatchObject({ changes: after, project: { keys: [] } });
+  });
+
+  test('keep-connections and the keys of the endpoint get their defaults at once', () => {
+    const record = { keepsConnections: false, ...having('keep-connections', 'port') };
+    expect(planOf('running', { project }, record)).toMatchObject({
+      changes: { keepsConnections: true },
+      endpoint: { takesFreePort: true },
+    });
+  });
+
+  test('a flag wins over the default, and a value that only a flag has set stays', () => {
+    const record = { sync: false };
+    const flagged = { project, settings: { sync: false } };
+    expect(planOf('stopped', flagged, { ...record, ...having('sync') }).shape.sync).toBe(false);
+    expect(planOf('stopped', { project }, { ...record, ...having() }).shape.sync).toBe(false);
+  });
+
+  test('a default that needs another cluster is only named', () => {
+    const plan = planOf('stopped', { project }, { ...SHARDED, ...having('shards') });
+    expect(plan).toMatchObject({
+      refused: [],
+      unapplied: [{ key: 'shards', isRemoved: true }],
+      shape: SHARDED,
     });
   });
 });
@@ -254,6 +361,7 @@ test('dev gives a new cluster its endpoint after the data', () => {
     'Create the raft cluster "default" with 1 node.',
     'Start n1.',
     'Load /keys.redis.',
+    'Add the proxy of the endpoint.',
     'Add the standalone endpoint on a free port.',
   ]);
 });

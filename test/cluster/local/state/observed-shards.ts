@@ -17,7 +17,7 @@ export const SHARD = 5;
 
 export const RECORD: ClusterRecord = clusterRecord(
   IDS.map((id, place) => ({ id, host: '127.0.0.1', clientPort: 7401 + place })),
-  { sharding: SHARDING },
+  { sharding: SHARDING, leaseReads: true, adaptiveHeartbeat: true },
 );
 
 interface Scene {

@@ -108,7 +108,7 @@ it('does not report the nodes of an attached cluster as new once they are known'
   expect(state.timeline.entries.map(sentenceOf).join()).not.toContain('joining');
 });
 
-it('calls the proxy by that name, and keeps it off the ring', () => {
+it('counts the proxy as no node, and keeps it off the ring', () => {
   const before = membership();
   const joined = { ...before, proxy: 'p1', nodes: [...before.nodes, { id: 'p1', port: 7405 }] };
   const state = stateAfter(
@@ -116,6 +116,7 @@ it('calls the proxy by that name, and keeps it off the ring', () => {
     { type: 'membership', timeMs: NOON_MS + 200, membership: joined },
     reported('p1', report({ role: 'learner' }), 'running', NOON_MS + 300),
   );
-  expect(statusLine(state)).toContain('p1 proxy');
+  expect(statusLine(state)).not.toContain('p1');
+  expect(state.proxy).toMatchObject({ id: 'p1' });
   expect(ringMembersOf(state).all).toEqual(['n1', 'n2', 'n3']);
 });

@@ -134,7 +134,7 @@ function etcdLines({ commitIndex, endpoint, lastApplied, role, term, version }: 
   ];
 }
 
-function raftLines(report: RaftReport, role: RoleName | 'proxy', theme: Theme): readonly Line[] {
+function raftLines(report: RaftReport, role: RoleName, theme: Theme): readonly Line[] {
   const { term, votedFor, leader, votesGranted, votesRefused } = report;
   if (report.unknown?.includes('role'))
     return [[{ text: 'Its messages have not told its state yet.', dim: true }]];

@@ -3,7 +3,7 @@
 import { formatCount, formatNumber } from '../../../../base/text/count.js';
 import { compact } from '../../../../base/text/figures.js';
 import { BLANK, cut, type Line, type Span, spread, widthOf } from '../../../../base/text/span.js';
-import { describeMode } from '../../../../cluster/api/status.js';
+import { BACKGROUND_SYNC, describeProxy, KEEPS_CONNECTIONS } from '../../../../cluster/api/status.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import { roundsPerOperation } from '../../../../contracts/report/paxos-report.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
@@ -68,8 +68,7 @@ export function headerLines(
   const showsDecisions = !showsGroup && (!showsApplication || state.shard !== null || hasOlderNodes(cluster));
   const line = showsDecisions ? withDecisions(summary, state, glyphs, width) : summary;
   // The lines above are full at 80 columns.
-  const mode = describeMode(cluster.mode);
-  const lines = mode === '' ? [line] : [line, [{ text: mode, dim: true }]];
+  const lines = cluster.mode.backgroundSync ? [line, [{ text: BACKGROUND_SYNC, dim: true }]] : [line];
   return showsApplication ? [[...mark, ...applicationLine(cluster, glyphs, rest)], ...lines] : lines;
 }
 
@@ -100,7 +99,16 @@ function applicationLine(cluster: ClusterState, glyphs: Glyphs, width: number): 
     amount(compact(readsPerSecond), 'reads/s'),
     amount(compact(writesPerSecond), 'writes/s'),
   ];
-  const left = joined([address, ...figures], width);
+  const proxy = endpoint?.proxy && describeProxy(endpoint.proxy);
+  // A proxy that works gives way to the figures, and one that has failed does not.
+  const left = joined(
+    proxy === undefined
+      ? [address, ...figures]
+      : proxy === KEEPS_CONNECTIONS
+        ? [address, ...figures, [{ text: proxy, dim: true }]]
+        : [address, [{ text: proxy, colour: 'yellow' }], ...figures],
+    width,
+  );
   const room = width - widthOf(left) - NARROW_GAP.length - REQUESTS_LABEL.length;
   const requests = application.requests.slice(-room);
   if (room < SPARK_COLUMNS_MIN || requests.every((count) => count === 0)) return left;

@@ -6,7 +6,13 @@
 import { formatCount, formatNumber } from '../../../../base/text/count.js';
 import { type Line, merged, type Span, spread } from '../../../../base/text/span.js';
 import { columnPlot } from '../../../terminal/plot.js';
-import { type ClusterState, figuresOfNode, isPresent, type NodeState } from '../../model/cluster-state.js';
+import {
+  type ClusterState,
+  figuresOfNode,
+  isPresent,
+  type NodeState,
+  nodesAndProxy,
+} from '../../model/cluster-state.js';
 import { proposalsBySecond, type SecondOfProposals } from '../../model/proposal-history.js';
 import type { Theme } from '../theme.js';
 import { LANE_NAME_COLUMNS, laneName, laneNoteColumns } from './lane-lines.js';
@@ -14,7 +20,7 @@ import { LANE_NAME_COLUMNS, laneName, laneNoteColumns } from './lane-lines.js';
 export const PROPOSAL_SECONDS_MAX = 120;
 const RULER_STEP = 10;
 
-/** A ruler first, then one line per node. */
+/** A ruler first, then one line per node, and one for the proxy, which proposes for the clients of the endpoint. */
 export function proposalLines(
   state: ClusterState,
   selected: string,
@@ -23,9 +29,10 @@ export function proposalLines(
 ): readonly Line[] {
   const noteColumns = laneNoteColumns(width);
   const columns = Math.max(1, Math.min(PROPOSAL_SECONDS_MAX, width - LANE_NAME_COLUMNS - noteColumns));
-  const lanes = state.nodes.map((node) => proposalsBySecond(node.proposals, state.nowMs, columns));
+  const proposers = nodesAndProxy(state);
+  const lanes = proposers.map((node) => proposalsBySecond(node.proposals, state.nowMs, columns));
   const highest = Math.max(1, ...lanes.flat().map(({ chosen }) => chosen));
-  const rows = state.nodes.map((node, row): Line => {
+  const rows = proposers.map((node, row): Line => {
     const seconds = lanes[row] ?? [];
     const heights = seconds.map(({ chosen }) => chosen);
     const [bars = ''] = columnPlot(heights, 1, highest, theme.glyphs);
@@ -34,7 +41,7 @@ export function proposalLines(
       { text: ' '.repeat(columns - seconds.length) },
       ...merged(seconds.map((second, column) => barOf(second, bars.charAt(column), isPresent(node)))),
     ];
-    return noteColumns === 0 ? line : spread(line, [noteOf(node, seconds)], width);
+    return noteColumns === 0 ? line : spread(line, [noteOf(node, seconds, node === state.proxy)], width);
   });
   const title: Line = [{ text: 'OPS'.padEnd(LANE_NAME_COLUMNS), dim: true }, ruler(columns)];
   return [spread(title, [{ text: 'proposed per second', dim: true }], width), ...rows];
@@ -47,12 +54,13 @@ function barOf({ conflicts }: SecondOfProposals, text: string, isLive: boolean):
 }
 
 /** Totals of the seconds shown. A node that has proposed nothing is still an acceptor, so it shows its keys instead. */
-function noteOf(node: NodeState, seconds: readonly SecondOfProposals[]): Span {
+function noteOf(node: NodeState, seconds: readonly SecondOfProposals[], isProxy: boolean): Span {
   const figures = figuresOfNode(node);
   if (figures === null) return { text: 'no report yet', dim: true };
   const chosen = seconds.reduce((total, second) => total + second.chosen, 0);
   const conflicts = seconds.reduce((total, second) => total + second.conflicts, 0);
-  if (chosen + conflicts === 0) return { text: `holds ${formatCount(figures.keys, 'key')}`, dim: true };
+  if (chosen + conflicts === 0)
+    return { text: isProxy ? 'the proxy' : `holds ${formatCount(figures.keys, 'key')}`, dim: true };
   return conflicts === 0
     ? { text: `${formatNumber(chosen)} proposed`, dim: true }
     : { text: `${formatNumber(chosen)}, ${formatNumber(conflicts)} lost`, colour: 'yellow' };

@@ -62,7 +62,7 @@ it('shows the mode of the last start', () => {
     membership: { ...membership(), mode },
   });
   const fast = started({ backgroundSync: true, leaseReads: true });
-  expect(header([...BUSY, fast])).toEqual([...header(BUSY), 'background sync, lease reads']);
+  expect(header([...BUSY, fast])).toEqual([...header(BUSY), 'background sync']);
   expect(header([...BUSY, fast, started({})])).toEqual(header(BUSY));
 });
 
