@@ -1,5 +1,6 @@
 /** Computes the next state from the current state and one observation. */
 
+import { PROXY_WORD } from '../../../contracts/faults/proxy-faults.js';
 import { ENGINES, isLedReport } from '../../../contracts/report/engines.js';
 import { nameScript } from '../../../contracts/report/long-script.js';
 import { roleName } from '../../../contracts/report/role-name.js';
@@ -24,6 +25,13 @@ import { processChange } from './timeline/process-change.js';
 import { addAccount, addEvent } from './timeline/timeline.js';
 import type { Timeline } from './timeline/timeline-entry.js';
 import { isRepetition, trafficAfterEvent, trafficAfterMessage } from './traffic.js';
+
+const NEWS_OF_PROXY: ReadonlySet<ClusterEvent['type']> = new Set([
+  'nodeStarted',
+  'nodeStopping',
+  'faultsChanged',
+  'ballotConflict',
+]);
 
 export function observe(state: ClusterState, observation: Observation): ClusterState {
   const taken = take(state, observation);
@@ -137,7 +145,18 @@ function takeOfShard(opened: ClusterState, observation: Observation): ClusterSta
   return event === null ? opened : observe(opened, { type: 'event', event });
 }
 
-function timelineAfter({ shards, timeline }: ClusterState, event: ClusterEvent): Timeline {
+/** The proxy is a part of the endpoint. So it goes by that word, and whom it follows or reaches is no news. */
+function asTold(event: ClusterEvent, proxy: string): ClusterEvent | null {
+  if (event.node === proxy) return NEWS_OF_PROXY.has(event.type) ? { ...event, node: PROXY_WORD } : null;
+  if (event.type === 'peerUp' || event.type === 'peerDown') return event.peer === proxy ? null : event;
+  if (event.type !== 'configurationChanged' && event.type !== 'configurationCommitted') return event;
+  const learners = event.configuration.learners.map((id) => (id === proxy ? PROXY_WORD : id));
+  return { ...event, configuration: { ...event.configuration, learners } };
+}
+
+function timelineAfter({ proxy, shards, timeline }: ClusterState, reported: ClusterEvent): Timeline {
+  const event = proxy === undefined ? reported : asTold(reported, proxy.id);
+  if (event === null) return timeline;
   if (shards === null) return addEvent(timeline, event);
   const account = shardStoryOf(event);
   return account === null ? timeline : addAccount(timeline, account);
@@ -176,9 +195,10 @@ function takeReport(
   const node = reportTaken(before, observation);
   // The first report after a restart may arrive before the event that the node has started.
   const isRestartReported = node.isReachable && node.skippedFrom === before.skippedFrom;
+  const named = node.id === state.proxy?.id ? { ...node, id: PROXY_WORD } : node;
   const news = [
-    processChange(before, node),
-    ...(isRestartReported ? restartNews(node, observation.timeMs) : []),
+    processChange(before, named),
+    ...(isRestartReported ? restartNews(named, observation.timeMs) : []),
   ].filter((account) => account !== null);
   const timeline = news.reduce(addAccount, state.timeline);
   const updated = isRestartReported ? { ...node, skippedFrom: null } : node;

@@ -118,5 +118,20 @@ it('counts the proxy as no node, and keeps it off the ring', () => {
   );
   expect(statusLine(state)).not.toContain('p1');
   expect(state.proxy).toMatchObject({ id: 'p1' });
+  const told = [
+    { type: 'nodeStarted', node: 'p1' },
+    { type: 'peerUp', node: 'p1', peer: 'n1' },
+    { type: 'peerUp', node: 'n1', peer: 'p1' },
+    { type: 'leaderChanged', node: 'p1', leader: 'n1', term: 3 },
+  ].reduce(
+    (before, event, sequence) =>
+      observe(before, { type: 'event', event: { ...event, sequence, time: NOON_MS + 250 } as never }),
+    { ...state, timeline: { entries: [] } } as typeof state,
+  );
+  const crashed = observe(told, reported('p1', null, 'crashed', NOON_MS + 5000));
+  expect(crashed.timeline.entries.map(sentenceOf)).toEqual([
+    expect.stringMatching(/^proxy started/),
+    'proxy crashed: its process is gone',
+  ]);
   expect(ringMembersOf(state).all).toEqual(['n1', 'n2', 'n3']);
 });
