@@ -5,7 +5,7 @@ import { systemTable } from '../../../base/process/table/system-table.js';
 import { visible } from '../../../base/text/printable.js';
 import { wrapWords } from '../../../base/text/text-width.js';
 import { clusterOption } from '../../api/clusters.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
+import { type ClusterRecord, countedMembersOf } from '../registry/cluster-record.js';
 import { knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { PORT_DISTANCE, portsOf } from '../registry/node-ports.js';
@@ -20,12 +20,15 @@ const LINE_COLUMNS = 76;
 /** For a new cluster whose search for ports began at `first`. An endpoint whose port was asked for has skipped none. */
 export async function noteSkippedPorts(
   home: Home,
-  { members, name }: ClusterRecord,
+  record: ClusterRecord,
   first: number,
   askedPort: number | undefined,
 ): Promise<void> {
+  const { name } = record;
+  // The proxy leaves a gap on purpose.
+  const members = countedMembersOf(record);
   const endpointPorts = askedPort === undefined ? [knownEndpoint(home, name)?.port ?? 0] : [];
-  const own = [...members.flatMap(portsOf), ...endpointPorts];
+  const own = [...record.members.flatMap(portsOf), ...endpointPorts];
   const lastPorts = [
     Math.max(...members.map(({ clientPort }) => clientPort), ...endpointPorts),
     Math.max(...members.map(({ peerPort }) => peerPort)),

@@ -31,6 +31,7 @@ test('the proxy takes no port that the endpoint or the next node would get', asy
   const { endpoint, nodes } = await desk.json('status');
   expect([endpoint?.port, nodes[1]?.port, endpoint?.proxy?.port]).toEqual([4001, 4002, 4009]);
   await desk.output('up -c other --nodes 1 --base-port 5000 --port 5009');
+  expect((await (await deskAfter()).type('up --endpoint')).stderr).toBe('');
 });
 
 test('a release that has no proxy under Paxos must refuse the record', async () => {
