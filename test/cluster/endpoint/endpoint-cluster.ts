@@ -1,7 +1,7 @@
 /** A real cluster with an endpoint, and clients that know only its REDIS_URL. */
 import { Redis } from 'ioredis';
 import { onTestFinished } from 'vitest';
-import type { ClusterStatus, EndpointStatus } from '../../../src/cluster/api/status.js';
+import { type ClusterStatus, type EndpointStatus, nodesAndProxyOf } from '../../../src/cluster/api/status.js';
 import { Conclave } from '../../commands/conclave.js';
 
 export class EndpointCluster extends Conclave {
@@ -18,7 +18,7 @@ export class EndpointCluster extends Conclave {
   /** The client never connects again. `node`: the one that serves it. */
   async connect(): Promise<{ redis: Redis; node: string; closed: Promise<unknown> }> {
     const { REDIS_URL } = await this.json('env');
-    const { nodes }: ClusterStatus = await this.json('status');
+    const nodes = nodesAndProxyOf(await this.json('status'));
     const redis = new Redis(REDIS_URL, { retryStrategy: null }).on('error', () => undefined);
     onTestFinished(() => redis.disconnect());
     const closed = new Promise((resolve) => redis.once('end', resolve));

@@ -1,5 +1,6 @@
 /** A client that never connects again gets every reply of a cluster that keeps connections. */
 import { expect, test, vi } from 'vitest';
+import { hasEtcd } from '../../server/etcd/etcd-cluster.js';
 import { EndpointCluster } from './endpoint-cluster.js';
 
 const WAIT = { timeout: 20_000 };
@@ -9,7 +10,7 @@ test.for([
   ['--shards', '2'],
 ])('with %s %s, the loss of a leader costs only time', async (flags) => {
   const cluster = new EndpointCluster();
-  await cluster.up('--keep-connections', ...flags);
+  await cluster.up('--endpoint', ...flags);
   const [{ node, redis }, blocked, subscriber] = await Promise.all([
     cluster.connect(),
     cluster.connect(),
@@ -46,9 +47,29 @@ test.for([
   await vi.waitUntil(() => messages === count, WAIT);
 });
 
+test.skipIf(!hasEtcd)('on etcd, the loss of a member costs only time (needs etcd)', async () => {
+  const cluster = new EndpointCluster();
+  await cluster.up('--endpoint', '--engine', 'etcd');
+  const { node, redis } = await cluster.connect();
+  expect(node).toBe('p1');
+  let [count, isOver] = [0, false];
+  const counting = (async () => {
+    while (!isOver) expect(await redis.incr('a')).toBe(++count);
+  })();
+  for (const words of ['node kill leader', 'node start all', 'node restart leader']) {
+    await cluster.json(...words.split(' '));
+    const before = count;
+    await Promise.race([counting, vi.waitUntil(() => count > before + 1, WAIT)]);
+  }
+  isOver = true;
+  await counting;
+  const { findings } = await cluster.json('doctor');
+  expect(findings.filter(({ isOver }) => !isOver)).toEqual([]);
+});
+
 test('clients move to a new proxy, leave one that is killed, and return once it is repaired', async () => {
   const cluster = new EndpointCluster();
-  await cluster.up('--endpoint', '--nodes', '1');
+  await cluster.up('--endpoint', '--no-keep-connections', '--nodes', '1');
   let client = await cluster.connect();
   for (const [words, node] of [
     ['up --keep-connections', 'p1'],
