@@ -10,15 +10,17 @@ import { Call, type CallKind, type Scopes } from './call-order.js';
 /** Which writes of one connection a node keeps in order: all, those of a shard, or those of a key. */
 type Ordering = 'one log' | Sharding | 'by key';
 
-/** What a call depends on: one shard, none of them, or possibly all. */
-export type Target = number | 'none' | 'all';
+/** What a call depends on: one shard, none of them, or possibly all. A Pub/Sub message needs none, but may announce any earlier write. */
+export type Target = number | 'none' | 'message' | 'all';
 
-/** The node answers these by itself, or with the metadata group. */
-const WITHOUT_SHARD = ['ECHO', 'INFO', 'PING', 'PUBLISH', 'SPUBLISH', 'TIME'];
+/** The node answers these by itself. */
+const WITHOUT_SHARD = ['ECHO', 'INFO', 'PING', 'TIME'];
+const MESSAGES = ['PUBLISH', 'SPUBLISH'];
 
 export function targetOf(command: Words, sharding: Sharding | null | undefined): Target {
   if (!sharding || leavesState(command)) return 'all';
   if (WITHOUT_SHARD.includes(nameOf(command))) return 'none';
+  if (MESSAGES.includes(nameOf(command))) return 'message';
   const key = firstKeyOf(command);
   return key === undefined ? 'all' : shardOfKey(key, sharding.shards);
 }

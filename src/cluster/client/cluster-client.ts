@@ -101,10 +101,9 @@ export class ClusterClient {
     if (!isBound) {
       // It is the main lane that has joined the application.
       const target = joined === null ? targetOf(commandArguments, this.options.sharding) : 'all';
-      return this.lanes.run(target, attempt, (lane, letPass) =>
-        inOrder(lane.order, this.callOf(commandArguments), (call) =>
-          this.tryNodes({ ...request, lane, letPass }, call, joined),
-        ),
+      const call = this.callOf(commandArguments);
+      return this.lanes.run(target, call.kind, attempt, (lane, letPass) =>
+        inOrder(lane.order, call, () => this.tryNodes({ ...request, lane, letPass }, call, joined)),
       );
     }
     // A bound call has only one way, and is never repeated.
@@ -117,7 +116,7 @@ export class ClusterClient {
   /** Runs a write that has a connection of its own, after all earlier calls and before all later ones. With shards, only those to the shard of `command` count. */
   alone<Result>(write: () => Promise<Result>, command: readonly BinaryString[] = []): Promise<Result> {
     const attempt = new Attempt(this.options);
-    return this.lanes.run(targetOf(command, this.options.sharding), attempt, ({ order }) =>
+    return this.lanes.run(targetOf(command, this.options.sharding), 'alone', attempt, ({ order }) =>
       inOrder(order, new Call('alone', () => null), async (call) => {
         do await this.awaitTurn(order, call, attempt);
         while (!order.start(call));

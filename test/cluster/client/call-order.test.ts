@@ -199,11 +199,24 @@ describe('while a shard does not answer', () => {
     return { cluster, first, recover: held[0]! };
   }
 
-  it.each(['INCR b', 'EVAL script 1 b', 'BLPOP b 1', 'PUBLISH a news'])('%s does not wait', async (text) => {
+  it.each(['INCR b', 'EVAL script 1 b', 'BLPOP b 1'])('%s does not wait', async (text) => {
     const { cluster } = await stalled();
     expect(await cluster.all(text, 'GET b', 'PING')).toEqual([1, expect.any(Number), OK]);
     expect(cluster.log).toEqual([text]);
   });
+
+  it.each(['PUBLISH', 'SPUBLISH'])(
+    '%s waits for the write, and soon lets the calls to other shards pass',
+    async (name) => {
+      const { cluster, recover } = await stalled();
+      const messages = cluster.all(`${name} b first`, `${name} b second`);
+      await cluster.call('SET b 1');
+      const flush = cluster.call('FLUSHALL');
+      recover();
+      await Promise.all([messages, flush]);
+      expect(cluster.log).toEqual(['SET b 1', 'SET a 1', `${name} b first`, `${name} b second`, 'FLUSHALL']);
+    },
+  );
 
   it('a fenced write waits only if it is for that shard', async () => {
     const { cluster, recover } = await stalled();
@@ -262,6 +275,15 @@ describe('with shards', () => {
     for (const text of ['SET a 1', 'SET b 1', 'PING']) await cluster.call(text);
     await cluster.all('MULTI', 'SET a 2', 'SET b 2', 'PING', 'EXEC');
     expect([connections.size, cluster.log.slice(2)]).toEqual([1, ['SET a 2', 'SET b 2', 'EXEC']]);
+  });
+
+  it('messages keep their place among the writes, and wait for no blocking command', async () => {
+    const cluster = await start({ runsRaft: true, sharding, settings: new ConnectionSettings() });
+    cluster.atN1 = (text) => (text.startsWith('BLPOP') ? undefined : null);
+    void cluster.call('BLPOP c 0');
+    const calls = ['SET a 1', 'PUBLISH news 1', 'SET b 1', 'PUBLISH news 2', 'PUBLISH news 3', 'SET a 2'];
+    await cluster.all(...calls);
+    expect(cluster.log).toEqual(calls);
   });
 
   it('a read of all shards that gets no answer lets later calls pass', async () => {
