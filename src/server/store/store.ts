@@ -37,6 +37,7 @@ import { checkArity } from './commands/arity.js';
 import { commandTable, longHandlerOf } from './commands/command-table.js';
 import { Execution, SeededRandom } from './commands/execution.js';
 import { internalCommands } from './commands/internal-commands.js';
+import { APPLIED_REVISION, VERSION_READ } from './commands/internal-reads.js';
 import { DATABASE_OUT_OF_RANGE, REPLY_TOO_LONG } from './errors.js';
 import type { KeyRecord } from './keyspace/key-record.js';
 import type { Keys } from './keyspace/keys.js';
@@ -204,6 +205,7 @@ export class Store {
     const name = command.arguments[0] ?? '';
     invariant(commandTable.get(name)?.kind !== 'write', () => `${name} is not a read`);
     if (name === RECEIPTS_READ) return this.receipts.describeNode(Number(command.arguments[1]));
+    if (name === VERSION_READ && command.arguments[2] === APPLIED_REVISION) return this.appliedIndex;
     this.prepareRead(command, nowMs);
     this.execution.random = random;
     return this.run(command);

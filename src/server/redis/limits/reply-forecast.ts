@@ -27,7 +27,8 @@ export class ReplySize {
 export class ReplyForecast {
   /** How many requests it counts. */
   running = 0;
-  private bytes = 0;
+  /** What it expects of them. */
+  bytes = 0;
   private readonly sizes = new Map<Route, ReplySize>();
 
   constructor(private readonly memory: ClientMemory) {}

@@ -10,6 +10,7 @@ import type { Reply } from '../../../base/resp/reply.js';
 import type { Shard, Shards } from '../../replica/contract/engine.js';
 import { NOTICES_REQUEST, type Stream } from '../../replica/contract/stream.js';
 import type { KeyNotice } from '../../store/changes/key-events.js';
+import { NoticeProgress } from './notice-progress.js';
 import type { Receiver, Subscriptions } from './subscriptions.js';
 
 /** A shard that is down must not keep a client from the events of the others. */
@@ -21,6 +22,8 @@ export interface NoticeReader {
   notice(notice: KeyNotice): void;
   /** Some events of a shard will never arrive. */
   missed(): void;
+  /** Whether someone can see the order of the events of writes. */
+  needsOrder(): boolean;
 }
 
 export class AllShardNotices {
@@ -71,6 +74,8 @@ export class AllShardNotices {
     /** Up to where the present source has reported. */
     let revision: number | null = null;
     let request: readonly Reply[] = NOTICES_REQUEST;
+    const progress = new NoticeProgress(shard, this.scheduler);
+    shard.delayReply = (reply) => (reader.needsOrder() ? progress.afterEvents(reply) : reply());
     // A source names a revision as it opens, unless it is of a release that cannot continue.
     const checkSource = (): void => {
       if (revision !== null) return;
@@ -90,8 +95,10 @@ export class AllShardNotices {
       },
       item: (item) => {
         if (item === null) reader.missed();
-        else if (typeof item === 'number') revision = item;
-        else if (isNotice(item)) reader.notice(item);
+        else if (typeof item === 'number') {
+          revision = item;
+          progress.reached(item);
+        } else if (isNotice(item)) reader.notice(item);
       },
     });
   }
@@ -103,6 +110,7 @@ export class AllShardNotices {
     this.stopSweeping?.();
     for (const stream of this.streams) stream.close();
     this.streams = [];
+    for (const shard of this.shards.all) shard.delayReply = null;
   }
 }
 

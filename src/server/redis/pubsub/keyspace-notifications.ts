@@ -20,6 +20,9 @@ export const BAD_EVENT_CLASS = "Invalid event class character. Use 'Ag$lshzxeKEt
 const ALL_CLASSES = 'g$lshzxetd';
 const OTHER_LETTERS = 'nKEm';
 const CHANNEL_START = '__key';
+/** The classes of the events that the writes of clients cause. */
+const WRITE_CLASSES = /[g$lshztdn]/;
+const EXPIRY_CHANNEL = /^__keyevent@[^_]*__:expired$/;
 
 interface Connection extends Receiver {
   /** Null unless it has come through the endpoint. */
@@ -28,6 +31,8 @@ interface Connection extends Receiver {
 
 export class KeyspaceNotifications {
   private letters = '';
+  /** With shards, the clients that have subscribed to the events of writes. Some may have left. */
+  private readonly observers = new Set<Receiver>();
   private stopListening: (() => void) | null = null;
   /** Null in a cluster without shards. */
   private readonly allShards: AllShardNotices | null;
@@ -44,6 +49,7 @@ export class KeyspaceNotifications {
       new AllShardNotices(engine.shards, subscriptions, scheduler, {
         notice: (notice) => this.announce(notice, (receiver) => this.followsAllShards(receiver)),
         missed: () => this.closeFollowers(),
+        needsOrder: () => this.needsOrder,
       });
     if (initial !== '') this.change(initial);
     notes.follow(NOTIFICATIONS, (setting) => {
@@ -53,6 +59,13 @@ export class KeyspaceNotifications {
 
   get setting(): string {
     return this.letters.replace(ALL_CLASSES, 'A');
+  }
+
+  /** Whether a subscriber would notice if a connection's writes to two shards were decided side by side. */
+  get needsOrder(): boolean {
+    if (this.observers.size === 0 || !this.isOn || !WRITE_CLASSES.test(this.letters)) return false;
+    for (const observer of this.observers) if (this.stays(observer)) return true;
+    return false;
   }
 
   /** Why the setting cannot have this value; null if it can. */
@@ -94,9 +107,22 @@ export class KeyspaceNotifications {
     subscribe: () => void,
   ): void {
     const { allShards } = this;
-    if (allShards !== null && client.endpoint !== null && names.some((name) => mayGetEvents(kind, name)))
-      allShards.join(client, subscribe);
-    else subscribe();
+    const wanted = allShards === null ? [] : names.filter((name) => mayGetEvents(kind, name));
+    const begin = (): void => {
+      if (wanted.some((name) => !EXPIRY_CHANNEL.test(name))) {
+        for (const observer of this.observers) this.stays(observer);
+        this.observers.add(client);
+      }
+      subscribe();
+    };
+    if (wanted.length > 0 && client.endpoint !== null) allShards?.join(client, begin);
+    else begin();
+  }
+
+  /** Forgets the observer if it has no subscription any more. */
+  private stays(observer: Receiver): boolean {
+    if (!this.subscriptions.has(observer)) this.observers.delete(observer);
+    return this.observers.has(observer);
   }
 
   private get isOn(): boolean {

@@ -7,7 +7,7 @@
  */
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { replyBytes } from '../../../base/resp/reply-size.js';
-import type { Answer, Engine } from '../../replica/contract/engine.js';
+import type { Answer } from '../../replica/contract/engine.js';
 import type { ReadRequest } from '../../replica/services/dispatch.js';
 import { NO_REPLY } from '../context/request.js';
 import type { ReplyForecast } from '../limits/reply-forecast.js';
@@ -28,7 +28,7 @@ export class PutOffReads {
   private first = Number.POSITIVE_INFINITY;
 
   constructor(
-    private readonly engine: Pick<Engine, 'read'>,
+    private readonly readAgain: (request: ReadRequest, answer: Answer) => void,
     private readonly output: ClientOutput,
     private readonly forecast: ReplyForecast,
   ) {}
@@ -49,7 +49,7 @@ export class PutOffReads {
 
   /** Runs the earliest ones again, if there is room for them. */
   resume(): void {
-    const { engine, forecast, output } = this;
+    const { forecast, output } = this;
     if (this.isEmpty || forecast.running > 0) return;
     const reads = this.reads.sort((one, other) => one.slot.position - other.slot.position);
     if (reads[0] === undefined || !output.mayRepeat(reads[0].slot, reads[0].bytes)) return;
@@ -61,7 +61,7 @@ export class PutOffReads {
     }
     const due = reads.splice(0, count);
     this.first = reads[0]?.slot.position ?? Number.POSITIVE_INFINITY;
-    for (const { answer, request } of due) engine.read(request.command, request.consistency, answer);
+    for (const { answer, request } of due) this.readAgain(request, answer);
   }
 
   /** Call this when the connection has ended. */

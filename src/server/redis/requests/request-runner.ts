@@ -2,10 +2,12 @@
 
 import { scriptTraits } from '../../../base/resp/catalog/scripts.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import { shardOfSlot } from '../../../contracts/shards/slots.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Term } from '../../../protocols/consensus/types.js';
 import type { Answer, Engine } from '../../replica/contract/engine.js';
 import type { ReadRequest } from '../../replica/services/dispatch.js';
+import { slotOfCommand } from '../../replica/shared/command-shard.js';
 import type { SingleCommand } from '../../store/command.js';
 import type { ConsumerRequests } from '../consumers/consumer-requests.js';
 import type { ClientCache } from '../context/client-cache.js';
@@ -18,6 +20,7 @@ import { wordsToLog } from '../monitoring/slow-log.js';
 import { isPublishing, withReceivers } from '../pubsub/publishing.js';
 import type { ClientOutput, PushOrder } from '../replies/client-output.js';
 import type { ReplySlot } from '../replies/reply-queue.js';
+import { PipelinedReads } from './pipelined-reads.js';
 import { PutOffReads } from './put-off-reads.js';
 import { askingForCalls, type RequestRecord, withoutCalls } from './request-record.js';
 
@@ -39,6 +42,8 @@ export class RequestRunner {
   private readonly share: WindowShare;
   private readonly forecast: ReplyForecast;
   private readonly putOff: PutOffReads;
+  /** Null in a cluster without shards. */
+  private readonly pipelined: PipelinedReads | null;
   private readonly writeScript: ((command: SingleCommand, answer: Answer) => void) | undefined;
   /** When the last reply was timed; 0 once it has left. */
   private answeredMs = 0;
@@ -50,17 +55,29 @@ export class RequestRunner {
     private readonly consumers: ConsumerRequests,
     private readonly answeredLate: () => void,
   ) {
-    this.running = new RunningRequests(client.server.engine, client.cache, client.server.monitors.clients);
+    this.running = new RunningRequests(
+      client.server.engine,
+      client.cache,
+      client.server.monitors.clients,
+      client.server.notifications,
+    );
     this.writeScript = client.server.engine.scriptPipeline?.();
     this.readWeight = new ReadWeight(client.server.engine);
     this.share = new WindowShare(client.server.writeWindow);
     this.forecast = new ReplyForecast(client.server.memory);
-    this.putOff = new PutOffReads(client.server.engine, output, this.forecast);
+    const { engine } = client.server;
+    this.pipelined = engine.shards && new PipelinedReads(engine, engine.shards, this.forecast);
+    this.putOff = new PutOffReads(
+      (request, answer) => this.readAgain(request, answer),
+      output,
+      this.forecast,
+    );
   }
 
   /** Nothing may start until a running request is answered. */
   get isBlocked(): boolean {
     if (this.client.interceptor?.awaitsReply || this.forecast.isFull || !this.putOff.isEmpty) return true;
+    if (this.pipelined?.isRepeating) return true;
     return this.running.isAlone || this.runningArguments >= RUNNING_ARGUMENTS_MAX || this.share.isFull;
   }
 
@@ -262,8 +279,15 @@ export class RequestRunner {
     else if (request.type === 'write') this.write(request.command, answer);
     else if (request.type !== 'read') request.run(answer);
     else if (followsWrites && engine.readInOrder !== null) engine.readInOrder(request.command, answer);
+    else if (this.pipelined !== null && request.consistency !== 'stale')
+      this.pipelined.start(request.command, answer);
     else if (!engine.readAtOnce?.(request.command, answer))
       engine.read(request.command, request.consistency, answer);
+  }
+
+  private readAgain({ command, consistency }: ReadRequest, answer: Answer): void {
+    if (this.pipelined !== null && consistency !== 'stale') this.pipelined.start(command, answer);
+    else this.client.server.engine.read(command, consistency, answer);
   }
 
   private write(command: SingleCommand, answer: Answer): void {
@@ -289,7 +313,7 @@ export function nameIn(name: BinaryString): BinaryString {
  */
 const FOLLOWED_MAX = 1000;
 
-type RunningType = Request['type'] | 'message' | 'script';
+type RunningType = Request['type'] | 'message' | 'script' | `write to shard ${number}`;
 
 function runsScript({ arguments: [name = ''] }: SingleCommand): boolean {
   return scriptTraits(name) !== undefined;
@@ -306,7 +330,7 @@ class RunningRequests {
   private count = 0;
   /**
    * The type of the running requests: reads, writes (including reads that follow them), messages that no log
-   * orders with writes, scripts that are ordered only among themselves, or one that runs alone.
+   * orders with writes, scripts that are ordered only among themselves, writes to one shard, or one that runs alone.
    */
   private type: RunningType = 'read';
   /** The term in which the log keeps the order of all running writes; null if there is no such term. */
@@ -318,6 +342,7 @@ class RunningRequests {
     private readonly engine: Engine,
     private readonly cache: Pick<ClientCache, 'options'>,
     private readonly monitors: { readonly size: number },
+    private readonly notifications: { readonly needsOrder: boolean },
   ) {
     this.hasOneLog = engine.hasOwnLog && engine.shards === null;
   }
@@ -331,7 +356,8 @@ class RunningRequests {
     const type = this.typeOf(request);
     if (this.count === 0) return true;
     // An invalidation follows all replies that are known, and that of a client's own write must precede the next reply.
-    if (type === 'answered' || type === 'free') return this.type !== 'write' || this.cache.options === null;
+    if (type === 'answered' || type === 'free')
+      return this.cache.options === null || !this.type.startsWith('write');
     return type === this.type || (request.type === 'read' && this.mayFollowWrites(request));
   }
 
@@ -359,13 +385,22 @@ class RunningRequests {
     // A message that announces a write must not arrive before it. With shards, messages have their own log, and in etcd their own key.
     if (!this.hasOneLog && request.type === 'write' && isPublishing(request.command.arguments[0] ?? ''))
       return 'message';
-    if (request.type !== 'write' || !request.choosesKeys) return request.type;
+    if (request.type !== 'write') return request.type;
+    if (!request.choosesKeys) return this.typeOfWrite(request.command);
     // The reply to a script waits for its invalidations, so those to later writes must wait, too.
     // MONITOR likewise shows the calls of a script before the next command.
     const isAwaited = request.isScript && (this.cache.options !== null || this.monitors.size > 0);
     if (isAwaited) return 'alone';
-    if (this.engine.hasOwnLog) return 'write';
+    if (this.engine.hasOwnLog) return this.typeOfWrite(request.command);
     return this.engine.scriptPipeline !== undefined && runsScript(request.command) ? 'script' : 'alone';
+  }
+
+  /** Each shard reports its own events, so those of a pipeline keep their order only if it waits whenever it turns to another shard. */
+  private typeOfWrite(command: SingleCommand): RunningType {
+    const { shards } = this.engine;
+    const slot = shards !== null && this.notifications.needsOrder ? slotOfCommand(command) : null;
+    if (shards === null || typeof slot !== 'number') return 'write';
+    return `write to shard ${shardOfSlot(slot, shards.all.length)}`;
   }
 
   private mayFollowWrites(request: ReadRequest): boolean {

@@ -152,9 +152,11 @@ export interface Shard {
   readonly replicaCounts: ReplicaCounter;
   /** Opens a stream from a replica, on whichever node. */
   follow(reader: StreamReader): Stream;
-  /** Like those of an engine. The writes of this node reach the shard's log in the order of the calls. */
+  /** Like those of an engine. The writes of this node reach the shard's log in the order of the calls, and a linearizable read sees the earlier ones. */
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void;
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
+  /** While this is set, it gets the reply to each write of this node that has succeeded, and decides when that is passed on. */
+  delayReply: ((reply: () => void) => void) | null;
 }
 
 /** The shards of a cluster, as the commands of one node see them. */
@@ -162,6 +164,15 @@ export interface Shards {
   readonly sharding: Sharding;
   /** By id. */
   readonly all: readonly Shard[];
+  /** The order of this node's writes to all shards. */
+  readonly order: {
+    /** The number of the newest write that has begun. */
+    readonly newest: number;
+    /** No write begins until `holder` has called `release`. */
+    hold(holder: (release: () => void) => void): void;
+  };
+  /** The number of the newest write that may change the reply to a read. */
+  newestWriteFor(command: ReadCommand): number;
   /** This node's replica in any state, also while it catches up or is about to be dropped; null if it has none. */
   replicaOf(shard: ShardId): RaftNodeEngine | null;
   /** Like those of the engine, but a command without a key covers only these shards. A write needs at least one. */

@@ -60,6 +60,12 @@ export class StepFeed {
     return this.shared.origin;
   }
 
+  /** For a request that has to wait: its steps belong to it also when `action` is called later. */
+  keepingOrigin(action: () => void): () => void {
+    const { origin } = this;
+    return origin === null ? action : () => this.during(origin, action);
+  }
+
   /** Handles a request of `client`: `carryOut` passes it to the engine with the callback for its answer. */
   request(
     client: string,
@@ -215,11 +221,12 @@ export class StepFeed {
 
   /** Everything that `action` passes to the engine is attributed to `origin`. */
   private during(origin: string | null, action: () => void): void {
+    const outer = this.shared.origin;
     this.shared.origin = origin;
     try {
       action();
     } finally {
-      this.shared.origin = null;
+      this.shared.origin = outer;
     }
   }
 

@@ -17,6 +17,8 @@ import { readSupply, SUPPLY_READ } from './supply.js';
  */
 export const VERSION_READ = '#VERSION';
 export const EXACT_VERSION = 'EXACT';
+/** With this after the key, a store answers with the index of its newest entry. A node that ignores it answers with a lower number. */
+export const APPLIED_REVISION = 'APPLIED';
 
 /**
  * Used by INFO: the number of keys, how many of them expire, their average time to live in milliseconds, and how many hashes have

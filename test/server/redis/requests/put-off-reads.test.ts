@@ -10,7 +10,7 @@ test('once a read is put off, so are the later ones, even if there is room for t
   let hasRoom = false;
   const output = { mayKeep: () => hasRoom, flushSoon() {} } as unknown as ClientOutput;
   const memory = new ClientMemory({ inputBytesTotalMax: 1, outputBytesTotalMax: 1 }, () => []);
-  const reads = new PutOffReads({ read() {} }, output, new ReplyForecast(memory));
+  const reads = new PutOffReads(() => {}, output, new ReplyForecast(memory));
   const replies = new ReplyQueue({ error() {} }, 1, 1);
   const [earlier, putOff, later] = [replies.reserve(), replies.reserve(), replies.reserve()];
   const takes = (slot: typeof later) => reads.takes({} as ReadRequest, slot, 'value', () => {});

@@ -11,6 +11,8 @@ const drawn = drawPlan(1, { sharding, nodeCount: 3, faults: [], workload: 'strin
 /** Each node leads one shard. n1 is cut off, and its slow ticks keep it from stepping down. The others restart long before its lease ends. */
 const plan: Plan = {
   ...drawn,
+  // A read waits for the writes of its node, so in this run n1 must have none to the key when it is cut off.
+  seed: 8,
   tickMs: 20,
   heartbeatTicks: 1,
   electionTimeoutTicks: 10,

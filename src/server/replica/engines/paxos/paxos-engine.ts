@@ -52,9 +52,11 @@ import {
 import { isLeftBehind } from '../../contract/host.js';
 import type { Locks } from '../../contract/lock-request.js';
 import { RequestBatcher } from '../../shared/batcher.js';
+import { OpenWrites } from '../../shared/open-writes.js';
 import { SharedScripts } from '../../shared/shared-scripts.js';
 import { SlowScriptGate } from '../../shared/slow-script-gate.js';
 import { scanByType } from '../../shared/typed-scan.js';
+import { WriteOrder } from '../../shared/write-order.js';
 import { BallotFeed } from './ballot-feed.js';
 import { ExpirySweep } from './expiry-sweep.js';
 import { KeySurvey } from './key-survey.js';
@@ -111,6 +113,8 @@ export class PaxosEngine implements PaxosNodeEngine {
   private readonly sweep: ExpirySweep;
   private readonly batcher: RequestBatcher;
   private readonly gate: SlowScriptGate;
+  private readonly order: WriteOrder;
+  private readonly openWrites: OpenWrites;
   private readonly pending = new Map<number, PendingRequest>();
   private readonly memberChanges = new Map<number, PendingChange>();
   private requests = 0;
@@ -118,6 +122,8 @@ export class PaxosEngine implements PaxosNodeEngine {
 
   constructor(private readonly parts: PaxosEngineParts) {
     this.core = parts.core;
+    this.order = new WriteOrder(parts.host.steps);
+    this.openWrites = new OpenWrites(parts.host.steps);
     this.ballots = new BallotFeed(parts.core);
     parts.registers.wallMs = () => parts.host.wallMs();
     this.machine = new SingleKeyMachine(
@@ -149,6 +155,16 @@ export class PaxosEngine implements PaxosNodeEngine {
 
   /** Executes a command and answers with its reply, or `TRYAGAIN`, `CLUSTERDOWN` or `UNKNOWNOUTCOME`. */
   write(command: WriteCommand, answer: Answer): void {
+    if (this.order.isHolding) this.order.postpone(() => this.beginWrite(command, answer));
+    else this.beginWrite(command, answer);
+  }
+
+  private beginWrite(command: WriteCommand, done: Answer): void {
+    const write = this.openWrites.begin(this.order.next());
+    const answer: Answer = (reply) => {
+      this.openWrites.end(write);
+      done(reply);
+    };
     const refusal = this.refusalOfWrites();
     if (refusal !== null) answer(refusal);
     else if (this.lacksMemoryFor(command)) answer(OUT_OF_MEMORY);
@@ -172,9 +188,21 @@ export class PaxosEngine implements PaxosNodeEngine {
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
     const [name = '', script = ''] = command.arguments;
     if (name === FIND_SCRIPT) this.decide(registerOf(INTERNAL_DATABASE, shareKeyOf(script)), command, answer);
-    else if (KeySurvey.answers(name)) {
+    else if (!KeySurvey.answers(name) || name === KEYSPACE_READ || consistency === 'stale' || command.isProbe)
+      this.readNow(command, consistency, answer);
+    else {
+      // A survey is no round, so it does not stand in line behind the writes of its keys.
+      const survey = (done: Answer): void =>
+        this.openWrites.after(this.order.newest, () => this.readNow(command, consistency, done));
+      this.order.readAtOneMoment(survey, () => true, answer);
+    }
+  }
+
+  private readNow(command: ReadCommand, consistency: Consistency, answer: Answer): void {
+    const [name = ''] = command.arguments;
+    if (KeySurvey.answers(name)) {
       if (name !== KEYSPACE_READ) this.sweep.takeAll();
-      if (!scanByType(command, (part, done) => this.read(part, consistency, done), answer))
+      if (!scanByType(command, (part, done) => this.readNow(part, consistency, done), answer))
         this.parts.surveys.keys.read(command, consistency, answer);
     } else if (consistency === 'linearizable' || !this.answerStale(command, answer))
       this.request(command, answer);

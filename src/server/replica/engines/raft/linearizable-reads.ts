@@ -22,6 +22,8 @@ export interface Read {
 }
 
 interface ReadBatch {
+  /** It is higher for a later batch. */
+  readonly number: number;
   reads: readonly Read[];
   readonly startedMs: number;
   /** When confirmation was last requested; lost requests are repeated. */
@@ -66,6 +68,7 @@ export class LinearizableReads {
     if (this.gathering.length === 0) return;
     const nowMs = this.host.nowMs();
     const batch: ReadBatch = {
+      number: this.lastContext,
       reads: this.gathering,
       startedMs: nowMs,
       askedMs: nowMs,
@@ -78,13 +81,23 @@ export class LinearizableReads {
     this.ask(batch);
   }
 
+  /**
+   * The confirmation also serves the earlier batches, whose own may be lost or refused. If they were answered later, a read could show newer
+   * keys than the next one of its connection. For the same reason, a batch needs at least the index of those before it.
+   */
   ready(context: number, index: LogIndex): void {
-    const batch = this.asked.get(context);
-    if (batch === undefined) return;
-    this.forget(batch);
-    batch.index = Math.max(batch.index, index);
-    if (batch.index <= this.ports.appliedIndex()) this.answerOnceExpired(batch);
-    else this.confirmed.push(batch);
+    const asking = this.asked.get(context);
+    if (asking === undefined) return;
+    const { number, timeMs } = asking;
+    const indexMin = Math.max(index, this.confirmed.at(-1)?.index ?? 0);
+    for (const batch of [...this.unconfirmed]) {
+      if (batch.number > number) continue;
+      this.forget(batch);
+      batch.index = Math.max(batch.index, indexMin);
+      batch.timeMs ??= timeMs;
+      if (batch.index <= this.ports.appliedIndex()) this.answerOnceExpired(batch);
+      else this.confirmed.push(batch);
+    }
   }
 
   /** No node could confirm the read. It is repeated at the next tick, until it times out. */

@@ -12,6 +12,7 @@ import type { Answer, RaftNodeEngine, Shard, Shards } from '../../contract/engin
 import type { Host } from '../../contract/host.js';
 import { refusalInTransaction, slotOfCommand } from '../../shared/command-shard.js';
 import { nearestOf } from '../../shared/shard-choices.js';
+import type { WriteOrder } from '../../shared/write-order.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
 import { DatabaseRead, writeDatabases } from './keyless/databases.js';
 import type { ShardRoute } from './routing/shard-route.js';
@@ -27,16 +28,19 @@ export interface ShardDependencies {
   readonly all: readonly ShardRoute[];
   readonly host: Host;
   readonly electionMs: number;
+  readonly order: WriteOrder;
 }
 
 export class CommandRouter implements Shards {
   readonly sharding: Sharding;
   readonly all: readonly Shard[];
+  readonly order: WriteOrder;
   private readonly scripts: ShardScripts;
 
   constructor(private readonly dependencies: ShardDependencies) {
     this.sharding = dependencies.sharding;
     this.all = dependencies.all;
+    this.order = dependencies.order;
     this.scripts = new ShardScripts(this.all, dependencies.host, 2 * dependencies.electionMs);
   }
 
@@ -58,13 +62,12 @@ export class CommandRouter implements Shards {
 
   /** `covered` may be empty here. */
   read(command: ReadCommand, consistency: Consistency, covered: readonly Shard[], answer: Answer): void {
-    const { all, host } = this.dependencies;
+    const { all } = this.dependencies;
     const shard = this.shardOf(command);
     if (shard instanceof ErrorReply) answer(shard);
     else if (shard !== null) shard.read(command, consistency, answer);
     else if (command.arguments[0] === FIND_SCRIPT) this.scripts.find(command, consistency, answer);
-    else if (isAboutDatabases(command))
-      new DatabaseRead(command, consistency, covered, answer).run(all, host.random);
+    else if (isAboutDatabases(command)) this.readDatabase(command, consistency, covered, answer);
     else nearestOf(all, this.dependencies.self).read(command, consistency, answer);
   }
 
@@ -72,6 +75,25 @@ export class CommandRouter implements Shards {
   readAtOnce(command: ReadCommand, answer: Answer): boolean {
     const shard = this.shardOf(command);
     return shard !== null && !(shard instanceof ErrorReply) && shard.readAtOnce(command, answer);
+  }
+
+  newestWriteFor(command: ReadCommand): number {
+    const shard = this.shardOf(command);
+    return shard === null || shard instanceof ErrorReply ? 0 : shard.slots.newestWriteFor(command);
+  }
+
+  private readDatabase(
+    command: ReadCommand,
+    consistency: Consistency,
+    covered: readonly Shard[],
+    answer: Answer,
+  ): void {
+    const { all, host } = this.dependencies;
+    const asked = new Set<Shard>();
+    const read = (done: Answer): void =>
+      new DatabaseRead(command, consistency, covered, asked, done).run(all, host.random);
+    if (consistency === 'stale' || command.isProbe) read(answer);
+    else this.order.readAtOneMoment(read, () => asked.size > 1, answer);
   }
 
   private refusalOf(command: WriteCommand): ErrorReply | null {

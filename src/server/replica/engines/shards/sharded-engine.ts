@@ -45,7 +45,7 @@ export class ShardedEngine implements RaftNodeEngine {
   readonly shards: CommandRouter;
   readonly changes: OwnChanges;
   readonly relay: MessageRelay;
-  /** Writes to different shards have no order. */
+  /** Writes to different shards have no common log. */
   readonly orderedTerm = null;
   readonly readInOrder = null;
   readonly answeringIndex = null;

@@ -12,6 +12,7 @@ import type { Host } from '../../contract/host.js';
 import { type GroupRole, type NodeReplica, waitUntil } from '../../contract/node-replica.js';
 import type { ReplicaMessage } from '../../contract/replica-message.js';
 import { runOffline } from '../../shared/data-folder.js';
+import { WriteOrder } from '../../shared/write-order.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
 import { LogTrimmer } from './log-trimmer.js';
 import { HeldReplicas, hasLeft } from './moving/held-replicas.js';
@@ -89,7 +90,8 @@ export class ShardedReplica implements NodeReplica {
     });
     this.placements = new Placements(cluster.core, sharding, this.directory, host);
     const sources = new Sources(host);
-    this.routes = shardIds(sharding.shards).map((shard) => this.routeTo(shard, sources));
+    const order = new WriteOrder(host.steps);
+    this.routes = shardIds(sharding.shards).map((shard) => this.routeTo(shard, sources, order));
     this.trimmer = new LogTrimmer(groups.log, () => this.replicas, host, snapshotLogBytes);
     this.engine = new ShardedEngine({
       self: id,
@@ -101,6 +103,7 @@ export class ShardedReplica implements NodeReplica {
       placements: this.placements,
       trimmer: this.trimmer,
       sources,
+      order,
       electionMs: this.electionMs,
       requestMs: settings.requestTimeoutMs,
     });
@@ -238,7 +241,7 @@ export class ShardedReplica implements NodeReplica {
     await cluster.handOver(isConnected, timeoutMs);
   }
 
-  private routeTo(shard: ShardId, sources: Sources): ShardRoute {
+  private routeTo(shard: ShardId, sources: Sources, order: WriteOrder): ShardRoute {
     const { directory, electionMs, groups, held, host, placements, settings } = this;
     return new ShardRoute({
       shard,
@@ -252,6 +255,7 @@ export class ShardedReplica implements NodeReplica {
       beforeTurn: (action) => groups.turns.beforeTurn(action),
       awaitTick: () => groups.turns.awaitTick(shard),
       sources,
+      order,
       planned: () => placements.targetOf(shard).nodes,
       send: (to, message) => groups.turns.sendAbout(shard, to, message),
     });

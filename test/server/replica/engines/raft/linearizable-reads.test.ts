@@ -53,6 +53,15 @@ describe('linearizable reads', () => {
     expect(replies).toEqual(['at 10', 'at 10']);
   });
 
+  it('are answered in their order, even if only the later one is confirmed', () => {
+    for (const name of ['earlier', 'later']) {
+      reads.add(get, () => replies.push(name));
+      reads.requestConfirmation();
+    }
+    reads.ready(2, 10);
+    expect(replies).toEqual(['earlier', 'later']);
+  });
+
   it('wait until the machine has applied the confirmed index', () => {
     read();
     reads.requestConfirmation();

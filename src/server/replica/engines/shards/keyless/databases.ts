@@ -11,13 +11,15 @@ import { HASH_LIMIT } from '../../../../store/keyspace/key-hash.js';
 import type { Answer, Shard } from '../../../contract/engine.js';
 import { askAll, askEach } from '../../../shared/ask-all.js';
 
-/** DBSIZE, KEYS, RANDOMKEY and SCAN over several shards. Each shard answers for its own moment, and one error fails the read. */
+/** DBSIZE, KEYS, RANDOMKEY and SCAN over several shards. One error fails the read. */
 export class DatabaseRead {
   constructor(
     private readonly command: ReadCommand,
     private readonly consistency: Consistency,
     /** Sorted by id. */
     private readonly covered: readonly Shard[],
+    /** Gets the shards that are read. */
+    private readonly asked: Set<Shard>,
     private readonly answer: Answer,
   ) {}
 
@@ -33,6 +35,7 @@ export class DatabaseRead {
 
   /** Calls `next` unless the reply is an error, which ends the read. */
   private ask(shard: Shard, words: readonly BinaryString[], next: Answer): void {
+    this.asked.add(shard);
     shard.read({ ...this.command, arguments: words }, this.consistency, (reply) =>
       reply instanceof ErrorReply ? this.answer(reply) : next(reply),
     );
@@ -41,6 +44,7 @@ export class DatabaseRead {
   private count(next: (counts: readonly number[]) => void): void {
     const command = { ...this.command, arguments: ['DBSIZE'] };
     const ask = (shard: Shard, answer: Answer): void => shard.read(command, this.consistency, answer);
+    for (const shard of this.covered) this.asked.add(shard);
     askAll(this.covered, ask, this.answer, (counts) => next(counts.map(Number)));
   }
 

@@ -5,6 +5,7 @@
 import { REPLY_BYTES_MAX } from '../../../../../base/resp/limits.js';
 import { ErrorReply, type Reply } from '../../../../../base/resp/reply.js';
 import { replyBytes } from '../../../../../base/resp/reply-size.js';
+import { isFailure } from '../../../../../contracts/faults/single-fault.js';
 import type { Consistency } from '../../../../../contracts/report/engines.js';
 import type { ShardId } from '../../../../../contracts/shards/slots.js';
 import { votersOf } from '../../../../../protocols/consensus/quorum.js';
@@ -17,6 +18,7 @@ import { inShard, NOT_SERVING } from '../../../contract/error-replies.js';
 import type { Host } from '../../../contract/host.js';
 import { APPLIED_QUESTION, type GroupMessage, type RelayedRead } from '../../../contract/replica-message.js';
 import { CONFIRM_MS, type Stream, type StreamReader } from '../../../contract/stream.js';
+import type { WriteOrder } from '../../../shared/write-order.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
 import { type CountedGroup, leaderProgress, ReplicaCounts } from '../../raft/replica-counts.js';
@@ -25,6 +27,7 @@ import { ShardStreams } from '../streams/shard-streams.js';
 import type { Sources } from '../streams/sources.js';
 import type { KnownShard } from './directory.js';
 import { type RelayDependencies, RelayedReads } from './relayed-reads.js';
+import { SlotOrder } from './slot-order.js';
 
 const SHORT_REPLY_BYTES_MAX = 4096;
 const TOO_MANY_REPLIES = new ErrorReply(
@@ -43,6 +46,7 @@ export interface RouteOptions extends RelayDependencies {
   /** Where the ring places the shard. */
   planned(): readonly NodeId[];
   readonly sources: Sources;
+  readonly order: WriteOrder;
 }
 
 export class ShardRoute implements Shard {
@@ -50,6 +54,21 @@ export class ShardRoute implements Shard {
   readonly writes: WriteRouter;
   readonly replicaCounts: ReplicaCounts;
   readonly streams: ShardStreams;
+  readonly slots: SlotOrder;
+  delayReply: Shard['delayReply'] = null;
+  /** The way for locks. Their commands run alone on a connection and touch no key, so they need no place in `slots`. */
+  readonly unordered: Pick<Shard, 'read' | 'write'> = {
+    write: (command, answer, isWanted) => {
+      this.options.awaitTick();
+      this.writes.write(
+        this.local?.renewed(command) ?? command,
+        (reply) => answer(this.named(reply)),
+        isWanted,
+      );
+    },
+    read: (command, consistency, answer) =>
+      (this.local ?? this.reads).read(command, consistency, (reply) => answer(this.named(reply))),
+  };
   private readonly reads: RelayedReads;
 
   constructor(private readonly options: RouteOptions) {
@@ -61,6 +80,7 @@ export class ShardRoute implements Shard {
       read: (command, answer) => this.reads.read(command, 'linearizable', answer),
       flushSoon: () => options.beforeTurn(() => this.flush()),
     });
+    this.slots = new SlotOrder(options.order, options.host.steps, this.unordered.write);
     this.reads = new RelayedReads(options, this);
     const silenceMs = 2 * CONFIRM_MS + 2 * options.electionMs;
     this.streams = new ShardStreams({ ...options, route: this, silenceMs });
@@ -103,20 +123,19 @@ export class ShardRoute implements Shard {
   }
 
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
-    this.options.awaitTick();
-    this.writes.write(
-      this.local?.renewed(command) ?? command,
-      (reply) => answer(this.named(reply)),
-      isWanted,
-    );
+    const { delayReply } = this;
+    this.slots.write(command, delayReply === null ? answer : delayed(answer, delayReply), isWanted);
   }
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
-    (this.local ?? this.reads).read(command, consistency, (reply) => answer(this.named(reply)));
+    const { slots, unordered } = this;
+    if (consistency === 'stale' || !slots.delays(command)) unordered.read(command, consistency, answer);
+    else slots.afterWrites(command, () => unordered.read(command, consistency, answer));
   }
 
   /** See `Engine.readAtOnce`. */
   readAtOnce(command: ReadCommand, answer: Answer): boolean {
+    if (this.slots.delays(command)) return false;
     return this.local?.readAtOnce(command, (reply) => answer(this.named(reply))) ?? false;
   }
 
@@ -195,4 +214,8 @@ export class ShardRoute implements Shard {
   private named(reply: Reply): Reply {
     return reply instanceof ErrorReply ? inShard(this, reply) : reply;
   }
+}
+
+function delayed(answer: Answer, delay: NonNullable<Shard['delayReply']>): Answer {
+  return (reply) => (isFailure(reply) ? answer(reply) : delay(() => answer(reply)));
 }

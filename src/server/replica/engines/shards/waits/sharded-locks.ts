@@ -6,20 +6,21 @@ import { invariant } from '../../../../../protocols/consensus/invariant.js';
 import type { Requester } from '../../../../store/command.js';
 import { GroupCommand } from '../../../../store/locks/handlers.js';
 import { decodeLock } from '../../../../store/locks/lock.js';
-import type { Answer, Shard } from '../../../contract/engine.js';
+import type { Answer } from '../../../contract/engine.js';
 import type { Host } from '../../../contract/host.js';
 import type { LockRequest, Locks } from '../../../contract/lock-request.js';
 import { LOCKS_REQUEST, type LockItem } from '../../../contract/stream.js';
 import { askAll } from '../../../shared/ask-all.js';
 import { LingeringStream } from '../../../shared/lingering-stream.js';
 import { firstLocks, ReplicatedLocks, recordsIn } from '../../../shared/locks/replicated-locks.js';
+import type { ShardRoute } from '../routing/shard-route.js';
 
 /** The locks of one shard, as any node serves them. */
 class ShardLocks extends ReplicatedLocks {
   private readonly changes: LingeringStream;
 
-  constructor(shard: Shard, host: Host) {
-    super(recordsIn(shard), host);
+  constructor(shard: ShardRoute, host: Host) {
+    super(recordsIn(shard.unordered), host);
     const opened = (): void => this.waits.missed();
     const item = (changed: Reply): void => {
       if (changed === null) this.waits.missed();
@@ -46,7 +47,7 @@ export class ShardedLocks implements Locks {
   /** By shard. */
   private readonly all: readonly ShardLocks[];
 
-  constructor(shards: readonly Shard[], host: Host) {
+  constructor(shards: readonly ShardRoute[], host: Host) {
     this.all = shards.map((shard) => new ShardLocks(shard, host));
   }
 
