@@ -57,6 +57,8 @@ export interface Link {
   isPaused(): boolean;
   /** Emits `timeout` after this long without progress in either direction; 0 turns that off. */
   setTimeout(timeoutMs: number): this;
+  /** See `keepalive.ts`. */
+  setKeepAlive(isOn: boolean, silenceMs: number): this;
   /** Closes both sides. If input is unread or arrives later, the other side gets a reset, and may lose what it has not read. */
   destroy(): this;
   resetAndDestroy(): this;

@@ -1,9 +1,10 @@
 /** Checks whether one node can serve, with a read that needs a majority, or by the slots that it reaches. */
 
 import type { ClientHost } from '../../base/host/client-host.js';
+import { KEEPALIVE_SECONDS } from '../../base/host/keepalive.js';
 import { ErrorReply, MapReply } from '../../base/resp/reply.js';
 import { DRAIN_TIMES, isDraining } from '../../contracts/draining/draining.js';
-import { PAUSED_FIELD } from '../../contracts/report/probe-name.js';
+import { KEEPALIVE_FIELD, PAUSED_FIELD } from '../../contracts/report/probe-name.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError, unanswered } from '../api/client-error.js';
@@ -45,6 +46,8 @@ export class NodeCheck {
   leads = true;
   /** CLIENT PAUSE held its clients at its last check. */
   isPaused = false;
+  /** Its `tcp-keepalive` at its last check. */
+  keepaliveSeconds: number = KEEPALIVE_SECONDS;
   /** With shards: how many slots the node could serve at its last check. */
   slots = 0;
   /** Its connection has failed since it last answered, so it is not worth waiting for. */
@@ -117,6 +120,7 @@ export class NodeCheck {
     const fields = new Map(hello instanceof MapReply ? hello.entries : []);
     this.leads = fields.get('role') === 'master';
     this.isPaused = fields.has(PAUSED_FIELD);
+    this.keepaliveSeconds = Number(fields.get(KEEPALIVE_FIELD) ?? KEEPALIVE_SECONDS);
     if (!(await this.canServe(this.connection, cluster))) return;
     this.servedMs = beganMs;
     this.doubtedMs = null;

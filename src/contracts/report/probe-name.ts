@@ -6,3 +6,5 @@ export const PROBE_NAME = 'conclave-probe';
 
 /** During CLIENT PAUSE, the reply to the HELLO of a probe has this further field. */
 export const PAUSED_FIELD = 'paused';
+/** It also has this one while `tcp-keepalive` differs from its default, since the endpoint has to probe its clients itself. */
+export const KEEPALIVE_FIELD = 'tcp-keepalive';

@@ -1,5 +1,6 @@
 /** Serves clients: accepts connections up to a limit, and closes those that send half a request and stop. */
 
+import { KEEPALIVE_SECONDS } from '../../../base/host/keepalive.js';
 import type { Link } from '../../../base/host/link.js';
 import type { Cancel } from '../../../base/host/scheduler.js';
 import { sleep, type TimeLimit } from '../../../base/host/waiting.js';
@@ -20,6 +21,7 @@ import { sightingsForScripts } from '../consumers/script-sightings.js';
 import { clientId } from '../context/client-ids.js';
 import { CommandStatistics } from '../context/command-statistics.js';
 import { IdleTimeout } from '../context/idle-timeout.js';
+import { Keepalive } from '../context/keepalive.js';
 import { KeyLookups } from '../context/key-lookups.js';
 import type { ClientServerOptions, ServerContext } from '../context/server-context.js';
 import { ServerStatistics } from '../context/server-statistics.js';
@@ -159,6 +161,9 @@ export class ClientServer {
       ),
       notes,
       idleTimeout: new IdleTimeout(notes),
+      keepalive: new Keepalive(notes, (seconds) => {
+        for (const session of this.sessions) session.probeAfter(seconds);
+      }),
       ignoredSettings: new Map(),
       sentinelClients: new SentinelClients(notes, subscriptions, options.scheduler),
       connectionCount: () => this.sessions.size,
@@ -231,7 +236,7 @@ export class ClientServer {
 
   /** Between two runs of a command. The checks of the endpoint keep their connections. */
   private forgetApplications(): void {
-    const { engine, idleTimeout, ignoredSettings, notifications, pause, tracking } = this.context;
+    const { engine, idleTimeout, ignoredSettings, keepalive, notifications, pause, tracking } = this.context;
     for (const session of this.sessions) if (!session.isProbe) session.destroy();
     pause.end();
     tracking.table.keysMax = DEFAULT_KEYS_MAX;
@@ -240,6 +245,10 @@ export class ClientServer {
     if (idleTimeout.seconds > 0) {
       idleTimeout.seconds = 0;
       if (engine.hasOwnLog) idleTimeout.share();
+    }
+    if (keepalive.seconds !== KEEPALIVE_SECONDS) {
+      keepalive.set(KEEPALIVE_SECONDS);
+      if (engine.hasOwnLog) keepalive.share();
     }
     if (notifications.setting === '') return;
     notifications.change('');

@@ -3,6 +3,7 @@
  * requests (`request-runner.ts`), and the replies leave through `client-output.ts`.
  */
 
+import { probeAfter } from '../../../base/host/keepalive.js';
 import type { Link } from '../../../base/host/link.js';
 import { ErrorReply, PushReply, type Reply } from '../../../base/resp/reply.js';
 import type { Reader } from '../../../contracts/draining/unread-replies.js';
@@ -79,6 +80,11 @@ export class Session extends ClientData implements Client, MemoryHolder {
     link.on('end', () => this.endInput());
     link.on('error', () => link.destroy());
     link.on('close', () => this.cleanUp());
+    this.probeAfter(server.keepalive.seconds);
+  }
+
+  probeAfter(seconds: number): void {
+    probeAfter(this.link, seconds);
   }
 
   private receive(chunk: Buffer): void {

@@ -46,6 +46,7 @@ import type { CommandStatistics } from './command-statistics.js';
 import type { ConnectionState } from './connection-state.js';
 import type { FollowedFeeds } from './followed-feeds.js';
 import type { IdleTimeout } from './idle-timeout.js';
+import type { Keepalive } from './keepalive.js';
 import type { KeyLookups } from './key-lookups.js';
 import type { Request } from './request.js';
 import type { ServerStatistics } from './server-statistics.js';
@@ -122,6 +123,7 @@ export interface ServerContext extends ClientServerOptions {
   readonly tracking: Tracking;
   readonly notes: SharedNotes;
   readonly idleTimeout: IdleTimeout;
+  readonly keepalive: Keepalive;
   /** What CONFIG SET has given the settings that have no meaning here. */
   readonly ignoredSettings: Map<string, BinaryString>;
   readonly sentinelClients: SentinelClients;

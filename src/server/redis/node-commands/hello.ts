@@ -3,9 +3,10 @@
  * version.
  */
 
+import { KEEPALIVE_SECONDS } from '../../../base/host/keepalive.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
-import { PAUSED_FIELD } from '../../../contracts/report/probe-name.js';
+import { KEEPALIVE_FIELD, PAUSED_FIELD } from '../../../contracts/report/probe-name.js';
 import { parseInteger } from '../../store/commands/integers.js';
 import { upToZero } from '../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
@@ -16,7 +17,10 @@ import { checkPassword } from './auth.js';
 import { checkName, setName } from './client.js';
 
 type Caller = Viewer &
-  Uses<'authenticated' | 'id' | 'interceptor' | 'isProbe' | 'markAsProbe' | 'name' | 'protocol', 'pause'>;
+  Uses<
+    'authenticated' | 'id' | 'interceptor' | 'isProbe' | 'markAsProbe' | 'name' | 'protocol',
+    'keepalive' | 'pause'
+  >;
 
 const UNSUPPORTED = new ErrorReply('NOPROTO unsupported protocol version');
 const NEEDS_AUTHENTICATION = new ErrorReply(
@@ -65,6 +69,7 @@ function takeOptions(client: Caller, options: readonly BinaryString[]): ErrorRep
 }
 
 function describe(client: Caller): Reply {
+  const { seconds } = client.server.keepalive;
   return new MapReply([
     ['server', 'redis'],
     ['version', reportedVersion(client.server.engine, client.server.information.clusterVersion())],
@@ -74,5 +79,6 @@ function describe(client: Caller): Reply {
     ['role', isMaster(client) && !client.interceptor?.failures.isOnReplica ? 'master' : 'replica'],
     ['modules', []],
     ...(client.isProbe && client.server.pause.isByClient ? [[PAUSED_FIELD, 1] as const] : []),
+    ...(client.isProbe && seconds !== KEEPALIVE_SECONDS ? [[KEEPALIVE_FIELD, seconds] as const] : []),
   ]);
 }

@@ -12,7 +12,13 @@ import { commandTable } from '../../store/commands/command-table.js';
 import type { Audience } from '../../store/publication.js';
 
 const CHANNEL = '__conclave__:notes';
-const NOTE_NAMES = ['notify-keyspace-events', 'sentinel-in-use', 'cluster-in-use', 'timeout'] as const;
+const NOTE_NAMES = [
+  'notify-keyspace-events',
+  'sentinel-in-use',
+  'cluster-in-use',
+  'timeout',
+  'tcp-keepalive',
+] as const;
 type NoteName = (typeof NOTE_NAMES)[number];
 
 interface Note {

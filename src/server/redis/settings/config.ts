@@ -3,6 +3,7 @@
  * does, and reports for a note what conclave does instead.
  */
 
+import { KEEPALIVE_SECONDS } from '../../../base/host/keepalive.js';
 import { compileGlob } from '../../../base/resp/glob.js';
 import { type BinaryString, ErrorReply, MapReply, OK, type Reply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
@@ -63,13 +64,19 @@ function setAndShare(client: Caller, pairs: readonly BinaryString[], answer: Ans
     answer(values);
     return;
   }
-  const { engine, idleTimeout, notifications } = client.server;
+  const { engine, idleTimeout, keepalive, notifications } = client.server;
   for (const [name, value] of values) change(client, name, value);
-  const isShared = (name: string): boolean => client.endpoint !== null && values.has(name);
-  const shareEvents = (): void =>
-    isShared(NOTIFICATIONS) ? notifications.share(() => answer(OK)) : answer(OK);
-  if (isShared('timeout') && engine.hasOwnLog) idleTimeout.share(shareEvents);
-  else shareEvents();
+  const shared = [
+    engine.hasOwnLog && values.has('timeout') && idleTimeout,
+    engine.hasOwnLog && values.has('tcp-keepalive') && keepalive,
+    values.has(NOTIFICATIONS) && notifications,
+  ].flatMap((setting) => (client.endpoint !== null && setting) || []);
+  const shareNext = (): void => {
+    const setting = shared.shift();
+    if (setting === undefined) answer(OK);
+    else setting.share(shareNext);
+  };
+  shareNext();
 }
 
 /** The new values by their present names. As in Redis, all names are checked before any value. */
@@ -120,7 +127,13 @@ function change(client: Caller, name: string, value: BinaryString): void {
   const { server } = client;
   if (name === NOTIFICATIONS) server.notifications.change(value);
   NUMBERS.get(name)?.set(server, Number(value));
-  if (name === 'timeout' && value !== '0' && client.endpoint !== null && !server.engine.hasOwnLog)
+  const isDefault = value === (name === 'timeout' ? '0' : String(KEEPALIVE_SECONDS));
+  if (
+    (name === 'timeout' || name === 'tcp-keepalive') &&
+    !isDefault &&
+    client.endpoint !== null &&
+    !server.engine.hasOwnLog
+  )
     note(client, 'differs', name, NOT_SHARED);
   const ignored = IGNORED_SETTINGS.get(name);
   // Programs reset the limit with 0, which holds as long as the user has chosen none.

@@ -84,9 +84,6 @@ export const IGNORED_SETTINGS: ReadonlyMap<string, IgnoredSetting> = new Map([
     [bufferLimits, { 'client-output-buffer-limit': null }],
     [integer(1, 1000), { 'max-new-connections-per-cycle': '10', 'max-new-tls-connections-per-cycle': '1' }],
   ]),
-  ...because('conclave sends no keepalive probes. To close idle clients, set "timeout".', [
-    [integer(0), { 'tcp-keepalive': '0' }],
-  ]),
   ...because('conclave stops a script at a fixed limit of time, and undoes its writes.', [
     [hint(integer(0, LONG_MAX)), { 'lua-time-limit': null }],
     [integer(0, LONG_MAX), { 'busy-reply-threshold': null }],

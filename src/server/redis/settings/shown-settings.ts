@@ -9,7 +9,7 @@ import { NOTIFICATIONS } from '../pubsub/keyspace-notifications.js';
 import { ALIASES, IGNORED_SETTINGS } from './redis-settings.js';
 import { integer, LONG_MAX, type Parser } from './values.js';
 
-type Server = Pick<ServerContext, 'idleTimeout' | 'slowLog' | 'tracking'>;
+type Server = Pick<ServerContext, 'idleTimeout' | 'keepalive' | 'slowLog' | 'tracking'>;
 export type SettingsViewer = Viewer & UsesServer<keyof Server | 'ignoredSettings' | 'notifications'>;
 
 interface NumberSetting {
@@ -38,6 +38,14 @@ export const NUMBERS: ReadonlyMap<string, NumberSetting> = new Map<string, Numbe
       set: ({ slowLog }, value) => {
         slowLog.capacity = value;
       },
+    },
+  ],
+  [
+    'tcp-keepalive',
+    {
+      parse: integer(0),
+      get: ({ keepalive }) => keepalive.seconds,
+      set: ({ keepalive }, value) => keepalive.set(value),
     },
   ],
   [

@@ -1,6 +1,8 @@
 /** What CONFIG SET does with the settings of Redis. */
-import { expect, test } from 'vitest';
+import { Socket } from 'node:net';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { TOOL_NAME } from '../../../../src/contracts/faults/tool-commands.js';
+import { PROBE_NAME } from '../../../../src/contracts/report/probe-name.js';
 import { startHost, until } from '../harness.js';
 import { ServedShards } from '../shards/served-shards.js';
 
@@ -59,12 +61,34 @@ test('timeout closes an idle client, but none that waits, listens or works', asy
   expect([...spared, busy].filter(({ ended }) => ended)).toEqual([]);
 });
 
-test('a timeout reaches the other nodes only if it is set through the endpoint', async () => {
-  const nodes = await new ServedShards(3, 1).up();
-  const [first, second] = [await nodes.connect('n1'), await nodes.connect('n2')];
-  await first('ENDPOINT CLUSTER 1', 'CONFIG SET timeout 70');
-  await nodes.pass(200);
-  expect(await second('CONFIG GET timeout', 'CONFIG SET timeout 80')).toEqual([['timeout', '70'], 'OK']);
-  await nodes.pass(200);
-  expect(await first('CONFIG GET timeout')).toEqual([['timeout', '70']]);
+test('tcp-keepalive has open and new connections probed, and a probe of the endpoint learns it', async () => {
+  const setKeepAlive = vi.spyOn(Socket.prototype, 'setKeepAlive');
+  onTestFinished(() => setKeepAlive.mockRestore());
+  const host = await startHost();
+  const first = await host.connect();
+  expect(await first.ask('CONFIG GET tcp-keepalive', 'CONFIG SET tcp-keepalive 7')).toEqual([
+    ['tcp-keepalive', '300'],
+    'OK',
+  ]);
+  expect(await first.call('HELLO 3')).not.toHaveProperty('tcp-keepalive');
+  const second = await host.connect();
+  expect(await second.call(`HELLO 3 SETNAME ${PROBE_NAME}`)).toHaveProperty('tcp-keepalive', 7);
+  expect(setKeepAlive.mock.calls).toEqual([
+    [true, 300_000],
+    [true, 7000],
+    [true, 7000],
+  ]);
 });
+
+test.for(['timeout', 'tcp-keepalive'])(
+  '%s reaches the other nodes only if it is set through the endpoint',
+  async (name) => {
+    const nodes = await new ServedShards(3, 1).up();
+    const [first, second] = [await nodes.connect('n1'), await nodes.connect('n2')];
+    await first('ENDPOINT CLUSTER 1', `CONFIG SET ${name} 70`);
+    await nodes.pass(200);
+    expect(await second(`CONFIG GET ${name}`, `CONFIG SET ${name} 80`)).toEqual([[name, '70'], 'OK']);
+    await nodes.pass(200);
+    expect(await first(`CONFIG GET ${name}`)).toEqual([[name, '70']]);
+  },
+);

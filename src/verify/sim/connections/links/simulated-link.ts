@@ -192,6 +192,11 @@ export class SimulatedLink implements Link {
     return this.destroy();
   }
 
+  /** Both sides are on one machine, whose system answers every probe. */
+  setKeepAlive(): this {
+    return this;
+  }
+
   ref(): this {
     return this;
   }
