@@ -48,6 +48,8 @@ export interface Witness {
   names(): Iterable<string>;
   /** What has delayed the process since the last look at it; null without evidence. */
   look(name: string): Exclude<DelayCause, 'stall'> | null;
+  /** The time in which the looks so far have found the process running, or asleep for lack of work. */
+  usableMs?(name: string): number;
 }
 
 export interface TimeoutPorts extends Witness {
@@ -110,6 +112,12 @@ export class Timeouts {
   /** Whether a process waits for the processor or the disk at present. This serves timeouts that a core counts in ticks. */
   isStarved(name: string): boolean {
     return this.look(name, this.ports.nowMs(), LOOK_MS_MIN) === 'starvation';
+  }
+
+  /** Grows while a process has the processor or needs none. It stands still without evidence, and between waits. */
+  usableMs(name: string): number {
+    this.look(name, this.ports.nowMs(), LOOK_MS_MIN);
+    return this.ports.usableMs?.(name) ?? 0;
   }
 
   /** Takes the evidence that something which is no process of the cluster has been at work from `fromMs` until now. */

@@ -29,6 +29,8 @@ export const timeouts: Timeouts = new Timeouts({
     const isStarved = (name === SELF && own.look(sampleOf([process.pid]))) || causes.includes('starvation');
     return isStarved ? 'starvation' : (causes.find((cause) => cause !== null) ?? null);
   },
+  usableMs: (name) =>
+    [...witnesses.values()].reduce((ms, witness) => ms + (witness.usableMs?.(name) ?? 0), 0),
 });
 
 export const processScheduler: Scheduler = {

@@ -12,6 +12,8 @@ const WAITING_SHARE_MAX = 1 / 2;
 export const DISK_WAIT_MS_MAX = 1000;
 /** A disk that works ends most waits sooner. */
 const LONG_DISK_WAIT_MS = 100;
+/** A look says little about a longer time before it, in which the process that looks may have been stalled. */
+const USABLE_MS_MAX = 100;
 
 export interface ThreadSample {
   /** As in proc_pid_stat(5): `R` wants the processor, `D` waits for the disk, and `T` and `t` are stopped. */
@@ -23,7 +25,7 @@ export interface ThreadSample {
 
 export interface ProcessSample {
   readonly atMs: number;
-  /** By id: the main thread, and the others that are not asleep. */
+  /** By id: first the main thread, and then the others that are not asleep. */
   readonly threads: ReadonlyMap<string, ThreadSample>;
 }
 
@@ -38,14 +40,27 @@ export function wasStarved(before: ProcessSample, after: ProcessSample): boolean
   });
 }
 
+/** A process whose threads all sleep has done all that it was asked. Otherwise only the time in which its main thread has run counts. */
+export function usableMsBetween(before: ProcessSample, after: ProcessSample): number {
+  const [main] = after.threads;
+  if (main === undefined) return 0;
+  const [id, { ranMs }] = main;
+  const isAsleep = [...after.threads.values()].every(({ state }) => state === 'S');
+  const usableMs = isAsleep ? after.atMs - before.atMs : ranMs - (before.threads.get(id)?.ranMs ?? ranMs);
+  return Math.min(usableMs, USABLE_MS_MAX);
+}
+
 /** Compares each look at a group of processes with the one before it. */
 export class StarvationCheck {
+  /** See `Witness`. */
+  usableMs = 0;
   private last: ProcessSample | null = null;
   /** By thread: when its present wait for the disk was first seen. */
   private diskWaits = new Map<string, { readonly ranMs: number; readonly sinceMs: number }>();
 
   look(sample: ProcessSample): boolean {
     const before = this.last;
+    if (before !== null) this.usableMs += usableMsBetween(before, sample);
     this.noteDiskWaits(sample);
     const hangs = (id: string): boolean => this.waitMsOf(id, sample) > DISK_WAIT_MS_MAX;
     this.last = { ...sample, threads: new Map([...sample.threads].filter(([id]) => !hangs(id))) };
@@ -84,7 +99,7 @@ export function withChildren(pid: number): readonly number[] {
 
 function threadsOf(pid: number): readonly (readonly [string, ThreadSample])[] {
   const folder = `/proc/${pid}/task`;
-  return (attempt(() => readdirSync(folder)) ?? []).flatMap((id) => {
+  return [...new Set([`${pid}`, ...(attempt(() => readdirSync(folder)) ?? [])])].flatMap((id) => {
     const stat = read(`${folder}/${id}/stat`);
     const state = stat.charAt(stat.lastIndexOf(')') + 2);
     if (id !== `${pid}` && !isAwake(state)) return [];

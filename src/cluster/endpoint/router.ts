@@ -14,7 +14,9 @@
  */
 
 import type { ClientHost } from '../../base/host/client-host.js';
+import { KEEPALIVE_SECONDS, probeAfter } from '../../base/host/keepalive.js';
 import type { Link } from '../../base/host/link.js';
+import { Chances } from '../../base/progress/chances.js';
 import { delaysOf, type Excuses, SLOW_MACHINE } from '../../base/progress/timeouts.js';
 import { invariant } from '../../protocols/consensus/invariant.js';
 import type { NodeAddress } from '../api/backend.js';
@@ -51,6 +53,10 @@ export interface Route {
   misses: number;
   /** When long work last kept all nodes from serving. */
   heldUpMs: number;
+  /** The time that it has had for itself in its misses. A slow machine does not explain those. */
+  readonly chances: Chances;
+  /** What its clients have been given. The node's own probes reach only the endpoint. */
+  keepaliveSeconds: number;
 }
 
 /** Several nodes have clients only if one has refused a connection. */
@@ -160,6 +166,8 @@ export class Router {
     for (const route of this.routes.values()) {
       const { address, doubtedMs, silentMs } = route.check;
       if (doubtedMs !== null && this.hasServed) route.misses += 1;
+      if (route.misses >= MISSES_MAX && (route.clients.size > 0 || route === this.proxy))
+        route.chances.look(this.hasServed && !this.isWorking(route));
       if (route.clients.size === 0) continue;
       // Closing makes the outcome of commands unknown, so a node gets more time if no other one does better.
       if (this.hasFailedForLong(route) && route.misses >= MISSES_MAX)
@@ -246,7 +254,14 @@ export class Router {
     this.latest = route;
     if (route.clients.size === 0) route.occupiedMs = this.host.nowMs();
     route.clients.add(client);
+    probeAfter(client, route.keepaliveSeconds);
     return route;
+  }
+
+  private followKeepalive(route: Route): void {
+    if (route.keepaliveSeconds === route.check.keepaliveSeconds) return;
+    route.keepaliveSeconds = route.check.keepaliveSeconds;
+    for (const client of route.clients) probeAfter(client, route.keepaliveSeconds);
   }
 
   private fence(route: Route): void {
@@ -266,6 +281,7 @@ export class Router {
     const excuses: Excuses = (cause, name) => cause !== 'work' || name === address.id;
     // The clients of a proxy have been promised their connections, for as long as their requests may wait.
     const timeoutMs = route === this.proxy ? this.cluster.requestTimeoutMs : this.doubtMs;
+    if (route.chances.totalMs >= timeoutMs) return true;
     return this.hasTimedOut(Math.max(doubtedMs, route.heldUpMs), timeoutMs, excuses);
   }
 
@@ -314,6 +330,8 @@ export class Router {
   private routeTo(node: NodeAddress): Route {
     const served = (): void => {
       route.misses = 0;
+      route.chances.reset();
+      this.followKeepalive(route);
       this.hasServed = true;
       if (route === this.proxy) {
         this.isProxyAway = false;
@@ -338,6 +356,8 @@ export class Router {
       requests: new OpenRequests(() => this.planTick(TICK_MS - (this.host.wallMs() % TICK_MS))),
       misses: 0,
       heldUpMs: 0,
+      chances: new Chances(() => this.host.timeouts.usableMs(node.id)),
+      keepaliveSeconds: KEEPALIVE_SECONDS,
     };
     return route;
   }

@@ -1,5 +1,5 @@
 /** Decides whether and when messages on a link arrive, in one direction, according to the link's rules. */
-import { hasEffect, isSlowing, type LinkRule } from './link-rule.js';
+import { hasEffect, isSlowing, type LinkRule, losesAll } from './link-rule.js';
 
 /** A throttled link queues as much as it can carry within this time. Anything beyond that is lost. */
 const LINE_QUEUE_MS_MAX = 1000;
@@ -34,7 +34,7 @@ export class FaultyLink {
   }
 
   get condition(): LinkCondition {
-    if (this.isCut || this.rules.some((rule) => rule.type === 'drop' && rule.probability === 1)) return 'cut';
+    if (this.rules.some(losesAll)) return 'cut';
     if (this.rules.some(({ type }) => type === 'drop')) return 'lossy';
     return this.rules.some(isSlowing) ? 'slow' : 'ok';
   }

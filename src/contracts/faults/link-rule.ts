@@ -52,6 +52,10 @@ function percent(probability: number): string {
   return `${Number((100 * probability).toPrecision(6))} %`;
 }
 
+export function losesAll(rule: LinkRule): boolean {
+  return rule.type === 'cut' || (rule.type === 'drop' && rule.probability === 1);
+}
+
 /** Whether the rule makes messages arrive later. */
 export function isSlowing({ type }: LinkRule): boolean {
   return type === 'delay' || type === 'reorder' || type === 'throttle';

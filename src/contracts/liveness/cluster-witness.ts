@@ -50,6 +50,10 @@ export class ClusterWitness implements Witness {
     return check.look(sample) || isDiskSlow;
   }
 
+  usableMs(name: string): number {
+    return this.presentChecks().get(name)?.usableMs ?? 0;
+  }
+
   /** Whether the node waits for a disk that keeps the others waiting too. */
   sharesSlowDisk(name: string): boolean {
     return this.waitsForDisk(name) === true && this.isDiskSlowForMost();

@@ -2,12 +2,18 @@
 
 import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import { OwnerCheck } from '../../base/process/owner-check.js';
 import { onProgress } from '../../base/progress/work-meter.js';
 import { deniedLine } from '../../base/resp/error-code.js';
 import { packageVersion } from '../../base/system/package-version.js';
 import { addWitness, processScheduler } from '../../base/system/process-timeouts.js';
-import { isAttached, type NodeConfiguration } from '../../contracts/configuration/configuration.js';
+import {
+  FAULTS_FOLDER,
+  isAttached,
+  type NodeConfiguration,
+} from '../../contracts/configuration/configuration.js';
+import type { LinkFault } from '../../contracts/faults/node-fault.js';
 import { ClusterWitness } from '../../contracts/liveness/cluster-witness.js';
 import { removeScriptFiles } from '../../contracts/liveness/script-files.js';
 import { ENGINES } from '../../contracts/report/engines.js';
@@ -20,6 +26,7 @@ import type { ClusterMember } from './cluster/cluster-member.js';
 import { openGatewayMember } from './cluster/gateway-member.js';
 import { openPeerMember } from './cluster/peer-member.js';
 import { keepClockNotes } from './faults/clock-notebook.js';
+import { linkFaultsIn } from './faults/node-faults.js';
 import { peerWitness } from './faults/peer-witness.js';
 import { frontEndHost } from './front-end-host.js';
 import { openReplica } from './open-replica.js';
@@ -95,8 +102,10 @@ export class ClusterNode {
     removeScriptFiles(folder);
     onProgress(lifeSigns.progressed);
     teardown.add(() => onProgress(null));
+    const faultsOf = (peer: string): readonly LinkFault[] =>
+      linkFaultsIn(join(clusterFolder, peer, FAULTS_FOLDER));
     addWitness(folder, () =>
-      peerWitness(self.id, new ClusterWitness(clusterFolder), runtime.linkFaults, lifeSigns),
+      peerWitness(self.id, new ClusterWitness(clusterFolder), runtime.linkFaults, faultsOf, lifeSigns),
     );
 
     const scripting = new Scripting(runtime);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type ThreadSample, wasStarved } from '../../../src/base/system/starvation.js';
+import { type ThreadSample, usableMsBetween, wasStarved } from '../../../src/base/system/starvation.js';
 
 /** Each thread is given as its state, the time that it has run, and the time that it was queued. */
 function sample(atMs: number, text: string) {
@@ -21,4 +21,14 @@ it.each([
   ['was stopped', 'R 5 0, D 1 0', 'T 6 90, D 1 0', false],
 ])('a process that %s', (_, before, after, isStarved) => {
   expect(wasStarved(sample(0, before), sample(100, after))).toBe(isStarved);
+});
+
+it.each([
+  ['has not got the processor', 'R 5 0', 'R 5 0', 50, 0],
+  ['has got little of it', 'R 5 0, R 1 0', 'R 8 40, R 1 0', 50, 3],
+  ['sleeps while a thread of it waits', 'S 5 0, D 1 0', 'S 5 0, D 1 0', 50, 0],
+  ['has nothing left to do', 'R 5 0', 'S 8 40', 50, 50],
+  ['sleeps, after a stall of the one that looks', 'S 5 0', 'S 5 0', 5000, 100],
+])('the usable time of a process that %s', (_, before, after, atMs, usableMs) => {
+  expect(usableMsBetween(sample(0, before), sample(atMs, after))).toBe(usableMs);
 });

@@ -17,6 +17,9 @@ type Phase = {
   n2?: Conduct;
   isRestarting?: boolean;
   refusesClients?: boolean;
+  /** n1 keeps running or sleeping, whatever the evidence says. */
+  hasTime?: boolean;
+  keepaliveSeconds?: number;
   evidence?: Record<string, ReturnType<Witness['look']>>;
 };
 
@@ -32,6 +35,8 @@ async function connected(proxy?: 'n1') {
       return phase[id] === 'refuses' ? new ErrorReply('CLUSTERDOWN no majority') : 0;
     });
     return ListeningNode.start(id, (...request) => {
+      if (phase.keepaliveSeconds !== undefined && request[0][0] === 'HELLO')
+        return new MapReply([['tcp-keepalive', phase.keepaliveSeconds]]);
       if (phase[id] === 'is paused' && request[0][0] === 'HELLO') return new MapReply([['paused', 1]]);
       if (phase[id] === 'leads' && request[0][0] === 'HELLO') return new MapReply([['role', 'master']]);
       return phase[id] === 'is silent' ? undefined : answer(...request);
@@ -47,9 +52,13 @@ async function connected(proxy?: 'n1') {
     look: (name) => phase.evidence?.[name] ?? null,
   });
   const spy = vi.spyOn(timeouts, 'leftMs').mockImplementation((...given) => rule.leftMs(...given));
+  const usable = vi
+    .spyOn(timeouts, 'usableMs')
+    .mockImplementation(() => (phase.hasTime ? performance.now() : 0));
   /** Each new generation, and whether the first client was still connected then. */
   const generations: [node: string, isConnected: boolean][] = [];
   const client = new Socket();
+  const setKeepAlive = vi.spyOn(client, 'setKeepAlive');
   const cluster = {
     ...({
       clusterId: 'c0ffee',
@@ -70,6 +79,7 @@ async function connected(proxy?: 'n1') {
   onTestFinished(async () => {
     router.update({ ...cluster, nodes: [] });
     spy.mockRestore();
+    usable.mockRestore();
     vi.useRealTimers();
     await Promise.all(nodes.map((node) => node.stop()));
   });
@@ -89,7 +99,7 @@ async function connected(proxy?: 'n1') {
     return given;
   };
   const leave = () => route?.clients.delete(client);
-  return Object.assign(staysFor, { arrive, client, drained, generations, leave, nodes });
+  return Object.assign(staysFor, { arrive, client, drained, generations, leave, nodes, setKeepAlive });
 }
 
 async function pass(durationMs: number): Promise<void> {
@@ -117,6 +127,24 @@ it.each<Phase>([
   const staysFor = await connected();
   expect(await staysFor(800, phase)).toBe(true);
   expect(await staysFor(500, phase)).toBe(false);
+});
+
+it('closes those of a node that has the time to serve, on a busy machine, once another one serves', async () => {
+  const staysFor = await connected();
+  const phase = { n1: 'refuses', hasTime: true, evidence: { n1: 'starvation', n2: 'starvation' } } as const;
+  expect(await staysFor(5000, { ...phase, n2: 'refuses' })).toBe(true);
+  expect(await staysFor(1600, phase)).toBe(false);
+});
+
+it('has its clients probed as their node would', async () => {
+  const staysFor = await connected();
+  for (const keepaliveSeconds of [3, 3, 100_000, 0]) await staysFor(200, { n1: 'serves', keepaliveSeconds });
+  expect(staysFor.setKeepAlive.mock.calls).toEqual([
+    [true, 300_000],
+    [true, 3000],
+    [true, 32_767_000],
+    [false, 0],
+  ]);
 });
 
 it('gives a follower time to catch up after the long work of its leader', async () => {

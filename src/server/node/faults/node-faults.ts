@@ -5,11 +5,11 @@
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { systemErrorCode } from '../../../base/errors/user-error.js';
+import { attempt, systemErrorCode } from '../../../base/errors/user-error.js';
 import { replaceFile } from '../../../base/system/replace-file.js';
 import { FAULTS_ACTIVE_FILE } from '../../../contracts/configuration/configuration.js';
 import { aliasOf, faultNamesOf, nextFaultNumber } from '../../../contracts/faults/fault-ids.js';
-import { describeNodeFault, isEffective } from '../../../contracts/faults/node-fault.js';
+import { describeNodeFault, isEffective, type LinkFault } from '../../../contracts/faults/node-fault.js';
 import {
   decodeFault,
   encodeFault,
@@ -67,7 +67,7 @@ export class NodeFaults implements SavedFaults {
   update(): void {
     const nowMs = Date.now();
     try {
-      this.use(this.folder.read(nowMs));
+      this.use(this.folder.read(nowMs, 'removes files'));
       this.folder.confirm(this.inForce);
     } catch (error) {
       this.options.log.warn({ err: error }, 'could not read or confirm the injected faults');
@@ -116,6 +116,12 @@ export class NodeFaults implements SavedFaults {
   }
 }
 
+/** The faults of another node's links, from its folder of faults. None if they cannot be read. */
+export function linkFaultsIn(folder: string): readonly LinkFault[] {
+  const faults = attempt(() => new FaultFolder(folder).read(Date.now(), 'keeps files')) ?? [];
+  return partsOf(faults).filter((part) => part.of === 'links');
+}
+
 function partsOf(faults: readonly SavedFault[]): readonly FaultInForce[] {
   return faults.flatMap(({ id, parts, sinceMs }) => {
     return parts.filter(isEffective).map((part) => ({ ...part, id, sinceMs }));
@@ -130,12 +136,12 @@ class FaultFolder {
   constructor(private readonly folder: string) {}
 
   /**
-   * The faults that have not ended at `nowMs`, in the order in which they began. Removes all others, and damaged files.
+   * The faults that have not ended at `nowMs`, in the order in which they began. Only the folder's own node removes the others, and damaged files.
    */
-  read(nowMs: number): readonly SavedFault[] {
+  read(nowMs: number, manner: 'keeps files' | 'removes files'): readonly SavedFault[] {
     const names = unlessAbsent(() => readdirSync(this.folder)) ?? [];
     const ids = names.flatMap((name) => faultIdOf(name) ?? []);
-    return ids.flatMap((id) => this.readFault(id, nowMs) ?? []).sort(inOrder);
+    return ids.flatMap((id) => this.readFault(id, nowMs, manner === 'removes files') ?? []).sort(inOrder);
   }
 
   /** Returns the first of `count` numbers for new ids, and creates the folder for their faults. */
@@ -165,14 +171,14 @@ class FaultFolder {
     unlessAbsent(() => this.write(FAULTS_ACTIVE_FILE, lines.join('')));
   }
 
-  private readFault(id: string, nowMs: number): SavedFault | null {
+  private readFault(id: string, nowMs: number, mayRemove: boolean): SavedFault | null {
     const file = join(this.folder, faultFileName(id));
     const text = unlessAbsent(() => readFileSync(file, 'utf8'));
     // A tool has just removed it.
     if (text === null) return null;
     const fault = decodeFault(text, file);
     if (fault !== null && (fault.untilMs === null || fault.untilMs > nowMs)) return fault;
-    this.remove(id);
+    if (mayRemove) this.remove(id);
     return null;
   }
 

@@ -56,6 +56,7 @@ function timeoutsOn(clock: ClockFaults): Host['timeouts'] {
       return rate * timeouts.leftMs(trueSinceMs, timeoutMs / rate, excuses);
     },
     isStarved: (name) => timeouts.isStarved(name),
+    usableMs: (name) => timeouts.usableMs(name),
     noteWork: (name, fromMs) => timeouts.noteWork(name, clock.trueTimeOf(fromMs)),
     start: (timeoutMs, expired) => timeouts.start(timeoutMs / clock.rate, expired, { keepsAlive: false }),
   };

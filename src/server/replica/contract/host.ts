@@ -51,7 +51,7 @@ export interface Host {
   /** Work that runs in slices has used up one, and continues in the next turn. */
   workContinues?(): void;
   /** Knows which time must not count against a timeout. Use it through `timeouts.ts`. Left out: all time counts. */
-  readonly timeouts?: Pick<Timeouts, 'isStarved' | 'leftMs' | 'noteWork' | 'start'> | undefined;
+  readonly timeouts?: Pick<Timeouts, 'isStarved' | 'leftMs' | 'noteWork' | 'start' | 'usableMs'> | undefined;
   /** Whether the endpoint has given up its connections of this generation to `node`. Left out: there is no endpoint. */
   readonly isFenced?: ((node: NodeId, generation: number) => boolean) | undefined;
   /** Many keys were given up, so their memory can go back to the system. */

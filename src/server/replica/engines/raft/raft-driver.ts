@@ -43,7 +43,7 @@ export class RaftDriver implements TickedGroup {
   private readonly applier: Applier;
   private readonly disk: DiskWatchdog;
   private diskHangs = false;
-  private readonly starvedPeers: StarvedPeers;
+  readonly starvedPeers: StarvedPeers;
   private readonly followerReads: FollowerReads;
   private tickIsDue = false;
   private isHeartbeatDue = false;

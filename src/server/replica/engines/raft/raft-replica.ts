@@ -202,6 +202,7 @@ export class RaftReplica implements NodeReplica {
   noteActivity(peer: NodeId): void {
     this.driver.ticker.catchUp();
     this.core.noteActivity(peer);
+    this.driver.starvedPeers.noteWork(peer);
     this.turns.wake();
   }
 
@@ -212,7 +213,9 @@ export class RaftReplica implements NodeReplica {
   noteAlive(peer: NodeId, { leads }: GroupRole): void {
     this.driver.ticker.catchUp();
     // A leader that has stepped down must not keep its former followers from electing another.
-    if (leads === (this.core.leader === peer)) this.core.noteAlive(peer);
+    if (leads !== (this.core.leader === peer)) return;
+    this.core.noteAlive(peer);
+    this.driver.starvedPeers.noteWork(peer);
   }
 
   peerUp(peer: NodeId): void {

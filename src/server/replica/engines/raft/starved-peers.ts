@@ -1,8 +1,11 @@
 /**
  * Keeps a peer that waits for the processor or the disk from causing an election. Such a peer cannot even send life signs, so the host
  * vouches for it. This only delays elections, which safety never depends on, and a lease has a clock of its own.
+ *
+ * A peer that has had the time to answer is not excused, however busy the machine is. Its messages are lost, or those to it.
  */
 
+import { Chances } from '../../../../base/progress/chances.js';
 import { EXTENSION_MS_MAX } from '../../../../base/progress/timeouts.js';
 import { isQuorum, votersOf } from '../../../../protocols/consensus/quorum.js';
 import type { NodeId, Term } from '../../../../protocols/consensus/types.js';
@@ -10,12 +13,14 @@ import type { RaftCore } from '../../../../protocols/raft/core.js';
 import type { RaftMessage } from '../../../../protocols/raft/messages.js';
 import type { Host } from '../../contract/host.js';
 
-/** The host is asked about a peer that has been silent for this share of the election timeout. */
+/** The host is asked about a peer that has been silent for this share of the election timeout. It may then run or sleep for as long again. */
 const SILENT_SHARE = 1 / 3;
 
 export class StarvedPeers {
   /** When each peer was first sent a message since it was last heard from; null if it was not. */
   private readonly askedMs = new Map<NodeId, number | null>();
+  /** For each peer that was in doubt, its chances in the present silence. */
+  private readonly chances = new Map<NodeId, Chances>();
   /** The ticks that did not count during the present silence of the leader. */
   private skippedTicks = 0;
   /** A leader that asks for votes has restarted or stepped down, so waiting for it is in vain. This is the term that it has led. */
@@ -34,9 +39,15 @@ export class StarvedPeers {
 
   received({ from, term, type }: RaftMessage): void {
     this.askedMs.set(from, null);
+    this.chances.delete(from);
     if (from !== this.core.leader) return;
     this.skippedTicks = 0;
     if (type === 'requestVote' && term > this.core.term) this.endedTerm = this.core.term;
+  }
+
+  /** A life sign or a part of a message has arrived. It explains what the peer has done with its time. */
+  noteWork(peer: NodeId): void {
+    this.chances.delete(peer);
   }
 
   /** Call this before each tick of the core. False: the tick must not count, because the leader is starved. */
@@ -59,9 +70,12 @@ export class StarvedPeers {
   }
 
   private isExcused(peer: NodeId, silentMs: number): boolean {
-    return (
-      silentMs >= this.doubtMs && silentMs < EXTENSION_MS_MAX && this.host.timeouts?.isStarved(peer) === true
-    );
+    const { timeouts } = this.host;
+    if (timeouts === undefined || silentMs < this.doubtMs || silentMs >= EXTENSION_MS_MAX) return false;
+    const chances = this.chances.get(peer) ?? new Chances(() => timeouts.usableMs(peer));
+    this.chances.set(peer, chances);
+    chances.look();
+    return chances.totalMs < this.doubtMs && timeouts.isStarved(peer);
   }
 
   private get doubtMs(): number {
