@@ -19,6 +19,7 @@ import { leaveNotice } from '../registry/notices.js';
 import { withOperationLock } from '../registry/operation-lock.js';
 import { findBasePort } from '../settings/settings-sources.js';
 import { hasProjectPassword, opensEndpoint } from './project-edits.js';
+import { lacksPassword } from './removed-keys.js';
 import type { Observed } from './shape.js';
 
 const LOCK_WAIT_MS = 10_000;
@@ -28,7 +29,8 @@ export async function withAddress(home: Home, request: UpRequest, observed: Obse
   const { name, settings } = request;
   const reservation = record === null ? readReservation(home, name) : null;
   const mayNeedOne =
-    record === null || (observed.isStopped && record.password === undefined && !record.attached);
+    record === null ||
+    (observed.isStopped && !record.attached && lacksPassword(request, { ...observed, record }));
   const password =
     passwordFor(request, record, reservation) ??
     (mayNeedOne ? await passwordForLackOfUsers(home, request, reservation) : undefined);

@@ -54,6 +54,13 @@ export function restoreDefaults(request: UpRequest, existing: Existing): Restore
   };
 }
 
+/** Whether a start after a stop would leave the cluster without a password, unless the request brings one. */
+export function lacksPassword(request: UpRequest, existing: Existing): boolean {
+  const key = 'password-file';
+  const isDropped = isRemoved(key, request, existing) && hasDefault(key, request, existing);
+  return existing.record.password === undefined || isDropped;
+}
+
 /** Any ports are as good as the default. A password stays if the user has chosen it, or if other machines could get in without it. */
 function hasDefault(
   key: ClusterSettingName,
