@@ -10,6 +10,7 @@ import type { PaxosMessage } from '../../src/protocols/paxos/messages.js';
 import type { RaftMessage } from '../../src/protocols/raft/messages.js';
 import { encodeValue } from '../../src/server/etcd/keys/stored-value.js';
 import { encodedFrame } from '../../src/server/peers/frames/frame-codec.js';
+import type { Notice } from '../../src/server/replica/contract/notice.js';
 import type { ReplicaMessage, SurveyMessage } from '../../src/server/replica/contract/replica-message.js';
 import { encodeRecords } from '../../src/server/replica/engines/paxos/register-codec.js';
 import { BatchWriter } from '../../src/server/replica/engines/raft/writes/write-batch.js';
@@ -260,6 +261,19 @@ const SURVEY: readonly SurveyMessage[] = [
   { type: 'inspectRegister', request: 1, key },
   { type: 'registerInspected', request: 1, register: { promised: ballot, accepted, isChosen: true } },
 ];
+const NOTICES: readonly Notice[] = [
+  {
+    type: 'figures',
+    dataBytes: 1,
+    isShortOfRoom: true,
+    expiredKeys: 2,
+    nextExpiryMs: 3,
+    databases: [{ database: 4, keys: 6, expires: 5, averageLeftMs: 7 }],
+  },
+  { type: 'listExpired', nowMs: 1, takesAll: true },
+  { type: 'expiredListed', takesAll: true, registers: [key] },
+  { type: 'lockChanged', name: 'name', text: 'text' },
+];
 const FRAMES: readonly ReplicaMessage[] = [
   ...RAFT.map((message) => ({ type: 'raft', message }) as const),
   ...PAXOS.map((message) => ({ type: 'paxos', message }) as const),
@@ -391,6 +405,9 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
       'message appendEntries, protocol 4',
       encodedFrame(frame, 4),
     ]),
+  ),
+  ...Object.fromEntries(
+    NOTICES.map((message) => [`notice ${message.type}`, encodedFrame({ type: 'notice', message })]),
   ),
   'message forward, protocol 4': encodedFrame(
     {

@@ -62,10 +62,11 @@ export class Collector<Reply> {
     return this.due.size;
   }
 
-  /** This node's acceptor has accepted a tombstone. */
-  add(key: string, ballot: Ballot): void {
-    const { id, nowTick, options } = this.state;
-    const isOwn = ballot.nodeId === id;
+  /** This node's acceptor has accepted a tombstone. A member without a vote stores none, so the first voter collects in its place. */
+  add(key: string, { nodeId }: Ballot): void {
+    const { configuration, id, nowTick, options } = this.state;
+    const isOwn =
+      nodeId === id || (configuration.voters[0] === id && configuration.learners.includes(nodeId));
     const due = isOwn ? this.due : this.dueOfOthers;
     this.due.delete(key);
     this.dueOfOthers.delete(key);

@@ -1,7 +1,7 @@
 /**
  * The Paxos core: one register per key, changed by rounds of single-decree Paxos ("Paxos Made Simple",
- * Lamport 2001; "CASPaxos", Rystsov 2018). Every node is both proposer and acceptor. The core takes one input
- * at a time and returns effects. It does no I/O, and its only clock is `tick`.
+ * Lamport 2001; "CASPaxos", Rystsov 2018). Every member is a proposer, and every voter an acceptor. The core takes one
+ * input at a time and returns effects. It does no I/O, and its only clock is `tick`.
  *
  * Left out on purpose: leaders, leases, and quorums other than majorities.
  */
@@ -187,6 +187,11 @@ export class PaxosCore<Reply> {
     return this.state.nodes;
   }
 
+  /** Whether this node is an acceptor. Any other member only proposes, and stores no registers. */
+  get hasVote(): boolean {
+    return this.state.hasVote;
+  }
+
   /** Whether these nodes are a quorum of the acceptors. */
   isQuorum(nodes: Iterable<NodeId>): boolean {
     const { voters } = this.state;
@@ -265,7 +270,7 @@ export class PaxosCore<Reply> {
 
   /** The number of registers whose next round can skip the prepare phase. */
   get preparedCount(): number {
-    return this.state.durable.registers.preparedCount;
+    return this.proposer.preparedCount;
   }
 
   /** The number of tombstones that this node has to collect. */

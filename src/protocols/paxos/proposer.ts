@@ -10,17 +10,11 @@ import { isLeavingQuorum } from './membership/leaving-quorum.js';
 import { MEMBERS_KEY } from './membership/membership.js';
 import type { Accept, Accepted, Invalidate, PromiseGiven, Rejected } from './messages.js';
 import { type End, Operation, type Request, type Round } from './operation.js';
+import { type Prepared, PreparedCache } from './prepared-cache.js';
 import type { Acceptance, RegisterBallot, RegisterValue } from './register.js';
 import { Requests } from './requests.js';
 import { ballotsToSkip, RivalTurns } from './rivals.js';
 import type { PaxosState } from './state.js';
-
-export interface Prepared {
-  /** Promised by a majority, and not yet used for a value. */
-  readonly ballot: Ballot;
-  /** The newest value that this majority has accepted. */
-  readonly newest: Acceptance;
-}
 
 const EMPTY: RegisterValue = { state: null, changes: [] };
 /** The waiting time doubles with each conflict, up to this many times, so that it does not overflow. */
@@ -31,6 +25,7 @@ export class Proposer<Reply> {
   announcements = new Announcements();
   private readonly requests: Requests<Reply>;
   private readonly rivals = new RivalTurns();
+  private readonly cache = new PreparedCache();
   private isConflictReported = false;
 
   constructor(protected readonly state: PaxosState) {
@@ -39,6 +34,10 @@ export class Proposer<Reply> {
 
   get requestCount(): number {
     return this.requests.count;
+  }
+
+  get preparedCount(): number {
+    return this.state.durable.registers.preparedCount + this.cache.size;
   }
 
   round(key: string): Round | null {
@@ -108,6 +107,8 @@ export class Proposer<Reply> {
   startAgain(): void {
     const { isRemoved, nowTick } = this.state;
     this.announcements.clear();
+    // A member that gets a vote marks its own registers from now on.
+    if (this.state.hasVote) this.cache.clear();
     if (isRemoved) {
       for (const request of this.requests.takeExpired(() => true)) this.refuse(request, 'removed');
     }
@@ -181,7 +182,7 @@ export class Proposer<Reply> {
     if (active.some((operation) => operation?.isUncertain)) return;
     for (const operation of active) if (operation !== null) operation.mayCache = false;
     for (const { key, ballot } of registers) {
-      state.durable.registers.takePrepared(key);
+      this.dropPrepared(key);
       state.counter.see(ballot);
     }
     state.writeProposer(state.durable.age + 1);
@@ -229,7 +230,8 @@ export class Proposer<Reply> {
     const { registers } = this.state.durable;
     registers.markChosen(key, ballot);
     if (next !== null && operation.mayCache && this.isMajority(round.nextPromised)) {
-      registers.markPrepared(key, ballot, next);
+      if (this.state.hasVote) registers.markPrepared(key, ballot, next);
+      else this.cache.put(key, { ballot: next, newest: { ballot, value } });
     }
     this.requests.finish(key);
     if (request.name !== null) this.state.statistics.chosen += 1;
@@ -245,18 +247,23 @@ export class Proposer<Reply> {
   protected takePrepared(key: string): Prepared | null {
     const { registers } = this.state.durable;
     const register = registers.takePrepared(key) ? registers.get(key) : null;
-    if (register === null || register.accepted === null) return null;
+    if (register === null || register.accepted === null) return this.cache.take(key);
     return { ballot: register.promised, newest: register.accepted };
   }
 
   /** The request timed out or lost too often. A prepared ballot is dropped, so that it is not reused. */
   protected fail(operation: Operation<Reply>, reason: FailureReason): void {
     const { key, request } = operation;
-    this.state.durable.registers.takePrepared(key);
+    this.dropPrepared(key);
     this.requests.finish(key);
     if (operation.isUncertain) this.leave(request, { type: 'unknown', reason });
     else this.refuse(request, reason);
     this.startNext(key);
+  }
+
+  private dropPrepared(key: string): void {
+    this.state.durable.registers.takePrepared(key);
+    this.cache.take(key);
   }
 
   private refuse(request: Request<Reply>, reason: FailureReason): void {

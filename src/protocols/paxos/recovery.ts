@@ -161,7 +161,7 @@ export class Recovery {
   copy(key: string, { ballot, value }: Acceptance): void {
     const { state } = this;
     invariant(state.recoveryStep === 'copying', () => `cannot copy while ${state.recoveryStep}`);
-    if (!state.nodes.includes(state.id)) return;
+    if (!state.hasVote) return;
     const accepted = state.durable.registers.ballots(key)?.accepted ?? null;
     if (accepted === null || isBefore(accepted, ballot)) {
       state.write({ type: 'copied', key, ballot, value });

@@ -85,6 +85,11 @@ export class PaxosState {
     return this.voters.nodes;
   }
 
+  /** Whether this node is an acceptor. */
+  get hasVote(): boolean {
+    return this.voters.nodes.includes(this.id);
+  }
+
   /** Whether this node is a former member. */
   get isRemoved(): boolean {
     return this.configuration.removed.includes(this.id);

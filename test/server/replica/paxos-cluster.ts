@@ -36,6 +36,8 @@ export class PaxosCluster {
   readonly events: ReplicaEvent[] = [];
   /** Added to the wall clocks. */
   wallAheadMs = 0;
+  /** Added to those of single nodes. */
+  readonly aheadMsOf = new Map<NodeId, number>();
   private readonly random = new Random(TEST_SEED, 'hosts');
 
   constructor(
@@ -93,7 +95,7 @@ export class PaxosCluster {
       fileSystem: nodeFileSystem,
       log: { info: () => {}, warn: () => {}, error: () => {} },
       nowMs: () => performance.now(),
-      wallMs: () => Date.now() + this.wallAheadMs,
+      wallMs: () => Date.now() + this.wallAheadMs + (this.aheadMsOf.get(id) ?? 0),
       clusterVersion: () => FORMATS.clusterVersion.version,
       random: this.random.next,
       randomBytes: (count) => Uint8Array.from({ length: count }, () => this.random.integer(0, 255)),

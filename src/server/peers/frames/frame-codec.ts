@@ -38,6 +38,7 @@ import {
   readInteger,
   readRequestId,
 } from './message-codec.js';
+import { decodeNotice, encodeNotice } from './notice-codec.js';
 import { decodePaxosMessage, encodePaxosMessage } from './paxos-message-codec.js';
 import {
   decodeHeartbeats,
@@ -84,9 +85,12 @@ const FORWARD_REMINDER = 24;
 const IDENTITY = 25;
 // From version 8. A frame with forwarded writes follows the generation.
 const GENERATION = 26;
+// From version 9.
+const NOTICE = 27;
 
 export const ORDER_PROTOCOL = 5;
 const GENERATION_PROTOCOL = 8;
+const NOTICE_PROTOCOL = 9;
 const ANNOUNCEMENT_BYTES = 3;
 /** The kinds of the frame and of the subscription, and the count. The name follows. */
 const COUNT_HEAD_BYTES = 6;
@@ -103,6 +107,8 @@ export function encodeFrame(output: OutputBuffer, frame: ReplicaMessage, protoco
     return;
   // An earlier release never waits out a silence, so it needs no waking.
   if (protocol < ADAPTIVE_PROTOCOL && frame.type === 'raft' && 'wakes' in frame.message) return;
+  // In an earlier release, a Paxos node is without a vote only while it joins.
+  if (protocol < NOTICE_PROTOCOL && frame.type === 'notice') return;
   for (const each of protocol < RUNS_PROTOCOL ? unbatched(frame) : [frame]) {
     const start = output.length;
     output.writeUint32(0);
@@ -209,6 +215,10 @@ function writeContent(output: OutputBuffer, frame: ReplicaMessage, protocol: num
       output.writeByte(SURVEY);
       encodeSurveyMessage(output, frame.message);
       return;
+    case 'notice':
+      output.writeByte(NOTICE);
+      encodeNotice(output, frame.message);
+      return;
     case 'shard':
       output.writeByte(SHARD);
       output.writeByte(frame.shard);
@@ -312,6 +322,8 @@ function readFrame(reader: PayloadReader, from: NodeId, to: NodeId): ReplicaMess
       return { type: 'paxos', message: decodePaxosMessage(reader, from, to) };
     case SURVEY:
       return { type: 'survey', message: decodeSurveyMessage(reader) };
+    case NOTICE:
+      return { type: 'notice', message: decodeNotice(reader) };
     case SHARD:
       return {
         type: 'shard',

@@ -5,7 +5,7 @@ import { ENGINES, isLedReport } from '../../../contracts/report/engines.js';
 import { isServing } from '../../../contracts/report/etcd-report.js';
 import type { ProcessReport } from '../../../contracts/report/process-report.js';
 import type { SlotRange } from '../../../contracts/shards/slots.js';
-import { isQuorum, isVoter, majorityOf } from '../../../protocols/consensus/quorum.js';
+import { isQuorum, isVoter } from '../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
 import type { NodeInformation, Viewer } from '../context/server-context.js';
 
@@ -69,12 +69,16 @@ export function epochOf({ server }: Viewer): number {
   return isLedReport(status) ? status.term : 0;
 }
 
-/** Whether there is a leader or, under Paxos, a connected majority. */
+/** Whether there is a leader or, under Paxos, a connected majority of the voters. */
 export function canServe({ server }: Viewer): boolean {
   const status = server.engine.status();
   if (status.engine === 'etcd') return isServing(status);
   if (isLedReport(status)) return status.leader !== null;
-  return 1 + connectedMembers(server.information).length >= majorityOf(status.nodes.length);
+  const connected = [
+    server.configuration.nodeId,
+    ...connectedMembers(server.information).map(({ id }) => id),
+  ];
+  return isQuorum(server.engine.configuration, (id) => connected.includes(id));
 }
 
 export function isReachable(client: Viewer, id: string): boolean {

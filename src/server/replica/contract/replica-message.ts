@@ -8,6 +8,7 @@ import type { Ballot } from '../../../protocols/paxos/ballot.js';
 import type { PaxosMessage } from '../../../protocols/paxos/messages.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import type { InspectedRegister } from './engine.js';
+import type { Notice } from './notice.js';
 
 /** Writes that a follower forwards to the leader. */
 export interface Forward {
@@ -171,6 +172,7 @@ export type ReplicaMessage =
   | { readonly type: 'raft'; readonly message: RaftMessage }
   | { readonly type: 'paxos'; readonly message: PaxosMessage }
   | { readonly type: 'survey'; readonly message: SurveyMessage }
+  | { readonly type: 'notice'; readonly message: Notice }
   | GroupMessage
   | ShardMessage
   | Heartbeats

@@ -158,10 +158,9 @@ export const planSchema: v.GenericSchema<unknown, Plan> = v.pipe(
     'only Raft can sync in the background',
   ),
   v.check(
-    ({ connections, engine, founders, nodes, proxy }) =>
-      proxy === undefined ||
-      (engine === 'raft' && connections !== undefined && nodes.indexOf(proxy) >= founders),
-    'a proxy needs Raft and connections, and must be one of the nodes that join later',
+    ({ connections, founders, nodes, proxy }) =>
+      proxy === undefined || (connections !== undefined && nodes.indexOf(proxy) >= founders),
+    'a proxy needs connections, and must be one of the nodes that join later',
   ),
   v.check(
     ({ engine, lasting }) => engine === 'raft' || lasting === undefined,

@@ -93,7 +93,7 @@ function digestTransmission(digest: TraceDigest, { number, from, to, message }: 
   digest.addText(to);
   if (message.type === 'raft') digestMessage(digest, message.message);
   else if (message.type === 'paxos') digestPaxos(digest, message.message);
-  else if (message.type === 'survey') digest.addText(message.message.type);
+  else if (message.type === 'survey' || message.type === 'notice') digest.addText(message.message.type);
   else if (message.type === 'heartbeats') for (const each of message.messages) digestMessage(digest, each);
   else if (message.type === 'news') for (const { commitIndex } of message.shards) digest.add(commitIndex);
   else if (message.type === 'shard') digestRequest(digest, message.message);

@@ -1,6 +1,7 @@
 /** Adds the proxy of `keep-connections` to a run with connections. Its other faults are drawn first, so they leave the proxy alone. */
 
 import { Random } from '../../../base/random/random.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
 import { RECOVERY_MS } from '../connections/promises.js';
 import { inOrder } from '../faults/draw-faults.js';
 import { type Plan, type PlanChoices, type PlannedFault, PROXY_NAME } from '../plan.js';
@@ -60,12 +61,14 @@ export function withProxy(plan: Plan, { faults, keepsConnections, schedule }: Pl
   return { ...proxied, faults: inOrder([...plan.faults, failure]) };
 }
 
-function drawSingleFailures(random: Random, { durationMs, nodes }: Plan): readonly PlannedFault[] {
+function drawSingleFailures(random: Random, { durationMs, engine, nodes }: Plan): readonly PlannedFault[] {
+  const { hasLeader } = ENGINES[engine];
+  const kinds = KINDS.filter((name) => hasLeader || name !== 'transfer');
   const faults: PlannedFault[] = [];
   for (let atMs = JOINED_MS + random.between(0, RECOVERY_MS); atMs < durationMs; ) {
-    const name = random.pick(KINDS);
+    const name = random.pick(kinds);
     const untilMs = Math.min(durationMs, atMs + random.pick(LENGTHS_MS));
-    const target = name === 'transfer' || random.chance(0.7) ? 'leader' : [random.pick(nodes)];
+    const target = name === 'transfer' || (hasLeader && random.chance(0.7)) ? 'leader' : [random.pick(nodes)];
     const amountMax = name === 'transfer' ? nodes.length - 1 : Number(name === 'one-way-partition');
     faults.push({ name, atMs, untilMs, target, amount: random.integer(0, amountMax) });
     atMs = untilMs + random.between(1, 2) * RECOVERY_MS;

@@ -1,4 +1,5 @@
 /** The label of a message's arrow: its name as in a trace or the dashboard, then details that set it apart in a whole run. */
+
 import { itemsOf } from '../../../base/bytes/runs.js';
 import { type ShardId, shardOfGroup } from '../../../contracts/shards/slots.js';
 import { messageText } from '../../../contracts/trace/command/item-text.js';
@@ -8,6 +9,7 @@ import { membersOf } from '../../../protocols/consensus/quorum.js';
 import { ballotText } from '../../../protocols/paxos/ballot.js';
 import type { PaxosMessage } from '../../../protocols/paxos/messages.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
+import type { Notice } from '../../../server/replica/contract/notice.js';
 import { peerMessage } from '../../../server/replica/contract/peer-message.js';
 import { type ReplicaMessage, unbatched } from '../../../server/replica/contract/replica-message.js';
 import { tracedMessage } from '../../../server/replica/contract/traced-message.js';
@@ -61,6 +63,8 @@ function plainLabel(message: ReplicaMessage, isDelivered: boolean): string {
         : unbatched(message)
             .map((each) => plainLabel(each, isDelivered))
             .join('; ');
+    case 'notice':
+      return noticeLabel(message.message);
     case 'read':
       return `read ${payloadText(message.payload)}`;
     case 'stream':
@@ -73,6 +77,19 @@ function plainLabel(message: ReplicaMessage, isDelivered: boolean): string {
       return `committed ${message.commitIndex}, followers at ${message.matchIndexes.join(', ')}`;
     default:
       return name;
+  }
+}
+
+function noticeLabel(notice: Notice): string {
+  switch (notice.type) {
+    case 'figures':
+      return `holds ${notice.dataBytes} bytes`;
+    case 'listExpired':
+      return 'expired keys?';
+    case 'expiredListed':
+      return `expired keys: ${notice.registers.length}`;
+    case 'lockChanged':
+      return 'a lock has changed';
   }
 }
 

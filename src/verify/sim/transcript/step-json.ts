@@ -67,6 +67,7 @@ function messageToJson(message: ReplicaMessage): object {
       return content;
     }
     case 'survey':
+    case 'notice':
       return message.message;
     default:
       return message;

@@ -155,9 +155,11 @@ export class SimulatedNode {
     return this.ports.recoversFrom;
   }
 
-  /** Whether it knows that it is a member for good. Only under Raft. */
+  /** Whether it knows that it is a member for good. Paxos puts only chosen configurations into force. */
   get hasJoined(): boolean {
-    const configuration = this.raft?.core.committedConfiguration;
+    const { raft, replica } = this;
+    const configuration =
+      replica?.engine.kind === 'paxos' ? replica.engine.configuration : raft?.core.committedConfiguration;
     return configuration !== undefined && membersOf(configuration).includes(this.id);
   }
 

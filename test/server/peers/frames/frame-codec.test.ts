@@ -306,6 +306,26 @@ const surveyMessages: fc.Arbitrary<SurveyMessage> = fc.oneof(
   }),
 );
 
+const notices = fc.oneof(
+  fc.record({
+    type: fc.constant('figures' as const),
+    dataBytes: integer,
+    isShortOfRoom: fc.boolean(),
+    expiredKeys: integer,
+    nextExpiryMs: fc.oneof(integer, fc.constant(Number.POSITIVE_INFINITY)),
+    databases: fc.array(
+      fc.record({ database: fc.nat(15), keys: fc.nat(), expires: fc.nat(), averageLeftMs: integer }),
+    ),
+  }),
+  fc.record({ type: fc.constant('listExpired' as const), nowMs: integer, takesAll: fc.boolean() }),
+  fc.record({
+    type: fc.constant('expiredListed' as const),
+    takesAll: fc.boolean(),
+    registers: fc.array(binary.map((key) => `\0${key}`)),
+  }),
+  fc.record({ type: fc.constant('lockChanged' as const), name: binary, text: fc.option(binary) }),
+);
+
 const messages = fc.oneof(appendEntries, installSnapshot, ...smallMessages);
 const outcomes = fc.option(replies.map((value): { readonly value: Reply } => ({ value })));
 const batches: fc.Arbitrary<ReplicaMessage> = fc.oneof(
@@ -330,6 +350,7 @@ const frames: fc.Arbitrary<ReplicaMessage> = fc.oneof(
   messages.map((message): ReplicaMessage => ({ type: 'raft', message })),
   paxosMessages.map((message): ReplicaMessage => ({ type: 'paxos', message })),
   surveyMessages.map((message): ReplicaMessage => ({ type: 'survey', message })),
+  notices.map((message): ReplicaMessage => ({ type: 'notice', message })),
   fc.record({ type: fc.constant('forwardGap' as const), requestId: integer, count: integer }),
   fc.record({
     type: fc.constant('forward' as const),
@@ -656,6 +677,11 @@ describe('a frame', () => {
     ],
   ])('about keys is malformed if it %s', (_, message, reason) => {
     expect(() => decode(bodyOf({ type: 'survey', message }))).toThrow(reason);
+  });
+
+  it('with a notice is not sent to an earlier release', () => {
+    const message = { type: 'listExpired', nowMs: 1, takesAll: false } as const;
+    expect(encodedFrame({ type: 'notice', message }, 8)).toHaveLength(0);
   });
 
   const progress = {

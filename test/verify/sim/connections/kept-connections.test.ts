@@ -31,6 +31,20 @@ test.each<[title: string, choices: PlanChoices, faults: Plan['faults']]>([
   expect((await simulate(planOf(choices, faults))).violation).toBeNull();
 });
 
+test.each(['crash', 'pause', 'stop', 'partition'])(
+  'under Paxos, the clients notice no %s of an acceptor',
+  async (name) => {
+    let repliesMeanwhile = 0;
+    const onStep: RunOptions['onStep'] = (step) => {
+      const isMeanwhile = step.timeMs > STRIKE_MS && step.timeMs < 1500;
+      if (isMeanwhile && step.type === 'completed' && step.client.startsWith('a1')) repliesMeanwhile += 1;
+    };
+    const plan = { ...planOf({ engine: 'paxos' }, strike(name, ['n1'])), durationMs: 1500 };
+    expect((await simulate(plan, { onStep })).violation).toBeNull();
+    expect(repliesMeanwhile).toBeGreaterThan(0);
+  },
+);
+
 test('a closed connection is caught, unless the faults were too much', async () => {
   const outcome = async (target: FaultTarget) => {
     let isClosed = false;

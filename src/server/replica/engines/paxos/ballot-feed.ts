@@ -82,7 +82,7 @@ export class BallotFeed implements Ballots {
     this.sent = message;
     for (const follower of this.followers) {
       // A node without a vote gets no requests, so its own are its load.
-      if (!this.core.nodes.includes(this.core.id)) follower.onLoad?.();
+      if (!this.core.hasVote) follower.onLoad?.();
       if (follower.wants?.(key, ballot, type) === false) continue;
       const { configuration } = this.core;
       const obstacles = votersOf(configuration).flatMap((node): [string, Obstacle][] => {

@@ -14,7 +14,7 @@ import { type Ballot, compareBallots, isSameBallot } from '../../../../protocols
 import type { ReadCommand } from '../../../store/command.js';
 import { commandTable } from '../../../store/commands/command-table.js';
 import { Execution } from '../../../store/commands/execution.js';
-import { internalReads, KEYSPACE_READ } from '../../../store/commands/internal-reads.js';
+import { internalReads } from '../../../store/commands/internal-reads.js';
 import { COUNT_KEYS_IN_SLOT_READ } from '../../../store/commands/long-handlers.js';
 import { PAGE_KEYS_MAX, parseScan } from '../../../store/commands/scan.js';
 import { DATABASE_OUT_OF_RANGE, REPLY_TOO_LONG } from '../../../store/errors.js';
@@ -42,7 +42,6 @@ const COMMANDS: ReadonlySet<string> = new Set([
   'DBSIZE',
   'RANDOMKEY',
   COUNT_KEYS_IN_SLOT_READ,
-  KEYSPACE_READ,
 ]);
 
 /** Keys as a majority knows them, in the form of a database that commands can run on. */
@@ -93,18 +92,12 @@ export class KeySurvey {
     return COMMANDS.has(name);
   }
 
-  /** Number of keys, as far as this node's acceptor knows. */
-  get keyCount(): number {
-    return this.index.countAt(this.parts.host.wallMs());
-  }
-
   /** A stale read uses only this node's acceptor, unless that may lack keys. */
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
     const { core, host } = this.parts;
     const [name = ''] = command.arguments;
     const isStale = consistency === 'stale' && core.isEstablished;
     if (command.database >= DATABASE_COUNT) answer(DATABASE_OUT_OF_RANGE);
-    else if (name === KEYSPACE_READ) answer(this.index.figures(command.database, host.wallMs()));
     else if (name === 'DBSIZE' && isStale) answer(this.index.countIn(command.database, host.wallMs()));
     else this.survey(command, isStale ? this.ownPage : this.majorityPage, answer);
   }

@@ -11,7 +11,7 @@ import type { PersistRecords } from '../../../../protocols/paxos/effects.js';
 import type { PaxosMessage } from '../../../../protocols/paxos/messages.js';
 import type { Host } from '../../contract/host.js';
 import { type Ticked, Ticker, ticksWithin } from '../../shared/ticker.js';
-import type { PaxosEngine } from './paxos-engine.js';
+import type { PaxosEngine, PaxosEngineParts } from './paxos-engine.js';
 import type { PaxosParts } from './paxos-parts.js';
 import type { RegisterLog } from './register-log.js';
 
@@ -22,7 +22,7 @@ export class PaxosDriver implements Ticked {
   readonly ticker: Ticker;
 
   constructor(
-    private readonly parts: PaxosParts,
+    private readonly parts: PaxosParts & Pick<PaxosEngineParts, 'figures'>,
     private readonly log: RegisterLog,
     private readonly engine: PaxosEngine,
     private readonly tickMs: number,
@@ -114,6 +114,7 @@ export class PaxosDriver implements Ticked {
   private readonly effectPorts: SharedPorts<PaxosMessage, PersistRecords, PaxosEvent> = {
     send: (message) => {
       this.host.steps.roundSent(message, this.core);
+      this.parts.figures.precede(message.to);
       this.host.send(message.to, { type: 'paxos', message });
     },
     persist: (write) => {

@@ -12,7 +12,7 @@ import type { PaxosStatus } from '../../../../contracts/report/paxos-report.js';
 import type { SnapshotReport } from '../../../../contracts/report/snapshot-report.js';
 import { UnknownEntryError } from '../../../../contracts/versions/unknown-entry.js';
 import type { MemberChange } from '../../../../protocols/consensus/member-change.js';
-import type { Configuration } from '../../../../protocols/consensus/types.js';
+import type { Configuration, NodeId } from '../../../../protocols/consensus/types.js';
 import { isSameBallot } from '../../../../protocols/paxos/ballot.js';
 import type { PaxosCore } from '../../../../protocols/paxos/core.js';
 import type { Answer as CoreAnswer, MembersAnswer, Outcome } from '../../../../protocols/paxos/effects.js';
@@ -32,7 +32,6 @@ import {
   type SingleKeyResult,
   singleKeyOf,
 } from '../../../store/single-key.js';
-import type { WriteAheadLog } from '../../../wal/log/write-ahead-log.js';
 import type {
   Answer,
   DataMemory,
@@ -51,12 +50,14 @@ import {
 } from '../../contract/error-replies.js';
 import { isLeftBehind } from '../../contract/host.js';
 import type { Locks } from '../../contract/lock-request.js';
+import type { Notice } from '../../contract/notice.js';
 import { RequestBatcher } from '../../shared/batcher.js';
 import { OpenWrites } from '../../shared/open-writes.js';
 import { SharedScripts } from '../../shared/shared-scripts.js';
 import { SlowScriptGate } from '../../shared/slow-script-gate.js';
 import { scanByType } from '../../shared/typed-scan.js';
 import { WriteOrder } from '../../shared/write-order.js';
+import type { AcceptorFigures } from './acceptor-figures.js';
 import { BallotFeed } from './ballot-feed.js';
 import { ExpirySweep } from './expiry-sweep.js';
 import { KeySurvey } from './key-survey.js';
@@ -66,6 +67,7 @@ import { RegisterCopy } from './register-copy.js';
 import type { RegisterLog } from './register-log.js';
 import type { RegisterSurveys } from './register-surveys.js';
 import { partsOfRegister, registerOf } from './register-table.js';
+import { RemoteSweep } from './remote-sweep.js';
 
 /** What the engine needs in addition to the shared parts. */
 export interface PaxosEngineParts extends PaxosParts {
@@ -73,8 +75,7 @@ export interface PaxosEngineParts extends PaxosParts {
   readonly dataBytesMax: number;
   readonly surveys: RegisterSurveys;
   readonly log: Pick<RegisterLog, 'lastIndex' | 'requestSnapshot'>;
-  /** While the disk is short of room, new writes are rejected; accepted ones still fit. */
-  readonly wal: Pick<WriteAheadLog, 'isShortOfRoom'>;
+  readonly figures: AcceptorFigures;
   /** What this node may have forgotten from before it started; null if nothing. */
   readonly lossReason: string | null;
 }
@@ -111,6 +112,7 @@ export class PaxosEngine implements PaxosNodeEngine {
   private readonly machine: SingleKeyMachine;
   private readonly scripts: SharedScripts;
   private readonly sweep: ExpirySweep;
+  private readonly remoteSweep: RemoteSweep;
   private readonly batcher: RequestBatcher;
   private readonly gate: SlowScriptGate;
   private readonly order: WriteOrder;
@@ -136,6 +138,9 @@ export class PaxosEngine implements PaxosNodeEngine {
         command.kind === 'single' ? this.request(command, answer) : answer(notSupported('MULTI')),
     });
     this.sweep = new ExpirySweep(parts.registers, parts.core, parts.host.random);
+    this.remoteSweep = new RemoteSweep(parts, parts.figures, (register, ended) =>
+      this.expire(register, ended),
+    );
     this.batcher = new RequestBatcher(parts.host, parts.turns.wake);
     this.gate = new SlowScriptGate(parts.host, (start) => {
       this.batcher.add(start);
@@ -188,7 +193,8 @@ export class PaxosEngine implements PaxosNodeEngine {
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
     const [name = '', script = ''] = command.arguments;
     if (name === FIND_SCRIPT) this.decide(registerOf(INTERNAL_DATABASE, shareKeyOf(script)), command, answer);
-    else if (!KeySurvey.answers(name) || name === KEYSPACE_READ || consistency === 'stale' || command.isProbe)
+    else if (name === KEYSPACE_READ) answer(this.parts.figures.ofDatabase(command.database));
+    else if (!KeySurvey.answers(name) || consistency === 'stale' || command.isProbe)
       this.readNow(command, consistency, answer);
     else {
       // A survey is no round, so it does not stand in line behind the writes of its keys.
@@ -201,7 +207,7 @@ export class PaxosEngine implements PaxosNodeEngine {
   private readNow(command: ReadCommand, consistency: Consistency, answer: Answer): void {
     const [name = ''] = command.arguments;
     if (KeySurvey.answers(name)) {
-      if (name !== KEYSPACE_READ) this.sweep.takeAll();
+      (this.core.hasVote ? this.sweep : this.remoteSweep).takeAll();
       if (!scanByType(command, (part, done) => this.readNow(part, consistency, done), answer))
         this.parts.surveys.keys.read(command, consistency, answer);
     } else if (consistency === 'linearizable' || !this.answerStale(command, answer))
@@ -227,7 +233,7 @@ export class PaxosEngine implements PaxosNodeEngine {
   }
 
   status(): PaxosStatus {
-    const { core, log, lossReason, registers, surveys } = this.parts;
+    const { core, figures, log, lossReason, registers } = this.parts;
     return {
       engine: 'paxos',
       id: core.id,
@@ -242,7 +248,7 @@ export class PaxosEngine implements PaxosNodeEngine {
       ballotCounter: core.counter,
       age: core.age,
       registers: registers.size,
-      keys: surveys.keys.keyCount,
+      keys: figures.keyCount,
       tombstones: core.tombstoneCount,
       requests: core.requestCount,
       prepared: core.preparedCount,
@@ -252,11 +258,11 @@ export class PaxosEngine implements PaxosNodeEngine {
   }
 
   get expiredKeys(): number {
-    return this.parts.registers.expiredKeys;
+    return this.parts.figures.expiredKeys;
   }
 
   get memory(): DataMemory {
-    return { dataBytes: this.parts.registers.dataBytes, dataBytesMax: this.parts.dataBytesMax };
+    return { dataBytes: this.parts.figures.dataBytes, dataBytesMax: this.parts.dataBytesMax };
   }
 
   get configuration(): Configuration {
@@ -283,7 +289,7 @@ export class PaxosEngine implements PaxosNodeEngine {
   }
 
   copyKeys(answer: (copy: KeyCopy) => void): void {
-    answer(new RegisterCopy(this, this.core, this.parts.surveys.keys));
+    answer(new RegisterCopy(this, this.core, this.parts.surveys.keys, this.parts.figures));
   }
 
   takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void {
@@ -304,17 +310,31 @@ export class PaxosEngine implements PaxosNodeEngine {
 
   /** For how long `tick` has nothing to do, unless an input arrives. */
   get quietMs(): number {
-    const { host, registers, surveys } = this.parts;
+    const { figures, host, registers, surveys } = this.parts;
     if (!surveys.isIdle || !this.sweep.isIdle) return 0;
     // The clock counts whole milliseconds, so up to one more has passed.
-    return Math.min(this.lockRegisters.quietMs, registers.nextExpiryMs - host.wallMs() - 1);
+    const expiryMs = registers.nextExpiryMs - host.wallMs() - 1;
+    return Math.min(this.lockRegisters.quietMs, expiryMs, figures.quietMs, this.remoteSweep.quietMs);
   }
 
   tick(): void {
     this.parts.surveys.tick();
     this.lockRegisters.tick();
-    const nowMs = this.parts.host.wallMs();
-    if (!this.isStopping) for (const register of this.sweep.due(nowMs)) this.expire(register);
+    this.parts.figures.tick();
+    if (this.isStopping) return;
+    for (const register of this.sweep.due(this.parts.host.wallMs()))
+      this.expire(register, () => this.sweep.ended(register));
+    this.remoteSweep.tick();
+  }
+
+  /** Receives a message from an authenticated peer. */
+  noticed(from: NodeId, notice: Notice): void {
+    this.parts.catchUp();
+    if (notice.type === 'figures') this.parts.figures.receive(from, notice);
+    else if (notice.type === 'lockChanged') this.lockRegisters.noticed(notice);
+    else if (notice.type === 'listExpired') this.remoteSweep.list(from, notice);
+    else if (!this.isStopping) this.remoteSweep.listed(from, notice);
+    this.parts.turns.wake();
   }
 
   /** Accepts no new work; requests in progress are still answered. */
@@ -329,7 +349,8 @@ export class PaxosEngine implements PaxosNodeEngine {
 
   private refusalOfWrites(): ErrorReply | null {
     if (this.isStopping) return stopping();
-    return this.parts.wal.isShortOfRoom ? diskIsFull(this.core.id) : null;
+    const { fullNode } = this.parts.figures;
+    return fullNode === null ? null : diskIsFull(fullNode);
   }
 
   private request(command: SingleCommand, answer: Answer): void {
@@ -392,7 +413,7 @@ export class PaxosEngine implements PaxosNodeEngine {
   }
 
   private get isOutOfMemory(): boolean {
-    return this.parts.registers.dataBytes > this.parts.dataBytesMax;
+    return this.parts.figures.dataBytes > this.parts.dataBytesMax;
   }
 
   private answerStale(command: ReadCommand, answer: Answer): boolean {
@@ -412,9 +433,8 @@ export class PaxosEngine implements PaxosNodeEngine {
    * Deletes an expired key by a regular change, so later reads do not find it, even on nodes with slower
    * clocks.
    */
-  private expire(register: string): void {
+  private expire(register: string, answer: () => void): void {
     this.requests += 1;
-    const answer = (): void => this.sweep.ended(register);
     this.pending.set(this.requests, { answer, startedMs: this.parts.host.nowMs(), isBatched: false });
     this.core.request(this.requests, register, (state) => ({
       state: state !== null && expiryOf(state) <= this.parts.host.wallMs() ? null : state,

@@ -13,6 +13,7 @@ import { type NodeReplica, waitUntil } from '../../contract/node-replica.js';
 import type { ReplicaMessage } from '../../contract/replica-message.js';
 import { Turns } from '../../shared/batcher.js';
 import { runOffline } from '../../shared/data-folder.js';
+import { AcceptorFigures } from './acceptor-figures.js';
 import { PaxosDriver } from './paxos-driver.js';
 import { PaxosEngine } from './paxos-engine.js';
 import type { PaxosParts, PaxosReplicaSettings } from './paxos-parts.js';
@@ -35,6 +36,7 @@ export class PaxosReplica implements NodeReplica {
   private readonly driver: PaxosDriver;
   private readonly log: RegisterLog;
   private readonly surveys: RegisterSurveys;
+  private readonly figures: AcceptorFigures;
 
   private constructor(
     settings: PaxosReplicaSettings,
@@ -60,8 +62,16 @@ export class PaxosReplica implements NodeReplica {
     this.log = new RegisterLog(recovered, host, snapshotLogBytes);
     const { log, surveys } = this;
     const { lossReason, wal } = recovered;
-    this.engine = new PaxosEngine({ ...parts, dataBytesMax, surveys, log, wal, lossReason });
-    this.driver = new PaxosDriver(parts, log, this.engine, tickMs, paxos.requestTicks * tickMs);
+    const figures = new AcceptorFigures(parts, wal);
+    this.figures = figures;
+    this.engine = new PaxosEngine({ ...parts, dataBytesMax, figures, surveys, log, lossReason });
+    this.driver = new PaxosDriver(
+      { ...parts, figures },
+      log,
+      this.engine,
+      tickMs,
+      paxos.requestTicks * tickMs,
+    );
   }
 
   /**
@@ -98,16 +108,19 @@ export class PaxosReplica implements NodeReplica {
   receive(from: NodeId, message: ReplicaMessage): void {
     if (message.type === 'paxos') this.driver.step(message.message);
     else if (message.type === 'survey') this.surveys.receive(from, message.message);
+    else if (message.type === 'notice') this.engine.noticed(from, message.message);
   }
 
   peerUp(peer: NodeId): void {
     this.host.record({ type: 'peerUp', term: null, peer });
     this.driver.connected(peer);
+    this.figures.peerUp(peer);
   }
 
   /** Lost messages are sent again after a timeout. */
   peerDown(peer: NodeId): void {
     this.host.record({ type: 'peerDown', term: null, peer });
+    this.figures.peerDown(peer);
   }
 
   checkDisk(): void {

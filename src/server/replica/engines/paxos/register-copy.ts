@@ -19,6 +19,7 @@ import { DATABASE_COUNT } from '../../../store/keyspace/keyspace.js';
 import { SingleRecord } from '../../../store/keyspace/single-record.js';
 import type { Answer, KeyCopy, PaxosNodeEngine } from '../../contract/engine.js';
 import { askAll } from '../../shared/ask-all.js';
+import type { AcceptorFigures } from './acceptor-figures.js';
 import type { KeyList, KeyPlace, KeySurvey } from './key-survey.js';
 import type { PaxosParts } from './paxos-parts.js';
 import { registerOf } from './register-table.js';
@@ -42,11 +43,12 @@ export class RegisterCopy implements KeyCopy {
   constructor(
     private readonly engine: Pick<PaxosNodeEngine, 'read'>,
     private readonly core: Pick<PaxosParts['core'], 'register'>,
-    private readonly survey: Pick<KeySurvey, 'keyCount' | 'list'>,
+    private readonly survey: Pick<KeySurvey, 'list'>,
+    private readonly figures: Pick<AcceptorFigures, 'keyCount'>,
   ) {}
 
   get report(): KeyCopy['report'] {
-    return { index: null, term: null, keyCount: this.survey.keyCount };
+    return { index: null, term: null, keyCount: this.figures.keyCount };
   }
 
   read(answer: PieceAnswer): void {

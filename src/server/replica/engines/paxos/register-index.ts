@@ -4,6 +4,7 @@ import type { Reply } from '../../../../base/resp/reply.js';
 import { PAGE_BYTES_MAX, PAGE_KEYS_MAX } from '../../../store/commands/scan.js';
 import { HASH_LIMIT } from '../../../store/keyspace/key-hash.js';
 import { DATABASE_COUNT } from '../../../store/keyspace/keyspace.js';
+import type { DatabaseFigures } from '../../contract/notice.js';
 import { type KeyPage, type ListedKey, type ListKeys, TOMBSTONE } from '../../contract/replica-message.js';
 import type { RegisterDatabase, RegisterTable } from './register-table.js';
 
@@ -29,6 +30,18 @@ export class RegisterIndex {
     if (found === null) return [0, 0, 0];
     const { expiry } = found.table;
     return [countKeys(found, nowMs), expiry.size - expiry.countDue(nowMs), expiry.averageLeftMs(nowMs)];
+  }
+
+  /** The figures of each database with keys. An expired key counts until it is deleted, as in Redis, so this is cheap enough for every turn. */
+  allFigures(nowMs: number): readonly DatabaseFigures[] {
+    const all: DatabaseFigures[] = [];
+    for (const { number: database, table, withoutKey } of this.registers.databases) {
+      const keys = table.size - withoutKey;
+      if (database >= DATABASE_COUNT || keys === 0) continue;
+      const { expiry } = table;
+      all.push({ database, keys, expires: expiry.size, averageLeftMs: expiry.averageLeftMs(nowMs) });
+    }
+    return all;
   }
 
   /** A page of one database, starting at a hash. */

@@ -44,6 +44,8 @@ export interface FrozenRegisters {
 export class RegisterTable implements Registers {
   /** The expired states that were replaced or removed. */
   expiredKeys = 0;
+  /** How often a register was set or removed. */
+  changes = 0;
   /** Only for that count; null during recovery. */
   wallMs: (() => number) | null = null;
   private readonly internalListeners: ((key: BinaryString) => void)[] = [];
@@ -97,6 +99,7 @@ export class RegisterTable implements Registers {
     const database = this.databaseOf(name);
     const key = keyOf(name);
     const address = database.table.find(key);
+    this.changes += 1;
     this.countExpiry(database, address, expiresAtMs);
     this.leave(database, address);
     this.put(database, key, this.format.encode(register), expiresAtMs);
@@ -124,6 +127,7 @@ export class RegisterTable implements Registers {
     const database = this.databaseOf(name);
     const address = database.table.find(keyOf(name));
     if (address === NO_RECORD) return;
+    this.changes += 1;
     this.countExpiry(database, address, null);
     this.leave(database, address);
     database.table.remove(address);

@@ -3,7 +3,8 @@
 import type { Reply } from '../../../../base/resp/reply.js';
 import type { FailureReason } from '../../../../protocols/paxos/effects.js';
 import type { Operation } from '../../../../protocols/paxos/operation.js';
-import { type Prepared, Proposer } from '../../../../protocols/paxos/proposer.js';
+import type { Prepared } from '../../../../protocols/paxos/prepared-cache.js';
+import { Proposer } from '../../../../protocols/paxos/proposer.js';
 import type { PlantedBug } from '../planted-bug.js';
 import { coreWith } from './core-with.js';
 
