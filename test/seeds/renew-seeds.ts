@@ -9,6 +9,7 @@ import { choicesOf, plantedBugs } from '../../src/verify/sim/bugs/bugs.js';
 import type { PlantedBug } from '../../src/verify/sim/bugs/planted-bug.js';
 import { BUG_SEEDS } from '../../src/verify/sim/bugs/seeds.js';
 import { simulate } from '../../src/verify/sim/campaigns/simulate.js';
+import { CLASSIC } from '../../src/verify/sim/driver/draw-settings.js';
 
 const FILE = 'src/verify/sim/bugs/seeds.ts';
 const SEED_MAX = 100_000;
@@ -41,7 +42,7 @@ async function trySeed(bug: PlantedBug, seed: number): Promise<boolean> {
   const { violation } = await simulate(plan, { sabotage: bug });
   if (violation === null) return false;
   if ((await simulate(plan)).violation !== null) {
-    const flags = flagWords({ bug: null, choices: { ...choicesOf(bug), ...request.choices } });
+    const flags = flagWords({ bug: null, choices: { ...CLASSIC, ...choicesOf(bug), ...request.choices } });
     fail(
       `This run has a violation without a planted bug. Fix that first: conclave sim --seed ${seed}${flags}`,
     );

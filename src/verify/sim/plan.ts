@@ -59,7 +59,7 @@ export interface Plan {
   readonly syncsInBackground?: true | undefined;
   /** Nodes sleep over the ticks that have no work, as real ones do. Default: they wake for every tick. */
   readonly sleeps?: true | undefined;
-  /** The last of `nodes`, which joins without a vote and holds the connections of the endpoint; only for Raft with connections. */
+  /** The last of `nodes`, which joins without a vote and holds the connections of the endpoint; only with connections. */
   readonly proxy?: NodeId | undefined;
   /** The times in which the sessions of the workload send nothing, in their order. */
   readonly quietTimes?: readonly Period[] | undefined;
@@ -135,7 +135,7 @@ export interface LastingFaults {
   readonly diskMs: number;
 }
 
-/** The settings that a user can choose; the others are drawn from the seed. */
+/** The settings that a user can choose; the others are drawn from the seed. `drawPlan` takes a missing switch as off: see `driver/draw-settings.ts`. */
 export interface PlanChoices {
   /** Default: Raft. */
   readonly engine?: OwnEngineName;
@@ -147,7 +147,7 @@ export interface PlanChoices {
   readonly adaptiveHeartbeat?: boolean;
   /** Only for Raft. */
   readonly noSync?: boolean;
-  /** Only for Raft. It implies the workload `connections`. */
+  /** It implies the workload `connections`. */
   readonly keepsConnections?: boolean;
   /** A fault that few runs have, and that `faults` cannot name. Default: drawn from the seed. */
   readonly rareFault?: 'recover' | 'bit-rot' | 'none';

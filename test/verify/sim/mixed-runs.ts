@@ -1,7 +1,8 @@
 /** The kinds of runs that a campaign of the simulator takes in turn. The first settings are those that users get. */
 import type { PlanChoices } from '../../../src/verify/sim/plan.js';
 
-const OF_INIT = { noSync: true, leaseReads: true, adaptiveHeartbeat: true } as const;
+const LASTING = { leaseReads: true, adaptiveHeartbeat: true } as const;
+const TEMPORARY = { ...LASTING, noSync: true } as const;
 const SHARDS = { sharding: { shards: 4, replicas: 3 } };
 const PAXOS = { engine: 'paxos' } as const;
 const CONNECTIONS = { workload: 'connections' } as const;
@@ -23,9 +24,13 @@ const OTHER_FAULTS = {
 };
 
 const KINDS: readonly PlanChoices[] = [
-  OF_INIT,
-  { ...OF_INIT, ...CONNECTIONS },
-  { ...OF_INIT, keepsConnections: true },
+  LASTING,
+  { ...LASTING, keepsConnections: true },
+  { ...LASTING, ...SHARDS, keepsConnections: true },
+  { ...PAXOS, keepsConnections: true },
+  TEMPORARY,
+  { ...TEMPORARY, ...CONNECTIONS },
+  { ...TEMPORARY, keepsConnections: true },
   {},
   CONNECTIONS,
   OTHER_FAULTS,
@@ -46,11 +51,11 @@ const KINDS: readonly PlanChoices[] = [
   { ...PAXOS, ...OTHER_FAULTS },
   { ...PAXOS, rareFault: 'recover' },
   { ...CONNECTIONS, noSync: true },
-  { ...OF_INIT, ...SHARDS },
-  { ...OF_INIT, ...SHARDS, ...CONNECTIONS },
-  { ...OF_INIT, ...SHARDS, keepsConnections: true },
-  { ...OF_INIT, ...SHARDS, faults: ['members', 'power-loss', 'crash', 'partition'] },
-  { ...OF_INIT, ...SHARDS, rareFault: 'recover' },
+  { ...TEMPORARY, ...SHARDS },
+  { ...TEMPORARY, ...SHARDS, ...CONNECTIONS },
+  { ...TEMPORARY, ...SHARDS, keepsConnections: true },
+  { ...TEMPORARY, ...SHARDS, faults: ['members', 'power-loss', 'crash', 'partition'] },
+  { ...TEMPORARY, ...SHARDS, rareFault: 'recover' },
   { ...SHARDS, leaseReads: true },
 ];
 

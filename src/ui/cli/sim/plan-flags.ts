@@ -17,6 +17,7 @@ import { DEFAULT_REPLICAS, SHARDS_MAX } from '../../../contracts/shards/slots.js
 import { choicesOf, engineOf } from '../../../verify/sim/bugs/bugs.js';
 import type { PlantedBug } from '../../../verify/sim/bugs/planted-bug.js';
 import { drawPlan } from '../../../verify/sim/driver/draw-plan.js';
+import { withSettings } from '../../../verify/sim/driver/draw-settings.js';
 import { VARIANT_NAMES } from '../../../verify/sim/faults/variants.js';
 import {
   DEFAULT_DURATION_MS,
@@ -64,21 +65,23 @@ export const planFlags = {
   }),
   replicas: settingFlag('replicas'),
   'lease-reads': boolean({
-    description:
-      'Let leaders answer reads under a read lease; only under raft. Default: only if the planted bug needs it.',
+    allowNo: true,
+    description: 'Let leaders answer reads under a read lease; only under raft. Default: in most runs.',
   }),
   'adaptive-heartbeat': boolean({
+    allowNo: true,
     description:
-      'Let idle leaders send fewer heartbeats, and give the clients long quiet times; only under raft.',
+      'Let idle leaders send fewer heartbeats, and give the clients long quiet times; only under raft. Default: in most runs.',
   }),
   sync: boolean({
     allowNo: true,
     description:
-      'Sync each write before acknowledging it (default). With --no-sync, a power loss strikes all nodes and may lose the last writes; only under raft.',
+      'Sync each write before acknowledging it. With --no-sync, a power loss strikes all nodes and may lose the last writes; only under raft. Default: in most runs.',
   }),
   'keep-connections': boolean({
+    allowNo: true,
     description:
-      'Add the proxy, whose clients must see no error and no closed connection while a majority lives; only under raft. It implies --workload connections.',
+      'Add the proxy, whose clients must see no error and no closed connection while a majority lives. It implies --workload connections. Default: in some runs.',
   }),
   workload: option({
     options: SIMULATED_WORKLOADS,
@@ -97,7 +100,8 @@ export const planFlags = {
     exclusive: ['faults'],
   }),
   bug: custom<string>({ parse: reading((text) => findBug(text).name) })({
-    description: 'Plant a bug, which leaves out one rule of the protocol; "conclave sim bugs" lists them.',
+    description:
+      'Plant a bug, which leaves out one rule of the protocol; "conclave sim bugs" lists them. The runs then have the classic settings, unless the bug needs others.',
     helpValue: 'NAME',
   }),
 };
@@ -153,7 +157,7 @@ export function parsePlanFlags(flags: PlanFlags): PlanRequest {
     'lease-reads': leaseReads,
   } = flags;
   const noSync = flags.sync === false;
-  if (keepsConnections) requireProxy(chosen.engine ?? 'raft', workload);
+  if (keepsConnections) requireConnections(workload);
   requireSettings(
     { 'adaptive-heartbeat': adaptiveHeartbeat, 'lease-reads': leaseReads, sync: !noSync },
     chosen.engine ?? 'raft',
@@ -161,10 +165,10 @@ export function parsePlanFlags(flags: PlanFlags): PlanRequest {
   return {
     choices: {
       ...chosen,
-      ...(leaseReads && { leaseReads }),
-      ...(adaptiveHeartbeat && { adaptiveHeartbeat }),
-      ...(noSync && { noSync }),
-      ...(keepsConnections && { keepsConnections }),
+      ...(leaseReads !== undefined && { leaseReads }),
+      ...(adaptiveHeartbeat !== undefined && { adaptiveHeartbeat }),
+      ...(flags.sync !== undefined && { noSync }),
+      ...(keepsConnections !== undefined && { keepsConnections }),
       ...(sharding && { sharding: { shards: sharding.shards, replicas: sharding.replicas } }),
       ...(time === undefined ? {} : { durationMs: time }),
       ...(nodes === undefined ? {} : { nodeCount: nodes }),
@@ -175,13 +179,7 @@ export function parsePlanFlags(flags: PlanFlags): PlanRequest {
   };
 }
 
-function requireProxy(engine: OwnEngineName, workload: SimulatedWorkload = 'connections'): void {
-  if (engine !== 'raft')
-    throw usageError(
-      'WRONG_ENGINE',
-      'The simulator keeps connections only under Raft.',
-      'Leave out --keep-connections.',
-    );
+function requireConnections(workload: SimulatedWorkload = 'connections'): void {
   if (workload !== 'connections')
     throw usageError(
       'USAGE',
@@ -212,13 +210,17 @@ export function parseSeed(text: string): number {
   return parseWhole(text, 0, Number.MAX_SAFE_INTEGER);
 }
 
+/** A planted bug gets the classic settings unless it needs others, so that its seed keeps showing it. */
 export function planOf(seed: number, { choices, bug }: PlanRequest): Plan {
-  return drawPlan(seed, bug === null ? choices : { ...choicesOf(findBug(bug)), ...choices });
+  return drawPlan(
+    seed,
+    bug === null ? withSettings(seed, choices) : { ...choicesOf(findBug(bug)), ...choices },
+  );
 }
 
 /** The flags that reproduce the plan, each with a space before it; may be empty. */
 export function flagWords({ choices, bug, scheduleFile }: PlanRequest): string {
-  const { engine, durationMs, leaseReads, nodeCount, sharding, workload, faults } = choices;
+  const { engine, durationMs, leaseReads, nodeCount, noSync, sharding, workload, faults } = choices;
   const words: string[] = [];
   const isOfBug = bug !== null && engineOf(findBug(bug)) === engine;
   if (engine !== undefined && !isOfBug) words.push(`--engine ${engine}`);
@@ -227,10 +229,14 @@ export function flagWords({ choices, bug, scheduleFile }: PlanRequest): string {
   if (sharding !== undefined) words.push(`--shards ${sharding.shards}`);
   if (sharding !== undefined && sharding.replicas !== DEFAULT_REPLICAS)
     words.push(`--replicas ${sharding.replicas}`);
-  if (leaseReads) words.push('--lease-reads');
-  if (choices.adaptiveHeartbeat) words.push('--adaptive-heartbeat');
-  if (choices.noSync) words.push('--no-sync');
-  if (choices.keepsConnections) words.push('--keep-connections');
+  const switches = {
+    'lease-reads': leaseReads,
+    'adaptive-heartbeat': choices.adaptiveHeartbeat,
+    sync: noSync === undefined ? undefined : !noSync,
+    'keep-connections': choices.keepsConnections,
+  };
+  for (const [name, isOn] of Object.entries(switches))
+    if (isOn !== undefined) words.push(`--${isOn ? '' : 'no-'}${name}`);
   if (workload !== undefined) words.push(`--workload ${workload}`);
   if (faults !== undefined) words.push(`--faults ${faults.length === 0 ? NO_FAULTS : faults.join(',')}`);
   if (scheduleFile !== undefined) words.push(`--schedule ${shellWord(scheduleFile)}`);

@@ -23,6 +23,7 @@ import { planSchema } from '../../../../src/ui/cli/sim/plan-schema.js';
 import { chooseSeeds, seedFlags } from '../../../../src/ui/cli/sim/seeds.js';
 import { hasUnicode } from '../../../../src/ui/terminal/glyphs.js';
 import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
+import { withSettings } from '../../../../src/verify/sim/driver/draw-settings.js';
 import type { PlanChoices } from '../../../../src/verify/sim/plan.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'conclave-plans-'));
@@ -61,7 +62,15 @@ describe('the flags of a plan', () => {
 
   it('change only what they specify', () => {
     const plan = planOf(9, parsePlanFlags({ time: 5000, nodes: 4, faults: ['crash'] }));
-    expect(plan).toEqual(drawPlan(9, { durationMs: 5_000, nodeCount: 4, faults: ['crash'] }));
+    expect(plan).toEqual(
+      drawPlan(9, {
+        ...withSettings(9, {}),
+        keepsConnections: false,
+        durationMs: 5_000,
+        nodeCount: 4,
+        faults: ['crash'],
+      }),
+    );
     expect(planOf(9, parsePlanFlags({ faults: [] })).faults).toEqual([]);
   });
 
@@ -83,7 +92,6 @@ describe('the flags of a plan', () => {
     [['--engine', 'raft', '--bug', 'promise-not-persisted'], 'WRONG_ENGINE', /Leave out --engine/],
     [['--engine', 'paxos', '--bug', 'vote-not-persisted'], 'WRONG_ENGINE', /Leave out --engine/],
     [['--no-sync', '--engine', 'paxos'], 'WRONG_ENGINE', /Leave out --no-sync/],
-    [['--keep-connections', '--engine', 'paxos'], 'WRONG_ENGINE', /Leave out --keep-connections/],
     [['--keep-connections', '--workload', 'locks'], 'USAGE', /Leave out --workload/],
     [['--faults', 'crash,'], 'UNKNOWN_FAULT', /Known: kill, .*client/],
     [['--faults', 'earthquake'], 'UNKNOWN_FAULT', /Known: kill/],
@@ -268,7 +276,7 @@ it('gives a plan read leases only on request, and only where there are any', () 
   const request = parsePlanFlags({ 'lease-reads': true });
   expect(planOf(1, request).leaseMs).toBeGreaterThan(0);
   expect(flagWords(request)).toBe(' --lease-reads');
-  expect(planOf(1, parsePlanFlags({})).leaseMs).toBeUndefined();
+  expect(planOf(1, parsePlanFlags({ 'lease-reads': false })).leaseMs).toBeUndefined();
   expect(planOf(1, parsePlanFlags({ shards: 4, 'lease-reads': true })).leaseMs).toBeGreaterThan(0);
   expect(() => parsePlanFlags({ engine: 'paxos', 'lease-reads': true })).toThrow('Only Raft has');
 });
@@ -278,11 +286,51 @@ it('gives a plan the adaptive heartbeat and quiet times only on request, and onl
   const { idleHeartbeatMs, quietTimes } = planOf(1, request);
   expect([idleHeartbeatMs, quietTimes?.length].map(Boolean)).toEqual([true, true]);
   expect(flagWords(request)).toBe(' --adaptive-heartbeat');
-  expect(Object.keys(planOf(1, parsePlanFlags({})))).not.toContain('idleHeartbeatMs');
+  expect(Object.keys(planOf(1, parsePlanFlags({ 'adaptive-heartbeat': false })))).not.toContain(
+    'idleHeartbeatMs',
+  );
   expect(
     planOf(1, parsePlanFlags({ shards: 4, 'adaptive-heartbeat': true })).idleHeartbeatMs,
   ).toBeGreaterThan(0);
   expect(() => parsePlanFlags({ engine: 'paxos', 'adaptive-heartbeat': true })).toThrow(
     'has an adaptive heartbeat',
   );
+});
+
+describe('the settings of a run', () => {
+  const plansOf = (flags: PlanFlags) =>
+    Array.from({ length: 100 }, (_, seed) => planOf(seed, parsePlanFlags({ time: 2000, ...flags })));
+  const OFF = { 'lease-reads': false, 'adaptive-heartbeat': false, 'keep-connections': false, sync: true };
+
+  it('are mostly the defaults of real clusters, and sometimes the classic ones', () => {
+    const plans = plansOf({});
+    const usual = plans.filter((plan) => plan.leaseMs !== undefined && plan.idleHeartbeatMs !== undefined);
+    expect(usual.length).toBeGreaterThan(60);
+    expect(
+      usual.filter((plan) => plan.proxy !== undefined && !plan.syncsInBackground).length,
+    ).toBeGreaterThan(10);
+    expect(usual.filter((plan) => plan.syncsInBackground).length).toBeGreaterThan(10);
+    expect(plans.some((plan) => plan.leaseMs === undefined && plan.idleHeartbeatMs === undefined)).toBe(true);
+    expect(plansOf({ engine: 'paxos' }).filter((plan) => plan.proxy !== undefined).length).toBeGreaterThan(
+      10,
+    );
+  });
+
+  it('are the classic ones with the flags that begin with --no, and with a planted bug', () => {
+    const classic = Array.from({ length: 100 }, (_, seed) => drawPlan(seed, { durationMs: 2000 }));
+    expect(plansOf(OFF)).toEqual(classic);
+    expect(flagWords(parsePlanFlags(OFF))).toBe(
+      ' --no-lease-reads --no-adaptive-heartbeat --sync --no-keep-connections',
+    );
+    const bug = 'vote-not-persisted';
+    expect(plansOf({ bug })).toEqual(plansOf({ bug, ...OFF }));
+  });
+
+  it('leave a chosen workload alone, and may be turned off under Paxos too', () => {
+    expect(plansOf({ workload: 'locks' }).every((plan) => plan.locks !== undefined)).toBe(true);
+    expect(plansOf({ engine: 'paxos', ...OFF }).some((plan) => plan.proxy !== undefined)).toBe(false);
+    expect(plansOf({ engine: 'paxos', 'keep-connections': true }).every((plan) => plan.proxy === 'p1')).toBe(
+      true,
+    );
+  });
 });

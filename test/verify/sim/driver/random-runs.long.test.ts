@@ -3,18 +3,22 @@ import { expect, it } from 'vitest';
 import { flagWords } from '../../../../src/ui/cli/sim/plan-flags.js';
 import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
+import { CLASSIC } from '../../../../src/verify/sim/driver/draw-settings.js';
 import type { PlanChoices } from '../../../../src/verify/sim/plan.js';
 import { IS_CAMPAIGN, TEST_SEED } from '../../../seed.js';
 
+const PROXIED = { keepsConnections: true, durationMs: 8_000 };
 const SHARDED = { sharding: { shards: 4, replicas: 3 }, durationMs: 8_000 };
 
 it.for<[name: string, choices: PlanChoices, runs: number, runsInCampaign: number]>([
-  ['Raft', {}, 6, 80],
+  ['Raft with the defaults', { adaptiveHeartbeat: true, leaseReads: true }, 4, 80],
+  ['Raft with those and a proxy', { ...PROXIED, adaptiveHeartbeat: true, leaseReads: true }, 1, 60],
+  ['Paxos with a proxy', { ...PROXIED, engine: 'paxos' }, 1, 40],
+  ['Raft', {}, 3, 60],
   ['Raft with read leases', { leaseReads: true }, 2, 40],
   ['Raft with the adaptive heartbeat', { adaptiveHeartbeat: true }, 1, 40],
-  ['Raft with that and read leases', { adaptiveHeartbeat: true, leaseReads: true }, 2, 40],
   ['Raft without syncs', { adaptiveHeartbeat: true, leaseReads: true, noSync: true }, 1, 80],
-  ['Raft with a proxy', { keepsConnections: true, noSync: true, durationMs: 8_000 }, 1, 60],
+  ['Raft with a proxy', { ...PROXIED, noSync: true }, 1, 60],
   ['Paxos', { engine: 'paxos' }, 1, 15],
   ['Raft with shards', SHARDED, 1, 20],
   [
@@ -36,7 +40,8 @@ it.for<[name: string, choices: PlanChoices, runs: number, runsInCampaign: number
   let total = 0;
   for (let seed = TEST_SEED; seed < TEST_SEED + count; seed += 1) {
     const { violation, linearizability, operations } = await simulate(drawPlan(seed, choices));
-    expect(violation, `conclave sim --seed ${seed}${flagWords({ choices, bug: null })}`).toBeNull();
+    const flags = flagWords({ choices: { ...CLASSIC, ...choices }, bug: null });
+    expect(violation, `conclave sim --seed ${seed}${flags}`).toBeNull();
     if (linearizability === 'Unknown') unchecked.push(seed);
     total += operations;
   }
