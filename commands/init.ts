@@ -4,6 +4,7 @@ import { existsSync, realpathSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { systemErrorCode, UserError } from '../src/base/errors/user-error.js';
 import { writeFailure } from '../src/base/input/user-file.js';
+import { listed } from '../src/base/text/count.js';
 import { visible } from '../src/base/text/printable.js';
 import { PROJECT_FILE, type Project, readSwitch } from '../src/cluster/api/settings.js';
 import { FILE_BYTES_MAX, INIT_REACH } from '../src/cluster/discovery/limits.js';
@@ -22,7 +23,7 @@ export default class Init extends BaseCommand {
   static override description =
     `Writes a short config file, ${PROJECT_FILE}, into the working directory. Its keys are the flags of "conclave up". In this folder and below it, commands then use a cluster that belongs to the folder. Commit the file, so that every clone and worktree gets one.
 
-Looks for the variables that hold the address, host, port or password of a local Redis, and writes them into "env" with their database numbers. Local means this machine, or a name without a dot, such as a Compose service. If two servers use the same number, one gets another. It reads .env files, their examples and Compose files of up to ${FILE_BYTES_MAX / 1024} KiB, at most ${INIT_REACH.depthMax} folders deep. It also takes variables of tests and lines that are commented out, and guesses the name of a port that a host lacks; these are marked. It copies no password, and changes no other file.
+Looks for the variables that hold the address, host, port or password of a local Redis, and writes them into "env" with their database numbers. Local means this machine, or a name without a dot, such as a Compose service. Of several servers, it takes one and leaves the others alone. It reads .env files, their examples and Compose files of up to ${FILE_BYTES_MAX / 1024} KiB, at most ${INIT_REACH.depthMax} folders deep. It also takes variables of tests and lines that are commented out, and guesses the name of a port that a host lacks; these are marked. It copies no password, and changes no other file.
 
 Exits with code 1 if the file exists. It then leaves the file as it is, and prints what is missing in it.`;
   static override examples = ['<%= config.bin %> init'];
@@ -103,13 +104,19 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
 
 async function adviceOnExisting(survey: Survey, place: Pick<Project, 'file' | 'folder'>): Promise<string> {
   const { readProject } = await import('../src/ui/cli/project/read-project.js');
-  const { additionsOf } = await import('../src/cluster/discovery/additions.js');
+  const { additionsOf, mergingEntries } = await import('../src/cluster/discovery/additions.js');
   const { formatNeededTrust } = await import('../src/ui/cli/init/survey-text.js');
   try {
-    const missing = additionsOf(survey, await readProject({ ...place, cluster: '' }));
-    return Object.keys(missing).length === 0
-      ? 'Nothing is missing in it. To see its settings: conclave config list'
-      : `Add what is missing in it:\n${JSON.stringify(missing, null, 2)}\n${formatNeededTrust(place.folder, missing)}`.trimEnd();
+    const present = await readProject({ ...place, cluster: '' });
+    const missing = additionsOf(survey, present);
+    const merging = mergingEntries(survey, present.env);
+    const steps = [
+      merging.length > 0 &&
+        `Remove ${listed(merging)} from "env", so that two Redis servers do not share the cluster.`,
+      Object.keys(missing).length > 0 &&
+        `Add what is missing in it:\n${JSON.stringify(missing, null, 2)}\n${formatNeededTrust(place.folder, missing)}`.trimEnd(),
+    ].filter((step) => step !== false);
+    return steps.join('\n') || 'Nothing is missing in it. To see its settings: conclave config list';
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     return `Correct it, and run this again to see what is missing: ${error.message}`;

@@ -1,7 +1,6 @@
 /** Decides what a project's file takes from a survey. */
 import type { ClusterSettings } from '../../contracts/settings/cluster-settings.js';
 import type { VariableTemplates } from '../api/environment.js';
-import { sharedDatabases } from './servers.js';
 import type { Survey } from './survey.js';
 
 const EVENTS = 'notify-keyspace-events';
@@ -13,17 +12,15 @@ export interface Additions {
 
 /** The keys that a project's file needs, beyond those that it has. */
 export function additionsOf(
-  { findings, keyspaceEvents, uses }: Survey,
+  { findings, keyspaceEvents }: Survey,
   present?: { readonly env: VariableTemplates; readonly settings: ClusterSettings },
 ): Additions {
   const wanted = findings.flatMap(({ name, template }) =>
     template === null ? [] : [[name, template] as const],
   );
   const env = present?.env ?? {};
-  const merges = sharedDatabases(uses, { ...Object.fromEntries(wanted), ...env }).size > 0;
   const isMissing = (name: string, template: string): boolean => {
     if (!Object.hasOwn(env, name)) return template !== `\${${name}}`;
-    if (merges && uses.some(({ holder }) => holder === name)) return env[name] !== template;
     // An entry that lacks only its database number or its stream still draws a note from `dev`.
     const entry = env[name] ?? '';
     return template.startsWith(entry) && /^(?!\/0$)[/?]/.test(template.slice(entry.length));
@@ -33,4 +30,12 @@ export function additionsOf(
     ...(keyspaceEvents && present?.settings[EVENTS] === undefined && { [EVENTS]: keyspaceEvents.value }),
     ...(entries.length > 0 && { env: Object.fromEntries(entries) }),
   };
+}
+
+/** The entries of a project's file that lead a second server to the cluster. */
+export function mergingEntries({ findings }: Survey, env: VariableTemplates): readonly string[] {
+  return findings
+    .filter(({ remarks }) => remarks.some(({ kind }) => kind === 'second-server'))
+    .map(({ name }) => name)
+    .filter((name) => Object.hasOwn(env, name) && env[name]?.includes('${REDIS_'));
 }

@@ -5,7 +5,7 @@ import { PROJECT_FILE } from '../api/settings.js';
 import type { Reach } from './limits.js';
 import { type ProjectSettings, readProjectSettings } from './project-settings.js';
 import { isLocal, isThisMachine, listedHosts, type RedisVariable, redisVariable } from './redis-variables.js';
-import { sharedDatabases } from './servers.js';
+import { mergedServers } from './servers.js';
 import { purposeOf, type Use } from './settings-files.js';
 import { surveyOf } from './survey.js';
 import type { Lookup, Variable } from './variables.js';
@@ -40,8 +40,8 @@ export interface OtherRedis {
   /** The command gets these, and they lead to another machine. */
   readonly remote: readonly Source[];
   readonly replaced: readonly Replaced[];
-  /** The databases of the cluster that two servers share, each with a variable of either. */
-  readonly merged: ReadonlyMap<number, readonly [string, string]>;
+  /** A variable of each server, if the cluster stands in for several. */
+  readonly merged: readonly string[];
   /** The local ports, other than the cluster's, that the settings call a Redis. */
   readonly ports: ReadonlySet<number>;
 }
@@ -77,7 +77,7 @@ export function findOtherRedis(situation: Situation): OtherRedis {
   return {
     ...found,
     remote: remoteVariables(situation, loaded).map((variable) => sourceOf(variable, folder)),
-    merged: mergedServers(situation, settings),
+    merged: mergedIn(situation, settings),
     ports: redisPorts(situation, settings, loaded),
   };
 }
@@ -117,13 +117,13 @@ function remoteVariables(situation: Situation, loaded: readonly Located[]): read
   });
 }
 
-function mergedServers(situation: Situation, settings: ProjectSettings): OtherRedis['merged'] {
+function mergedIn(situation: Situation, settings: ProjectSettings): OtherRedis['merged'] {
   const uses = surveyOf(settings).uses.filter(({ isForTests }) => situation.use === 'tests' || !isForTests);
   const ours = Object.entries(situation.variables).filter(([name]) => {
     const redis = givenAs(name, situation);
     return redis?.part !== 'address' || situation.ports.includes(redis.address.port);
   });
-  return sharedDatabases(uses, Object.fromEntries(ours));
+  return mergedServers(uses, Object.fromEntries(ours));
 }
 
 function redisPorts(

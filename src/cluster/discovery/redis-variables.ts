@@ -58,7 +58,6 @@ const HOST_NAME = wordIn(WORDS.host);
 const PORT_NAME = wordIn(WORDS.port);
 const PASSWORD_NAME = wordIn(WORDS.password);
 const USER_NAME = wordIn(WORDS.user);
-const DATABASE_NAME = wordIn(WORDS.database);
 const URL_NAME = /(url|uri|dsn)(\d*$|_)|(connection_?string|location)$/i;
 const ROLE_NAME = /(^|_)(broker|cache|queue)_(url|uri|dsn)$/i;
 
@@ -144,12 +143,6 @@ export function isRedisUrl(value: string): boolean {
 export function siblingNames(name: string, part: keyof typeof WORDS): readonly string[] {
   const words = HOST_NAME.exec(name) ?? PORT_NAME.exec(name) ?? USER_NAME.exec(name);
   return words === null ? [] : WORDS[part].map((word) => siblingOf(words, word));
-}
-
-/** Whether a variable such as `REDIS_CACHE_DB` chooses a database on the server of one such as `REDIS_HOST`. */
-export function namesDatabaseOf(name: string, hostName: string): boolean {
-  const stem = HOST_NAME.exec(hostName)?.[1] ?? '';
-  return SAYS_REDIS.test(stem) && name.startsWith(stem) && DATABASE_NAME.test(name);
 }
 
 /** `dev` and `run` set these without an entry in the project's file. */

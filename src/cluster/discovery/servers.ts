@@ -1,131 +1,44 @@
 /**
- * Tells which variables of a project name different Redis servers. One cluster replaces them all, so each needs databases of its own.
- * Otherwise a FLUSHDB on a cache would delete the jobs of another server. Pub/Sub channels and FLUSHALL span all databases, so they
- * cannot be kept apart.
+ * Tells which variables of a project name different Redis servers. The cluster replaces only one of them. Different databases would not
+ * keep two apart: FLUSHALL on a cache would delete the jobs of the other server, and they would share their Pub/Sub channels.
  */
-import { DATABASE_COUNT } from '../../base/resp/limits.js';
 import type { VariableTemplates } from '../api/environment.js';
 import { isContainerOf } from './compose-hosts.js';
 import type { ComposeService } from './compose-projects.js';
 import { type Definition, namesLocalRedis, type ProjectSettings } from './project-settings.js';
-import { type Address, isSetByDev, isThisMachine, namesDatabaseOf, siblingNames } from './redis-variables.js';
-import { databaseIn } from './url-path.js';
+import { type Address, isSetByDev, isThisMachine, siblingNames } from './redis-variables.js';
 
-/** A variable that is mapped, with the definition that has decided. */
-export interface Mapped {
-  readonly definition: Definition;
-  readonly template: string;
-}
-
-/** One use of one database. */
-export interface DatabaseUse {
-  /** The variable with the address, the host or else the port. */
+/** A variable with the address, the host or else the port of a server. */
+export interface ServerUse {
   readonly name: string;
   /** The same number means the same server. */
   readonly server: number;
-  readonly database: number;
-  /** The variable that holds the number, which is `name` itself for a URL. Undefined if the project has none. */
-  readonly holder: string | undefined;
   readonly isForTests: boolean;
 }
 
-/** A use that cannot keep its number, because `rival` has it on another server. */
-export interface Move {
-  readonly rival: string;
-  /** Undefined if it can get no other number. */
-  readonly database: number | undefined;
-}
-
-export function databaseUses(mapped: readonly Mapped[], settings: ProjectSettings): readonly DatabaseUse[] {
-  const names = new Set(mapped.map(({ definition }) => definition.name));
+/** `mapped` has the definition that has decided for each variable. The first use is of the server that the cluster replaces. */
+export function serverUses(mapped: readonly Definition[], settings: ProjectSettings): readonly ServerUse[] {
+  const names = new Set(mapped.map(({ name }) => name));
   const addresses = mapped.filter(
-    ({ definition: { name, redis } }) =>
+    ({ name, redis }) =>
       redis?.part !== 'password' &&
       (redis?.part !== 'port' || !siblingNames(name, 'host').some((host) => names.has(host))),
   );
-  const serverOf = numberServers(
-    addresses.map(({ definition }) => definition),
-    settings,
-  );
-  const numbers = [...settings.definitions.values()].flatMap(
-    (definitions) => definitions.find(({ value }) => /^\d{0,2}$/.test(value)) ?? [],
-  );
-  const numberIn = ({ isComment, value }: Definition): number => (isComment ? 0 : Number(value));
-  const uses = addresses.map(({ definition, template }): DatabaseUse => {
-    const { name } = definition;
-    const isForTests = definition.purpose === 'test';
-    const use = { name, server: serverOf.get(name) ?? 0, isForTests };
-    const written = databaseIn(template);
-    if (written !== undefined) return { ...use, database: written, holder: name };
-    const isUrl = /^\$\{REDIS_URL\}|:\/\//.test(template);
-    // If there is both a URL and a host, the number beside them belongs to the host.
-    const hasTwin = isUrl && siblingNames(name, 'host').some((host) => host !== name && names.has(host));
-    const siblings = hasTwin ? [] : siblingNames(name, 'database');
-    const beside = numbers.find(
-      (one) => siblings.includes(one.name) && isForTests === (one.purpose === 'test'),
-    );
-    if (beside !== undefined) return { ...use, database: numberIn(beside), holder: beside.name };
-    // A path that names a stream has no room for a number.
-    return { ...use, database: 0, holder: isUrl && !definition.redis?.names ? name : undefined };
-  });
-  const further = numbers.flatMap((number) => {
-    const isUnused = number.isComment || number.purpose === 'test' || number.value === '';
-    if (isUnused || uses.some(({ holder }) => holder === number.name)) return [];
-    const [use] = uses
-      .filter(({ name }) => namesDatabaseOf(number.name, name))
-      .sort((one, other) => other.name.length - one.name.length);
-    return use === undefined ? [] : { ...use, database: numberIn(number), holder: number.name };
-  });
-  return [...uses, ...further];
+  const serverOf = numberServers(addresses, settings);
+  // `dev` sets some variables in any case, and the application matters more than its tests.
+  const claim = ({ isForTests, name }: ServerUse): number =>
+    2 * Number(isSetByDev(name)) + Number(!isForTests);
+  return addresses
+    .map(({ name, purpose }) => ({ name, server: serverOf.get(name) ?? 0, isForTests: purpose === 'test' }))
+    .sort((one, other) => claim(other) - claim(one) || one.server - other.server);
 }
 
-/** Where two servers have the same number, one keeps it, and the other gets the lowest that is free. */
-export function movesOf(all: readonly DatabaseUse[]): ReadonlyMap<DatabaseUse, Move> {
-  const moves = new Map<DatabaseUse, Move>();
-  const owners = new Map<number, DatabaseUse>();
-  const claim = (use: DatabaseUse): number =>
-    (use.holder === undefined ? 2 : 0) + Number(isSetByDev(use.name));
-  // Tests come last, so that their numbers never move those of the application.
-  for (const isForTests of [false, true]) {
-    const uses = all
-      .filter((use) => use.isForTests === isForTests)
-      .sort((one, other) => claim(other) - claim(one));
-    for (const use of uses) if (!owners.has(use.database)) owners.set(use.database, use);
-    for (const use of uses) {
-      const owner = owners.get(use.database);
-      if (owner === undefined || owner.server === use.server) continue;
-      const numbers = Array.from({ length: DATABASE_COUNT - 1 }, (_, below) => below + 1);
-      const isAlike = (other?: DatabaseUse): boolean =>
-        other?.server === use.server && other.database === use.database;
-      const free = numbers.find((one) => isAlike(owners.get(one))) ?? numbers.find((one) => !owners.has(one));
-      const database = use.holder === undefined ? undefined : free;
-      if (database !== undefined) owners.set(database, use);
-      moves.set(use, { rival: owner.name, database });
-    }
-  }
-  return moves;
-}
-
-/** The first two servers in each database that has several. `env` has the variables that lead to the cluster, as templates or values. */
-export function sharedDatabases(
-  uses: readonly DatabaseUse[],
-  env: VariableTemplates,
-): ReadonlyMap<number, readonly [string, string]> {
-  const values = new Map(Object.entries(env));
-  const owners = new Map<number, DatabaseUse>();
-  const shared = new Map<number, readonly [string, string]>();
-  for (const use of uses.filter(({ name }) => values.has(name))) {
-    const { holder, name, server } = use;
-    const hasOwnHolder = holder !== undefined && holder !== name;
-    const number = (hasOwnHolder ? [holder] : siblingNames(name, 'database')).find((one) => values.has(one));
-    const database =
-      databaseIn(values.get(name) ?? '') ??
-      Number(values.get(number ?? '') ?? (hasOwnHolder ? use.database : 0));
-    const owner = owners.get(database) ?? use;
-    owners.set(database, owner);
-    if (owner.server !== server && !shared.has(database)) shared.set(database, [owner.name, name]);
-  }
-  return shared;
+/** A variable of each server, if `env` leads several to the cluster; otherwise empty. It has templates or values. */
+export function mergedServers(uses: readonly ServerUse[], env: VariableTemplates): readonly string[] {
+  const names = new Map<number, string>();
+  for (const { name, server } of uses)
+    if (Object.hasOwn(env, name) && !names.has(server)) names.set(server, name);
+  return names.size > 1 ? [...names.values()] : [];
 }
 
 /**

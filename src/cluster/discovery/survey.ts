@@ -20,8 +20,8 @@ import {
   type RedisVariable,
   siblingNames,
 } from './redis-variables.js';
-import { areApart, type DatabaseUse, databaseUses, movesOf } from './servers.js';
-import { withDatabase, withoutDatabase } from './url-path.js';
+import { areApart, type ServerUse, serverUses } from './servers.js';
+import { withoutDatabase } from './url-path.js';
 import { opacityOf, type Variable } from './variables.js';
 
 type Place = Pick<Variable, 'file' | 'line'>;
@@ -50,9 +50,8 @@ export type Remark =
     }
   | { readonly kind: 'database-dropped'; readonly database: number }
   | { readonly kind: 'open-references'; readonly names: readonly string[] }
-  | { readonly kind: 'no-database-variable' | 'no-free-database'; readonly rival: string }
-  | { readonly kind: 'moved'; readonly rival: string; readonly from: number; readonly to: number }
-  | { readonly kind: 'keeps-apart' | 'guessed-port'; readonly hostVariable: string };
+  | { readonly kind: 'second-server'; readonly rival: string }
+  | { readonly kind: 'guessed-port'; readonly hostVariable: string };
 
 export interface Finding {
   readonly name: string;
@@ -67,8 +66,8 @@ export interface Survey {
   readonly findings: readonly Finding[];
   /** Entries of `env` for the variables that no file gives an address. Setting one may turn a feature on, so the user decides. */
   readonly suggestions: Readonly<Record<string, string>>;
-  /** With the numbers that the project's own settings have. */
-  readonly uses: readonly DatabaseUse[];
+  /** Also those of the servers that are left alone. */
+  readonly uses: readonly ServerUse[];
   /** What a Redis service has on its command line. */
   readonly keyspaceEvents: { readonly value: string; readonly file: string } | null;
   readonly obstacles: readonly Obstacle[];
@@ -99,11 +98,9 @@ export function surveyOf(settings: ProjectSettings, clients: readonly ClientPack
     .some((one) => one.isService && one.inactiveProfile === undefined && namesLocalRedis(one));
   const found = all.flatMap((definitions) => decide(definitions, takesInactive, settings) ?? []);
   const decisions = found.slice(0, ENTRIES_MAX);
-  const mapped = decisions.flatMap(({ definition, template }) =>
-    template === null ? [] : { definition, template },
-  );
-  const uses = databaseUses(mapped, settings);
-  const findings = withPorts(apart(decisions, uses, settings), settings).map(findingOf);
+  const mapped = decisions.flatMap(({ definition, template }) => (template === null ? [] : definition));
+  const uses = serverUses(mapped, settings);
+  const findings = withPorts(withOneServer(decisions, uses), settings).map(findingOf);
   const isCut = Math.max(found.length, findings.length) > ENTRIES_MAX;
   return {
     findings: findings.slice(0, ENTRIES_MAX),
@@ -190,6 +187,12 @@ function taken(
   const elsewhere = others.find(
     (one) => one.setup === chosen.setup && /address|host/.test(redis.part) && areApart(chosen, one, settings),
   );
+  if (elsewhere !== undefined)
+    return {
+      definition: chosen,
+      template: null,
+      remarks: [{ kind: 'other-server', place: placeOf(elsewhere) }],
+    };
   // The entry also applies under `dev`, where the application may read this name.
   const dropsNumber = purpose === 'test' && databaseOf(chosen) > 0 && !/(^|_)test(s|ing)?(_|$)/i.test(name);
   const remarks: readonly (Remark | false | undefined)[] = [
@@ -205,7 +208,6 @@ function taken(
       database: databaseOf(differing),
     },
     renamed && { kind: 'other-path', place: placeOf(renamed) },
-    elsewhere && { kind: 'other-server', place: placeOf(elsewhere) },
   ];
   // REDIS_URL means database 0 as it is.
   const isPlain = dropsNumber || (name === 'REDIS_URL' && databaseOf(chosen) === 0);
@@ -239,49 +241,23 @@ function openRemarks({ name, open = [], redis, value }: Definition): readonly Re
   return isAddress && open.length > 0 ? [{ kind: 'open-references', names: open }] : [];
 }
 
-/** Gives each server its own databases, and leaves one alone that cannot get any. */
-function apart(
-  decisions: readonly Decision[],
-  uses: readonly DatabaseUse[],
-  { definitions }: ProjectSettings,
-): readonly Decision[] {
-  const byName = new Map(decisions.map((decision) => [decision.definition.name, decision]));
-  const moves = movesOf(uses);
-  const hasSeveral = uses.some(({ server }) => server > 0);
-  for (const use of hasSeveral ? uses : []) {
-    const { holder, name } = use;
-    const move = moves.get(use);
-    const database = move ? move.database : use.database;
-    const own = byName.get(name);
-    if (own === undefined) continue;
-    if (database === undefined) {
-      const kind = holder === undefined ? 'no-database-variable' : 'no-free-database';
-      const remarks: Remark[] = [{ kind, rival: move?.rival ?? '' }];
-      for (const part of [name, ...siblingNames(name, 'port'), ...siblingNames(name, 'password')]) {
-        const decision = byName.get(part);
-        if (decision !== undefined) byName.set(part, { ...decision, template: null, remarks });
-      }
-      continue;
-    }
-    const remark: Remark | undefined = move && {
-      kind: 'moved',
-      rival: move.rival,
-      from: use.database,
-      to: database,
-    };
-    const [number] = holder === name ? [] : (definitions.get(holder ?? '') ?? []);
-    if (number === undefined) {
-      const template = withDatabase(own.template ?? '', database);
-      if (remark) byName.set(name, { ...own, template, remarks: [...own.remarks, remark] });
-      continue;
-    }
-    // Under `dev`, the application does not get the number of an example or a Compose file by itself.
-    const isUnseen = database > 0 && number.purpose !== 'local' && !use.isForTests;
-    const remarks: Remark[] = [remark ?? { kind: 'keeps-apart', hostVariable: name }];
-    if (remark || isUnseen)
-      byName.set(number.name, { definition: number, template: String(database), remarks });
-  }
-  return [...byName.values()];
+/** Leaves the variables of all servers alone but those of the first. */
+function withOneServer(decisions: readonly Decision[], uses: readonly ServerUse[]): readonly Decision[] {
+  const [first] = uses;
+  const partsOf = ({ name }: ServerUse): readonly string[] => [
+    name,
+    ...siblingNames(name, 'port'),
+    ...siblingNames(name, 'password'),
+  ];
+  const [own, others] = [true, false].map(
+    (isOwn) => new Set(uses.filter(({ server }) => (server === first?.server) === isOwn).flatMap(partsOf)),
+  );
+  const remarks: readonly Remark[] = [{ kind: 'second-server', rival: first?.name ?? '' }];
+  return decisions.map((decision) => {
+    const { name } = decision.definition;
+    const isOther = decision.template !== null && others?.has(name) && !own?.has(name);
+    return isOther ? { ...decision, template: null, remarks } : decision;
+  });
 }
 
 /** With the host alone, the application would still use the port of its old Redis. */

@@ -21,12 +21,12 @@ export function namesIn(rest: string): { readonly kept: string; readonly isWhole
 }
 
 /** `address` is a value or a template. */
-export function databaseIn(address: string): number | undefined {
+function databaseIn(address: string): number | undefined {
   const number = NUMBER_IN_PATH.exec(address) ?? NUMBER_IN_OPTION.exec(address);
   return number === null ? undefined : Number(number[0]);
 }
 
-export function withDatabase(template: string, database: number): string {
+function withDatabase(template: string, database: number): string {
   const number = [NUMBER_IN_PATH, NUMBER_IN_OPTION].find((one) => one.test(template));
   return number === undefined ? `${template}/${database}` : template.replace(number, String(database));
 }

@@ -96,11 +96,11 @@ test('each local port that the settings call a Redis is watched', () => {
   expect([...ports].sort()).toEqual([6390, 7001, 7003, 7004, 7006]);
 });
 
-test('a map that gives two servers one database gets a warning', () => {
+test('a map that leads two servers to the cluster gets a warning', () => {
   const files = { '.env': 'A=redis://localhost:6379/0\nB=redis://localhost:6380/0' };
   const lineWith = (B: string) => lineFor(files, {}, { A: `${OWN.REDIS_URL}/0`, B });
-  expect(lineWith(OWN.REDIS_URL)).toMatch(/^A and B name two Redis servers, but both get database 0\. /);
-  expect(lineWith(`${OWN.REDIS_URL}/5`)).toBeNull();
+  for (const merged of [OWN.REDIS_URL, `${OWN.REDIS_URL}/5`])
+    expect(lineWith(merged)).toMatch(/^A and B name different Redis servers, but share the cluster/);
   expect(lineWith('redis://localhost:6380')).toBeNull();
 });
 
@@ -110,11 +110,11 @@ test('a map that drops the name of a stream gets a warning', () => {
   expect(lineWith(`${OWN.REDIS_URL}/orders`)).toBeNull();
 });
 
-test('the database of a host is the one in the variable beside it', () => {
+test('two hosts that share the cluster get a warning, whatever their databases', () => {
   const files = { 'app.env': 'REDIS_HOST=one\nB_REDIS_HOST=two\nB_REDIS_DB=0' };
   const mapped = { B_REDIS_HOST: OWN.REDIS_HOST };
-  expect(lineFor(files, {}, mapped)).toMatch(/^REDIS_HOST and B_REDIS_HOST name two/);
-  expect(lineFor(files, {}, { ...mapped, B_REDIS_DB: '1' })).toBeNull();
+  for (const env of [mapped, { ...mapped, B_REDIS_DB: '1' }])
+    expect(lineFor(files, {}, env)).toMatch(/^REDIS_HOST and B_REDIS_HOST name different/);
 });
 
 test('a reference is resolved in the other files that are loaded', () => {

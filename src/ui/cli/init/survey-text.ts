@@ -16,6 +16,9 @@ If your application reads other variables, add them to the file, as in: "env": {
 If the address is in its code, such as localhost:${REDIS_PORT}, stop the Redis on that port, and add: "port": ${REDIS_PORT}
 Tests do not take the port from the file, so they then need --port, as shown below.
 `;
+const SEVERAL_SERVERS = `The cluster replaces only one Redis, or FLUSHALL on one would empty the other.
+Keep the other one running.
+`;
 const ONLY_HTTP = `No variable in a .env or Compose file leads to a local Redis.
 package.json has only clients for Upstash, which cannot use the cluster.
 `;
@@ -70,7 +73,8 @@ export function formatSurvey(survey: Survey): string {
   const events =
     keyspaceEvents &&
     `The Redis in ${toPrintableText(keyspaceEvents.file)} has notify-keyspace-events ${keyspaceEvents.value}.\n`;
-  return `${variables}${events ?? ''}\n`;
+  const hasSeveral = findings.some(({ remarks }) => remarks.some(({ kind }) => kind === 'second-server'));
+  return `${variables}${hasSeveral ? SEVERAL_SERVERS : ''}${events ?? ''}\n`;
 }
 
 function formatSuggestions(suggestions: Survey['suggestions']): string {
@@ -100,7 +104,7 @@ function describeRemark(remark: Remark): string {
     case 'other-path':
       return `${place} has another path, but gets this one`;
     case 'other-server':
-      return `${place} has another Redis, which gets the same database`;
+      return `${place} has another Redis under this name`;
     case 'other-database':
       return `${place} has database ${remark.database}`;
     case 'other-test-database':
@@ -109,14 +113,8 @@ function describeRemark(remark: Remark): string {
       return `without database ${remark.database}, since "dev" sets it too`;
     case 'open-references':
       return `it refers to ${listed(remark.names.slice(0, 3))}, which no file sets`;
-    case 'no-database-variable':
-      return `it is another Redis than ${remark.rival}, and no variable chooses its database`;
-    case 'no-free-database':
-      return `it is another Redis than ${remark.rival}, and no database is free`;
-    case 'moved':
-      return `another Redis than ${remark.rival}, so database ${remark.to} instead of ${remark.from}`;
-    case 'keeps-apart':
-      return `it keeps the Redis of ${remark.hostVariable} apart`;
+    case 'second-server':
+      return `it is another Redis than ${remark.rival}`;
     case 'guessed-port':
       return `a guess, since ${remark.hostVariable} needs a port`;
     default:

@@ -18,9 +18,11 @@ export function describeOtherRedis({ merged, remaining, replaced }: OtherRedis):
           ? `${describeSource(one)} has database ${one.database}, but gets database 0`
           : `${describeSource(one)} has ${one.names}, but gets an address without it`,
       ),
-    ...[...merged].map(
-      ([database, names]) => `${listed(names)} name two Redis servers, but both get database ${database}`,
-    ),
+    ...(merged.length === 0
+      ? []
+      : [
+          `${listedWithin(merged)} name different Redis servers, but share the cluster, so FLUSHALL on one empties all`,
+        ]),
   ];
   if (clauses.length === 0) return null;
   return `${clauses.join('; ')}. To change that, use "env" in ${PROJECT_FILE}. See: conclave init`;
