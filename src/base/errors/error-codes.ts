@@ -245,7 +245,7 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     UNKNOWN_FLAG: 'The command has no such flag.',
     UNKNOWN_HASH: 'There is no hash function with this name.',
     UNKNOWN_NODE: 'The cluster or the ring has no node with this name.',
-    UNKNOWN_OPTION: 'A fault, or `failNext`, has no such option.',
+    UNKNOWN_OPTION: 'A fault, or a method of the library, has no such option.',
     UNKNOWN_SCENARIO: 'There is neither a scenario nor a file with this name.',
     UNKNOWN_SETTING: 'There is no setting with this name.',
     UNKNOWN_SHARD: 'The value names no shard of the cluster.',

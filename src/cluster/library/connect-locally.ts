@@ -23,9 +23,9 @@ const ADDRESS = /^(?:redis:\/\/(?:[^:@]*:(.*)@)?)?(?:\[([\da-f:.]+)\]|([\w.-]+))
 
 export async function connectLocally(cluster: unknown, options: ConnectOptions): Promise<LocalAccess> {
   requireNumber('timeoutMs', options?.timeoutMs, 1);
-  const timeoutMs = options?.timeoutMs;
+  const { password, timeoutMs } = options ?? {};
   const isName = cluster === undefined || (typeof cluster === 'string' && !cluster.includes(':'));
-  const access = isName ? byName(cluster, timeoutMs) : byAddresses(cluster, options?.password, timeoutMs);
+  const access = isName ? byName(cluster, password, timeoutMs) : byAddresses(cluster, password, timeoutMs);
   try {
     await access.exec('PING');
     return access;
@@ -35,14 +35,25 @@ export async function connectLocally(cluster: unknown, options: ConnectOptions):
   }
 }
 
-function byName(given: string | undefined, timeoutMs: number | undefined): LocalAccess {
+function byName(
+  given: string | undefined,
+  password: string | undefined,
+  timeoutMs: number | undefined,
+): LocalAccess {
   const clusters = LocalClusters.of(process.env);
   const name = given ?? (process.env.CONCLAVE_CLUSTER || clusters.settings.value('cluster'));
   const { unusableProject } = clusters.settings;
   if (unusableProject !== null && given === undefined && !process.env.CONCLAVE_CLUSTER)
     throw unnamedClusterError(unusableProject, name);
   checkClusterName(name);
-  return LocalAccess.of(clusters.open(name), timeoutMs);
+  const backend = clusters.open(name);
+  if (password && encoded(password) !== backend.password)
+    throw usageError(
+      'USAGE',
+      `The option password is not the password of the cluster "${name}".`,
+      'Leave it out: it is needed only with addresses.',
+    );
+  return LocalAccess.of(backend, timeoutMs);
 }
 
 function byAddresses(

@@ -1,6 +1,7 @@
 /** The client that a program holds. It passes every call on to a thread of its own. */
 import type { Client, ConnectOptions } from './client.js';
 import { ClusterThread } from './cluster-thread.js';
+import { checkCall } from './known-options.js';
 import { CLOSED } from './thread-messages.js';
 import { threadedAccess } from './threaded-access.js';
 
@@ -12,6 +13,7 @@ export async function connect(
   cluster?: string | readonly string[],
   options: ConnectOptions = {},
 ): Promise<Client> {
+  checkCall('connect', [cluster, options]);
   const thread = new ClusterThread(CLOSED);
   await thread.call('connect', [cluster, options]);
   let closed: Promise<unknown> | null = null;

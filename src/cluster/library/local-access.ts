@@ -62,6 +62,8 @@ export class LocalAccess {
     { fence, ifAbsent = false, ifValue, ttlMs }: PutOptions = {},
   ): Promise<boolean> {
     return this.withKeys((keys) => {
+      if (ifAbsent && ifValue !== undefined)
+        throw usageError('USAGE', 'ifAbsent and ifValue cannot both hold.', 'Leave out one of them.');
       const expected = ifValue === undefined ? undefined : encoded(ifValue);
       const options = { fence: fence && encodedFence(fence), ifAbsent, ifValue: expected, ttlMs };
       return keys.put(encoded(key), encoded(value), options);

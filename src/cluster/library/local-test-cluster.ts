@@ -1,6 +1,5 @@
 /** A cluster for tests whose nodes are processes on this machine. */
 
-import { suggest } from '../../base/errors/did-you-mean.js';
 import { UserError, usageError } from '../../base/errors/user-error.js';
 import { underTimeout } from '../../base/system/process-timeouts.js';
 import { isFaultId } from '../../contracts/report/node-names.js';
@@ -93,8 +92,6 @@ export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> 
   }
 
   async restart(nodes: Selector, options: RestartOptions = {}): Promise<readonly string[]> {
-    // A misspelled option must not stop all nodes at once.
-    requireKnown('restart', options, RESTART_OPTIONS);
     if (!options?.rolling) return this.act('restart', nodes);
     const results = await this.run(() =>
       controlOf(this.backend).restartRolling(String(nodes), this.patience, {}),
@@ -202,25 +199,8 @@ export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> 
   }
 }
 
-const RESTART_OPTIONS: readonly string[] = ['rolling'] satisfies (keyof RestartOptions)[];
-
-const FAIL_OPTIONS: readonly string[] = [
-  'key',
-  'skip',
-  'times',
-  'probability',
-  'seed',
-] satisfies (keyof FailOptions)[];
-
-function requireKnown(method: string, options: object, known: readonly string[]): void {
-  const name = Object.keys(options ?? {}).find((given) => !known.includes(given));
-  if (name !== undefined)
-    throw usageError('UNKNOWN_OPTION', `${method} has no option ${name}.`, suggest(name, known));
-}
-
 /** Turns the typed form of a fault for single commands into the words of `conclave fault`. */
 function failNextWords(match: string, effect: string, options: FailOptions): readonly string[] {
-  requireKnown('failNext', options, FAIL_OPTIONS);
   const given = Object.entries({ ...options, times: options.times ?? 1 });
   const flags = given.flatMap(([name, value]) => {
     const isUnlimited = name === 'times' && value === Number.POSITIVE_INFINITY;

@@ -13,13 +13,18 @@ import {
 } from '../../contracts/settings/cluster-settings.js';
 import { LocalClusters } from '../local/local-clusters.js';
 import { checkSettings, parseSettingValue } from '../settings/read-settings.js';
+import { requireNumber } from './given-values.js';
+import { requireKnown } from './known-options.js';
 import { LocalTestCluster } from './local-test-cluster.js';
 import type { ClusterOptions } from './test-cluster.js';
 
 /** Does the work of `startCluster`, in the thread that calls it. */
 export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTestCluster> {
-  const { password, timeoutMs } = options;
   return new Promise((resolve, reject) => {
+    const known = settingsFor('library').map(([name, setting]) => optionNameOf(name, setting));
+    requireKnown('startCluster', options, [...new Set([...known, 'password', 'timeoutMs'])]);
+    const { password, timeoutMs } = options;
+    requireNumber('timeoutMs', timeoutMs, 1);
     const settings = settingsOf(options);
     const clusters = LocalClusters.inTemporaryHome();
     const removed = clusters.withTemporary('default', async (start) => {

@@ -5,6 +5,7 @@
 import { UserError } from '../../base/errors/user-error.js';
 import type { ClusterAccess, Fence, Lock, LockOptions } from './client.js';
 import type { ClusterThread } from './cluster-thread.js';
+import { checkCall } from './known-options.js';
 import { CLOSED, STOPPED } from './thread-messages.js';
 
 const DONE = { done: true, value: undefined } as const;
@@ -13,23 +14,33 @@ let lastHandle = 0;
 export function threadedAccess(thread: ClusterThread): ClusterAccess {
   const call = (name: string, ...values: unknown[]): Promise<never> =>
     thread.call(name, values) as Promise<never>;
+  const checked =
+    <Values extends unknown[], Result>(
+      name: keyof ClusterAccess,
+      work: (...values: Values) => Promise<Result>,
+    ) =>
+    async (...values: Values): Promise<Result> => {
+      checkCall(name, values);
+      return work(...values);
+    };
   return {
-    put: async (key, value, options) =>
+    put: checked('put', (key, value, options) =>
       call(
         'put',
         key,
         value,
         options?.fence === undefined ? options : { ...options, fence: plain(options.fence) },
       ),
-    get: (key) => call('get', key),
+    ),
+    get: checked('get', (key) => call('get', key)),
     exec: (...command) => call('exec', ...command),
     execFenced: async (fence, ...command) => call('execFenced', plain(fence), ...command),
-    lock: (name, options) => acquire(thread, name, options ?? {}, []),
-    elect: (name, value, options) => acquire(thread, name, options ?? {}, [value]),
-    observe: (name, options) => iterate(thread, 'observe', name, options?.signal),
-    watch: (given) => {
-      const { signal, ...options } = { ...given };
-      return iterate(thread, 'watch', options, signal);
+    lock: checked('lock', (name, options) => acquire(thread, name, options ?? {}, [])),
+    elect: checked('elect', (name, value, options) => acquire(thread, name, options ?? {}, [value])),
+    observe: (...values) => iterate(thread, 'observe', values, values[0], values[1]?.signal),
+    watch: (...values) => {
+      const { signal, ...options } = { ...values[0] };
+      return iterate(thread, 'watch', values, options, signal);
     },
   };
 }
@@ -91,14 +102,20 @@ function heldLock(thread: ClusterThread, handle: number, fence: Fence): Lock {
   };
 }
 
+/** `values`: the arguments as the program has given them. */
 function iterate<Item>(
   thread: ClusterThread,
   name: 'watch' | 'observe',
+  values: readonly unknown[],
   request: unknown,
   signal: AbortSignal | undefined,
 ): AsyncIterableIterator<Item> {
   const handle = ++lastHandle;
-  const opened = thread.call(name, [handle, request]);
+  const open = async (): Promise<unknown> => {
+    checkCall(name, values);
+    return thread.call(name, [handle, request]);
+  };
+  const opened = open();
   // The first `next` reports the error.
   opened.catch(() => undefined);
   let isOver = false;

@@ -1,5 +1,6 @@
 /** The cluster that a test holds. It passes every call on to the thread that manages the nodes. */
 import { ClusterThread, type Properties } from './cluster-thread.js';
+import { checkCall } from './known-options.js';
 import type { ClusterOptions, Selector, TestCluster } from './test-cluster.js';
 import { threadedAccess } from './threaded-access.js';
 
@@ -19,10 +20,12 @@ export async function startCluster(options: ClusterOptions = {}): Promise<TestCl
   };
   const method =
     (name: keyof TestCluster & string) =>
-    (...values: unknown[]) =>
-      thread.call(name, values) as Promise<never>;
-  const stop = (nodes?: Selector): Promise<never> => {
-    if (nodes !== undefined) return method('stop')(nodes);
+    async (...values: unknown[]): Promise<never> => {
+      checkCall(name, values);
+      return thread.call(name, values) as Promise<never>;
+    };
+  const stop = (nodes?: Selector, ...surplus: unknown[]): Promise<never> => {
+    if (nodes !== undefined) return method('stop')(nodes, ...surplus);
     stopped ??= method('stop')();
     return stopped;
   };

@@ -9,6 +9,7 @@ import { checkKey } from './check-key.js';
 import { murmur3 } from './hashes/murmur3.js';
 import type { Key, NodeInput, Placement, WeightedNode } from './placement.js';
 import { RingError } from './ring-error.js';
+import { checkNoOptions } from './ring-options.js';
 import { byName, checkedNodes, noNodes, withNodes, withoutNodes } from './weighted-node.js';
 
 /** Seeds for the two halves of a 64-bit hash. They only have to differ. */
@@ -24,7 +25,9 @@ export class JumpHash implements Placement {
   }
 
   /** Assigns the buckets in the order of names. Throws `WEIGHTS_UNSUPPORTED`, or like `Ring.of`. */
-  static of(nodes: Iterable<NodeInput>): JumpHash {
+  static of(nodes: Iterable<NodeInput>): JumpHash;
+  static of(nodes: Iterable<NodeInput>, surplus?: unknown): JumpHash {
+    checkNoOptions(surplus);
     return new JumpHash(equalNames(checkedNodes(nodes)));
   }
 

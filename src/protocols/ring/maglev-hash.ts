@@ -7,6 +7,7 @@ import { checkKey } from './check-key.js';
 import { murmur3 } from './hashes/murmur3.js';
 import type { Key, NodeInput, Placement, WeightedNode } from './placement.js';
 import { RingError } from './ring-error.js';
+import { checkNoOptions } from './ring-options.js';
 import { checkedNodes, noNodes, withNodes, withoutNodes } from './weighted-node.js';
 
 /** The table sizes in the paper. The small one is used as long as each node gets at least 100 entries. */
@@ -26,7 +27,9 @@ export class MaglevHash implements Placement {
   }
 
   /** Throws `BAD_OPTION` if there are more nodes than table entries, or the same errors as `Ring.of`. */
-  static of(nodes: Iterable<NodeInput>): MaglevHash {
+  static of(nodes: Iterable<NodeInput>): MaglevHash;
+  static of(nodes: Iterable<NodeInput>, surplus?: unknown): MaglevHash {
+    checkNoOptions(surplus);
     return new MaglevHash(checkedNodes(nodes));
   }
 

@@ -30,7 +30,7 @@ export class MultiProbeHash implements Placement {
 
   /** Throws `BAD_OPTION`, or the same errors as `Ring.of`. */
   static of(nodes: Iterable<NodeInput>, options: MultiProbeOptions = {}): MultiProbeHash {
-    checkObject(options);
+    checkObject(options, ['probes', 'virtualNodes']);
     const { probes = PROBES, virtualNodes = 1 } = options;
     checkCount('probes', probes);
     return new MultiProbeHash(Ring.of(nodes, { hash: 'murmur3', virtualNodes }), probes);

@@ -6,6 +6,7 @@
 import { checkKey } from './check-key.js';
 import { finalMix, murmur3 } from './hashes/murmur3.js';
 import type { Key, NodeInput, Placement, WeightedNode } from './placement.js';
+import { checkNoOptions } from './ring-options.js';
 import { checkedNodes, noNodes, withNodes, withoutNodes } from './weighted-node.js';
 
 /** Any number except 0, which is the first seed. */
@@ -22,7 +23,9 @@ export class RendezvousHash implements Placement {
   }
 
   /** Throws the same errors as `Ring.of`. */
-  static of(nodes: Iterable<NodeInput>): RendezvousHash {
+  static of(nodes: Iterable<NodeInput>): RendezvousHash;
+  static of(nodes: Iterable<NodeInput>, surplus?: unknown): RendezvousHash {
+    checkNoOptions(surplus);
     return new RendezvousHash(checkedNodes(nodes));
   }
 

@@ -20,7 +20,7 @@ export interface CheckedOptions {
 
 /** Throws `UNKNOWN_HASH` or `BAD_OPTION`. */
 export function checkOptions(options: RingOptions): CheckedOptions {
-  checkObject(options);
+  checkObject(options, ['hash', 'virtualNodes']);
   const { hash = DEFAULT_HASH } = options;
   const { virtualNodes: usual, virtualNodesStep: step } = hashFunction(hash);
   const { virtualNodes = usual } = options;
@@ -32,10 +32,19 @@ export function checkOptions(options: RingOptions): CheckedOptions {
   );
 }
 
-/** Throws `BAD_OPTION` unless `options` is an object. */
-export function checkObject(options: unknown): void {
-  if (typeof options === 'object' && options !== null && !Array.isArray(options)) return;
-  throw new RingError('BAD_OPTION', `Expected an object with options; got ${describe(options)}.`);
+/** Throws `BAD_OPTION` unless `options` is an object with known names. An ignored option would place keys elsewhere than was meant. */
+export function checkObject(options: unknown, known: readonly string[]): void {
+  if (typeof options !== 'object' || options === null || Array.isArray(options))
+    throw new RingError('BAD_OPTION', `Expected an object with options; got ${describe(options)}.`);
+  const name = Object.keys(options).find((given) => !known.includes(given));
+  if (name === undefined) return;
+  const choice = known.length === 0 ? 'This method has no options.' : `Known: ${known.join(', ')}.`;
+  throw new RingError('BAD_OPTION', `There is no option ${JSON.stringify(name)}. ${choice}`);
+}
+
+/** For a method without options. An index, which `map` adds, is not meant as one. */
+export function checkNoOptions(surplus: unknown): void {
+  if (surplus !== undefined && typeof surplus !== 'number') checkObject(surplus, []);
 }
 
 /** Throws `BAD_OPTION` unless the value is an integer above 0. */

@@ -1,4 +1,5 @@
 /** Validates nodes and sorts them by name, an order that all of this folder relies on. */
+import { editDistance } from '../../base/errors/did-you-mean.js';
 import { describe } from './check-key.js';
 import type { NodeInput, WeightedNode } from './placement.js';
 import { RingError } from './ring-error.js';
@@ -69,6 +70,7 @@ function checkedNode(input: NodeInput): WeightedNode {
   }
   const { name, weight = 1 } = typeof input === 'string' ? { name: input } : input;
   checkName(name);
+  if (typeof input === 'object' && input.weight === undefined) checkNoMisspeltWeight(input);
   if (LONE_SURROGATE.test(name)) {
     // Its UTF-8 form would be the same as that of another name, so two nodes could claim the same tokens.
     throw new RingError('BAD_NAME', `The node name ${JSON.stringify(name)} is not valid Unicode.`);
@@ -80,6 +82,15 @@ function checkedNode(input: NodeInput): WeightedNode {
     );
   }
   return Object.freeze({ name, weight });
+}
+
+/** A node may have fields of the program's own, such as its address, so only a near miss is refused. */
+function checkNoMisspeltWeight(node: { readonly name: string }): void {
+  const field = Object.keys(node).find(
+    (one) => one !== 'weight' && editDistance(one.toLowerCase(), 'weight') <= 1,
+  );
+  if (field !== undefined)
+    throw new RingError('BAD_WEIGHT', `Node "${node.name}" has the field "${field}"; write "weight".`);
 }
 
 /** Throws `BAD_NAME` unless `name` is a non-empty string. */

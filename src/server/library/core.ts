@@ -11,6 +11,7 @@ import type { RaftOptions, RecoveredState } from '../../protocols/raft/options.j
 import type { Proposed, ProposedKind } from '../../protocols/raft/replication/proposals.js';
 import { exposeEntries, type LogEntry, restoreEntry, restoreMessage } from './entries.js';
 import { EncodingError } from './errors.js';
+import { checkOptions, checkSettings } from './known-settings.js';
 import { checkFollower } from './stuck-followers.js';
 
 /**
@@ -20,6 +21,7 @@ import { checkFollower } from './stuck-followers.js';
 export class RaftCore extends PlainCore {
   /** Restore the machine from `recovered.snapshot` first. Throws the same errors as `createRaftCore`. */
   constructor(options: RaftOptions, recovered: RecoveredState) {
+    checkOptions(options);
     const { bootstrap, entries, hardState, lost, snapshot } = recovered;
     super(restoringReads(options), { bootstrap, entries: restoreEach(entries), hardState, lost, snapshot });
   }
@@ -68,9 +70,10 @@ export class RaftCore extends PlainCore {
 
 /**
  * Creates the core of one node. It starts as a follower, and starts elections only if it is among the voters.
- * Throws `InvariantError` if `recovered` has a log with gaps, and `EncodingError` if an entry has lost its data.
+ * Throws `TypeError` for a setting that it does not know, `InvariantError` if `recovered` has a log with gaps, and `EncodingError` if an entry has lost its data.
  */
 export function createRaftCore(settings: RaftCoreSettings): RaftCore {
+  checkSettings(settings);
   return new RaftCore(...withDefaults(settings));
 }
 

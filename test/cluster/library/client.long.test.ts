@@ -18,6 +18,44 @@ function lossOf({ signal }: Lock): Promise<unknown> {
   return eventually(() => expect(signal.aborted).toBe(true)).then(() => signal.reason);
 }
 
+test('a method refuses an option or an argument that it would ignore, and does nothing', async () => {
+  const client = await connect(cluster.url);
+  onTestFinished(() => client.close());
+  await cluster.put('owner', 'first');
+  const call = async (target: object, method: string, ...values: unknown[]): Promise<unknown> => {
+    const result = Reflect.get(target, method)(...values);
+    return result.next?.() ?? result;
+  };
+  const calls: (readonly [object, string, ...unknown[]])[] = [
+    ...[cluster, client].flatMap((one) => [
+      [one, 'put', 'owner', 'second', { nx: true }] as const,
+      [one, 'put', 'owner', 'second', 'NX'] as const,
+      [one, 'put', 'owner', 'second', { ifAbsent: true, ifValue: 'first' }] as const,
+      [one, 'get', 'owner', { db: 1 }] as const,
+      [one, 'lock', 'job', { ttl: 500 }] as const,
+      [one, 'elect', 'job', 'me', { wait: 0 }] as const,
+      [one, 'observe', 'job', { initial: true }] as const,
+      [one, 'watch', { key: 'owner', since: 1 }] as const,
+    ]),
+    [cluster, 'kill', 'n1', 'n2'],
+    [cluster, 'stop', 'n1', { force: true }],
+    [cluster, 'isolate', 'n1', { forMs: 5 }],
+    [cluster, 'evict', { keys: 'own*' }],
+    [cluster, 'waitFor', 'healthy', { timeoutMs: 5 }],
+    [cluster, 'waitForStrike', 'f1', { timeout: 5 }],
+    [{ connect }, 'connect', cluster.url, { db: 1 }],
+    [{ startCluster }, 'startCluster', { node: 1 }],
+  ];
+  for (const words of calls)
+    await expect(call(...words), words[1]).rejects.toMatchObject({
+      code: expect.stringMatching(/^(UNKNOWN_OPTION|UNEXPECTED_ARGUMENT|USAGE)$/),
+    });
+  await expect(call(client, 'put', 'owner', 'second', { nx: true })).rejects.toMatchObject({
+    hint: expect.stringContaining('ifAbsent'),
+  });
+  expect(await Promise.all(['owner'].map(client.get))).toEqual(['first']);
+});
+
 test('candidates lead in turn, an aborted one leaves the queue, and a former leader cannot write', async () => {
   await using client = await connect(cluster.url);
   const leaders = client.observe('job');

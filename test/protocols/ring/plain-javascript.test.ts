@@ -143,3 +143,13 @@ test('a number of nodes may have an exponent', () => {
   expect(parseNodesOrCount('1e3')).toHaveLength(1000);
   expect(parseNodesOrCount('7=1')).toEqual([{ name: '7', weight: 1 }]);
 });
+
+test.each(Object.entries(PLACEMENTS))(
+  '%s refuses an unknown option and a misspelt weight',
+  (_, placement) => {
+    const of = placement.of as (...values: unknown[]) => unknown;
+    expect(() => of(['a'], { vnodes: 5 })).toThrow(refusal('BAD_OPTION'));
+    expect(() => of([{ name: 'a', wieght: 2 }])).toThrow(refusal('BAD_WEIGHT'));
+    expect(() => of([{ name: 'a', host: 'localhost' }])).not.toThrow();
+  },
+);

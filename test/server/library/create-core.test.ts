@@ -68,3 +68,11 @@ it('an object that is proposed in place of bytes never enters the log', () => {
   expect(() => leader.propose(EntryKind.Command, { key: 1 } as never)).toThrow('must be bytes');
   expect(leader.lastLogIndex).toBe(1);
 });
+
+it.each([
+  [{ voter: ['a'] }, 'no option voter'],
+  [{ lease: { duration: 5, nowMs: () => 0 } }, 'no option duration'],
+  [{ recovered: { hardstate: { term: 3 } } }, 'hardstate'],
+])('refuses the unknown setting in %j', (slip, text) => {
+  expect(() => createRaftCore({ id: 'a', voters: ['a'], random, ...slip } as never)).toThrow(text);
+});
