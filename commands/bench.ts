@@ -7,7 +7,7 @@ export default class Bench extends BaseCommand {
   static override description =
     `Puts load on a running cluster, and shows throughput over time, latency, and what each request costs the nodes. With --against, starts the other systems on this machine, gives them the same work in turn, and compares the medians. They are deleted afterwards.
 
-The keys start with "bench:000" and are deleted afterwards, except with --keep.
+Its keys have names such as "bench:0000000042" that the cluster does not have yet. They are deleted afterwards, except with --keep.
 
 --rate measures the latency of each request from the time at which it was due, so that a slow reply also counts for the requests that had to wait behind it.
 

@@ -205,7 +205,7 @@ async function underLoad(
     ...{ durationMs: ROUND_MS, requests: null, ratePerSecond: null },
     ...changes,
   };
-  const options = { isSpread: false, timeoutMs: ANSWER_MS_MAX };
+  const options = { firstKey: 0, isSpread: false, timeoutMs: ANSWER_MS_MAX };
   const { signal } = new AbortController();
   const results = await withClusterSystem({ ...options, backend: first }, (one) =>
     withClusterSystem({ ...options, backend: second }, (other) =>

@@ -24,8 +24,9 @@ test('more than memory can hold is wrong usage', async () => {
   expect(await conclave.failure('bench', ...sizes)).toMatchObject({ exit: 2, code: 'TOO_MUCH_AT_ONCE' });
 });
 
-test('it reports what the cluster did, and deletes its keys', async () => {
-  await conclave.output('put', 'bench:mine', 'kept');
+test('it reports what the cluster did, and changes and deletes only keys of its own', async () => {
+  const others = ['bench:0000000007', 'bench:0007:place', 'bench:001:place', 'bench:mine'];
+  for (const key of others) await conclave.output('put', key, 'kept');
   const options = ['--requests', '400', '--keys', '50', '--mix', '50:50', '--clients', '4', '--at', 'any'];
   const { systems } = (await conclave.json('bench', ...options)) as { systems: unknown[] };
   expect(systems).toEqual([
@@ -41,7 +42,8 @@ test('it reports what the cluster did, and deletes its keys', async () => {
       ],
     }),
   ]);
-  expect(await conclave.output('scan')).toBe('bench:mine\n');
+  expect(await conclave.output('scan', '--values')).toBe(others.map((key) => `${key}\tkept\n`).join(''));
+  await conclave.output('del', ...others);
 });
 
 test('Ctrl-C ends everything that it started', async () => {

@@ -112,8 +112,8 @@ terminalTest('pauses, resumes, stops, starts, restarts, isolates, transfers lead
       ['x', new RegExp(`${chosen} +≠ isolated`)],
       ['h', new RegExp(`${chosen} +● running`)],
       ['L', new RegExp(`${chosen} +● running +★ leader`)],
-      ['w', /wrote dashboard:1: acknowledged after \d+ ms/],
-      ['W', /dashboard|writing/],
+      ['w', /wrote dash-\w+:1: acknowledged after \d+ ms/],
+      ['W', /dash-|writing/],
     ];
     for (const [key, wanted] of steps) {
       terminal.send(key);
@@ -124,7 +124,7 @@ terminalTest('pauses, resumes, stops, starts, restarts, isolates, transfers lead
       );
     }
     terminal.send('\r');
-    await terminal.waitFor(/FOLLOWER +STATE[\s\S]*NEWEST LOG ENTRIES[\s\S]*SET dashboard:\d+[\s\S]*LOG FILE/);
+    await terminal.waitFor(/FOLLOWER +STATE[\s\S]*NEWEST LOG ENTRIES[\s\S]*SET dash-\w+:\d+[\s\S]*LOG FILE/);
   }),
 );
 
@@ -171,7 +171,7 @@ terminalTest('shows a new cluster of the same name, with another engine and othe
     await terminal.waitFor(/^default paxos +quorum 4\/4/m);
     await choose(terminal, 'n4');
     terminal.send('w');
-    await terminal.waitFor(/wrote dashboard:1: acknowledged after \d+ ms by n4$/m);
+    await terminal.waitFor(/wrote dash-\w+:1: acknowledged after \d+ ms by n4$/m);
     await conclave.output('down', '--wipe', '--yes');
     await conclave.output('up');
     await terminal.waitFor(/^default raft +★ n\d leads .* quorum 3\/3/m);
@@ -185,7 +185,7 @@ terminalTest('w and W write to the selected node, or report why another node was
     const chosen = first === 'n3' ? 'n2' : 'n3';
     await choose(terminal, chosen);
     terminal.send('w');
-    await terminal.waitFor(new RegExp(`wrote dashboard:1: acknowledged after \\d+ ms by ${chosen}$`, 'm'));
+    await terminal.waitFor(new RegExp(`wrote dash-\\w+:1: acknowledged after \\d+ ms by ${chosen}$`, 'm'));
     terminal.send('W');
     await terminal.waitFor(`continuous writes started through ${chosen}`);
     await terminal.waitFor(`writing through ${chosen}`);

@@ -103,11 +103,14 @@ describe('demo', () => {
         await terminal.waitFor('1 of 7: Three nodes, no leader.');
         await terminal.waitFor(/(● running.*?){3}/s);
         terminal.send('w');
-        await terminal.waitFor(/2 of 7: n1 proposed.*BALLOTS for the key dashboard:1.*chosen/s);
+        const ballots = await terminal.waitFor(
+          /2 of 7: n1 proposed.*BALLOTS for the key dash-\w+:1.*chosen/s,
+        );
+        const key = /dash-\w+:1/.exec(ballots)?.[0];
         terminal.send(':');
         await terminal.waitFor('Esc close the prompt');
-        terminal.send('get dashboard:1\r');
-        await terminal.waitFor(/^: get dashboard:1\n.*type a command/ms);
+        terminal.send(`get ${key}\r`);
+        await terminal.waitFor(new RegExp(`^: get ${key}\\n.*type a command`, 'ms'));
         const refusal = '.*n2 refused: it had promised \\d+\\.n1, a higher ballot than \\d+\\.n3';
         const pages = [
           '"A" was.*n3 +● running +nothing +nothing.*accept "A" +accepted +accepted +cut off +chosen',
@@ -122,14 +125,14 @@ describe('demo', () => {
         for (const [at, page] of pages.entries()) {
           terminal.send('\r');
           const screen = await terminal.waitFor(new RegExp(`Duel ${at + 1} of 8: ${page}`, 's'));
-          expect(screen).not.toContain(': get dashboard:1');
+          expect(screen).not.toContain(`: get ${key}`);
         }
         terminal.send('\r');
         // The end of the duel withdraws the suggestion until the nodes have reported again, and an Enter in that moment does nothing.
         await terminal.waitFor('the duel is over');
-        await accept(terminal, 'kill n1', 'get dashboard:1');
+        await accept(terminal, 'kill n1', `get ${key}`);
         await terminal.waitFor(/accept "[^"]+" +down +accepted +accepted +chosen/);
-        await accept(terminal, 'ring lookup dashboard:1', 'start n1');
+        await accept(terminal, `ring lookup ${key}`, 'start n1');
         await terminal.waitFor('7 of 7: n1 is back');
         expect(terminal.screen).toMatch(/^demo paxos {3}quorum 3\/3 {3}chosen \d+ {3}rounds\/op/);
         expect(terminal.everything).not.toMatch(/\bterm\b|follower/);

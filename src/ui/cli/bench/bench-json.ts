@@ -13,5 +13,6 @@ export function benchToJson({ isSpread, rounds, workload }: BenchPlan, run: Benc
     rounds: system.rounds.map(({ costs, load }) => ({ ...load, costs })),
   }));
   const at = isSpread ? 'any' : 'leader';
-  return rounded({ ...workload, at, rounds, missing: run.missing, keysLeft: run.keysLeft, systems });
+  const { keyPrefix, keysLeft, missing } = run;
+  return rounded({ ...workload, at, rounds, missing, keyPrefix, keysLeft, systems });
 }

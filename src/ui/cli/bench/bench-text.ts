@@ -31,11 +31,16 @@ export function formatBench(plan: BenchPlan, run: BenchRun, view: BenchView): st
   ].join('\n');
 }
 
-function formatNotes(plan: BenchPlan, { keysLeft, missing, systems }: BenchRun, paint: Paint): string {
-  const left = `some keys: ${keysLeft} The next benchmark deletes them.`;
+function formatNotes(
+  plan: BenchPlan,
+  { keyPrefix, keysLeft, missing, systems }: BenchRun,
+  paint: Paint,
+): string {
+  const left = `some keys: ${keysLeft} They start with ${keyPrefix}`;
   return [
     ...systems.map((system) => formatErrors(system, paint)),
     ...missing.map((name) => `${paint('yellow', 'left out')} ${name}: it is not installed\n`),
+    ...(plan.keepsKeys ? [`The keys are kept. They start with ${keyPrefix}\n`] : []),
     ...(keysLeft === null ? [] : [`${paint('yellow', 'kept')} ${left}\n`]),
     ...systems.map((system) => formatRate(plan.workload, system, paint)),
     ...systems.map((system) => formatGenerator(system, paint)),

@@ -10,6 +10,8 @@ const UNKNOWN: Usage = { nodes: [], replication: null };
 
 export interface ClusterSystemOptions {
   readonly backend: Backend;
+  /** The number of the first key. */
+  readonly firstKey: number;
   readonly isSpread: boolean;
   readonly timeoutMs: number;
 }
@@ -26,7 +28,10 @@ export async function withClusterSystem<T>(
     return await work({
       name: 'conclave',
       description: `${engine}, ${nodes.length} ${nodes.length === 1 ? 'node' : 'nodes'}${shards}`,
-      target: () => (sharding === null ? targetOf(options) : shardedTargetOf(options)),
+      target: async () => ({
+        ...(await (sharding === null ? targetOf(options) : shardedTargetOf(options))),
+        firstKey: options.firstKey,
+      }),
       usage: async () =>
         counters === null ? UNKNOWN : unlessUnanswered(usageOf(counters, options.backend), UNKNOWN),
     });

@@ -6,13 +6,13 @@ import type { Progress } from '../../../base/system/progress.js';
 import { measureSystems } from '../../../verify/bench/measurement/measure-systems.js';
 import type { SystemResult } from '../../../verify/bench/measurement/result.js';
 import type { System } from '../../../verify/bench/measurement/system.js';
-import { KEY_PREFIX } from '../../../verify/bench/protocols/request-template.js';
 import { withRival } from '../../../verify/bench/rivals/rival.js';
 import { RIVALS, type RivalName } from '../../../verify/bench/rivals/rivals.js';
 import { deleteKeys } from '../../../verify/workload/clients/delete-keys.js';
 import { withKeys } from '../cluster-access.js';
 import type { CommandContext } from '../command-context.js';
 import type { BenchPlan } from './bench-flags.js';
+import { findFreeKeys, isOwnKey, prefixOfKeys } from './bench-keys.js';
 import { type ClusterSystemOptions, withClusterSystem } from './cluster-system.js';
 
 export interface BenchRun {
@@ -20,11 +20,13 @@ export interface BenchRun {
   readonly systems: readonly SystemResult[];
   /** Rivals that are not installed. */
   readonly missing: readonly RivalName[];
+  /** What the keys in the cluster begin with. */
+  readonly keyPrefix: string;
   /** Why the keys are still in the cluster; null unless deleting them failed. */
   readonly keysLeft: string | null;
 }
 
-export interface BenchContext extends Omit<ClusterSystemOptions, 'isSpread'> {
+export interface BenchContext extends Omit<ClusterSystemOptions, 'firstKey' | 'isSpread'> {
   readonly context: CommandContext;
   readonly progress: Progress;
 }
@@ -32,10 +34,13 @@ export interface BenchContext extends Omit<ClusterSystemOptions, 'isSpread'> {
 /** Throws `InterruptedError` on Ctrl-C, after cleaning up. */
 export async function runBench(plan: BenchPlan, scene: BenchContext): Promise<BenchRun> {
   const { backend, context, progress, timeoutMs } = scene;
-  // Explains why the cluster cannot be measured, if that is so.
-  await withKeys({ backend, consistency: 'linearizable', timeoutMs, context }, (keys) => keys.get('bench:'));
+  const access = { backend, consistency: 'linearizable', timeoutMs, context } as const;
   try {
-    return await context.interruptible((signal) => measure(plan, scene, signal));
+    return await context.interruptible(async (signal) => {
+      // This also explains why the cluster cannot be measured, if that is so.
+      const firstKey = await withKeys(access, (keys) => findFreeKeys(keys, signal));
+      return measure(plan, scene, firstKey, signal);
+    });
   } catch (error) {
     progress.clear();
     if (!isAbort(error)) throw error;
@@ -46,11 +51,17 @@ export async function runBench(plan: BenchPlan, scene: BenchContext): Promise<Be
   }
 }
 
-async function measure(plan: BenchPlan, scene: BenchContext, signal: AbortSignal): Promise<BenchRun> {
+async function measure(
+  plan: BenchPlan,
+  scene: BenchContext,
+  firstKey: number,
+  signal: AbortSignal,
+): Promise<BenchRun> {
   const { isSpread, keepsKeys, rivals, rounds, workload } = plan;
   const { progress } = scene;
   const onProgress = (text: string): void => progress.update(text);
-  const options = { ...scene, isSpread };
+  const options = { ...scene, firstKey, isSpread };
+  const keyPrefix = prefixOfKeys(firstKey);
   const missing: RivalName[] = [];
   /** Starts the remaining rivals, one within the other, so that each is ended whatever happens. */
   const measureWith = (systems: readonly System[], left: readonly RivalName[]): Promise<BenchRun> => {
@@ -59,6 +70,7 @@ async function measure(plan: BenchPlan, scene: BenchContext, signal: AbortSignal
       return measureSystems({ workload, systems, rounds, signal, onProgress }).then((results) => ({
         systems: results,
         missing,
+        keyPrefix,
         keysLeft: null,
       }));
     }
@@ -70,8 +82,12 @@ async function measure(plan: BenchPlan, scene: BenchContext, signal: AbortSignal
   };
   const removeAll = async (): Promise<void> => {
     if (!keepsKeys)
-      await deleteKeys(options.backend, KEY_PREFIX, options.timeoutMs, (removed) =>
-        onProgress(`deleting the keys, ${removed} so far`),
+      await deleteKeys(
+        options.backend,
+        keyPrefix,
+        options.timeoutMs,
+        (removed) => onProgress(`deleting the keys, ${removed} so far`),
+        (name) => isOwnKey(name, firstKey, workload.keys),
       );
   };
   const run = await withClusterSystem(options, (cluster) => measureWith([cluster], rivals)).catch(

@@ -16,7 +16,8 @@ import { WriteNotices } from './write-notices.js';
 
 /** Writes cycle through this many keys, so that they never fill the store. */
 const KEYS = 100;
-const KEY_PREFIX = 'dashboard:';
+/** So much of the cluster's random id is in each key. No application chooses such a name, and every session uses the same keys. */
+const ID_CHARACTERS = 6;
 const STEADY_PAUSE_MS = 50;
 /** In a second, over all shards. */
 const STEADY_WRITES_MAX = 50;
@@ -84,7 +85,7 @@ export class LiveActions implements DashboardActions {
   async write(node: string, shard?: ShardId, onSent?: WriteListener): Promise<string> {
     const backend = this.clusters.open(this.cluster);
     const writer = new RoamingClient(backend, { node, answerMsMax: backend.patienceMs + MARGIN_MS });
-    const { command, key } = this.nextWrite(shard, backend.sharding?.shards ?? 1);
+    const { command, key } = this.nextWrite(backend, shard);
     this.writers.add(writer);
     try {
       const by = await writer.connect();
@@ -132,7 +133,8 @@ export class LiveActions implements DashboardActions {
       },
       keys: (options) => open().keys(options),
     };
-    const count = this.clusters.find(this.cluster)?.sharding?.shards ?? 1;
+    const first = this.clusters.find(this.cluster);
+    const count = first?.sharding?.shards ?? 1;
     // Each shard has a writer of its own, so that one without a leader does not hold up the others.
     const shards = shard === undefined ? shardIds(count) : [shard];
     const report = (text: string, failed: boolean): void => {
@@ -149,7 +151,7 @@ export class LiveActions implements DashboardActions {
         get answerMsMax() {
           return open().patienceMs + MARGIN_MS;
         },
-        next: () => [{ command: this.nextWrite(id, count).command, ended }],
+        next: () => [{ command: this.nextWrite(first ?? open(), id).command, ended }],
         pauseMs: () => Math.max(STEADY_PAUSE_MS, (shards.length * 1000) / STEADY_WRITES_MAX),
         unreachable: (error) => notices.failed(error),
       };
@@ -167,13 +169,14 @@ export class LiveActions implements DashboardActions {
 
   /** `shard`: undefined for any. A cluster that has just taken the name may have fewer shards. */
   private nextWrite(
+    { clusterId, sharding }: Backend,
     shard: ShardId | undefined,
-    shards: number,
   ): { readonly key: string; readonly command: HistoryCommand } {
     this.writes += 1;
     const from = this.writes % KEYS;
-    const key =
-      shard === undefined ? `${KEY_PREFIX}${from}` : keyInShard(shard % shards, shards, KEY_PREFIX, from);
+    const shards = sharding?.shards ?? 1;
+    const prefix = `dash-${clusterId.slice(0, ID_CHARACTERS)}:`;
+    const key = shard === undefined ? `${prefix}${from}` : keyInShard(shard % shards, shards, prefix, from);
     return { key, command: single('SET', key, String(this.writes)) };
   }
 }

@@ -140,7 +140,8 @@ class LoadGenerator {
       const dueMs = schedule.take(nowMs);
       if (dueMs === null) break;
       const key = batch.count === 0 ? firstKey : this.keyOn(client.route);
-      batch.add(Math.random() < task.putShare, task.keyOrder === 'random' ? key : this.nextKey++, dueMs);
+      const number = (task.firstKey ?? 0) + (task.keyOrder === 'random' ? key : this.nextKey++);
+      batch.add(Math.random() < task.putShare, number, dueMs);
     }
     if (batch.count === 0) return false;
     idle?.shift();
@@ -170,8 +171,14 @@ class KeyRoutes {
   private readonly ofShards: readonly number[];
   /** Each key is hashed once, when it is first used. */
   private readonly ofKeys: Int8Array;
+  private readonly firstKey: number;
 
-  constructor({ keys, shardLeaders = [0] }: Pick<LoadTask, 'keys' | 'shardLeaders'>) {
+  constructor({
+    firstKey = 0,
+    keys,
+    shardLeaders = [0],
+  }: Pick<LoadTask, 'firstKey' | 'keys' | 'shardLeaders'>) {
+    this.firstKey = firstKey;
     this.servers = [...new Set(shardLeaders)];
     this.ofShards = shardLeaders.map((server) => this.servers.indexOf(server));
     this.ofKeys = new Int8Array(this.servers.length === 1 ? 0 : keys).fill(NOT_HASHED);
@@ -180,7 +187,7 @@ class KeyRoutes {
   routeOf(key: number): number {
     const known = this.ofKeys[key] ?? 0;
     if (known !== NOT_HASHED) return known;
-    const route = this.ofShards[shardOfKey(benchKey(key), this.ofShards.length)] ?? 0;
+    const route = this.ofShards[shardOfKey(benchKey(this.firstKey + key), this.ofShards.length)] ?? 0;
     this.ofKeys[key] = route;
     return route;
   }

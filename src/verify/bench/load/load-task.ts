@@ -16,6 +16,8 @@ export interface LoadTarget {
   readonly isSpread: boolean;
   /** One character per byte; null: none. */
   readonly password: string | null;
+  /** The number of the first key; 0 if left out. */
+  readonly firstKey?: number | undefined;
   /** The servers are conclave's nodes. They are told that the load is no application, so faults for single commands leave it alone. */
   readonly isConclave?: boolean;
   /** A cluster with shards. Its nodes are told to forward what is not theirs, instead of answering MOVED. */

@@ -1,11 +1,15 @@
 /** Requests that are encoded once. Only the number of the key changes from one to the next. */
 
-/** The keys of a benchmark start with this, so that they can be found and removed. */
-export const KEY_PREFIX = 'bench:000';
-const KEY_DIGITS = 7;
+/** A key of a benchmark is this and a number. */
+export const KEY_PREFIX = 'bench:0';
+const KEY_DIGITS = 9;
 export const KEY_BYTES = KEY_PREFIX.length + KEY_DIGITS;
-export const KEYS_MAX = 10 ** KEY_DIGITS;
+/** All keys have a number below this. */
+export const KEY_NUMBERS = 10 ** KEY_DIGITS;
+/** For one benchmark. */
+export const KEYS_MAX = 10_000_000;
 
+const KEY_NAME = new RegExp(`^${KEY_PREFIX}(\\d{${KEY_DIGITS}})$`);
 const FIRST_KEY = benchKey(0);
 const ZERO = 0x30;
 
@@ -32,6 +36,12 @@ export class RequestTemplate {
 
 export function benchKey(number: number): string {
   return KEY_PREFIX + String(number).padStart(KEY_DIGITS, '0');
+}
+
+/** Null unless the name has the form of a benchmark's key. */
+export function numberOfKey(name: string): number | null {
+  const digits = KEY_NAME.exec(name)?.[1];
+  return digits === undefined ? null : Number(digits);
 }
 
 /** The value of every put. */

@@ -3,15 +3,13 @@ import { ClientError } from '../../../cluster/api/client-error.js';
 import { KEYS_TOGETHER_MAX } from '../../../cluster/api/keys.js';
 import type { Target } from './roaming-client.js';
 
-/** Listed at a time, so that memory stays bounded. */
-const LISTED_KEYS_MAX = 100_000;
-
-/** Deletes all keys that begin with `prefix`. `timeoutMs` is for each command. */
+/** Deletes the keys that begin with `prefix` and pass `isOwn`. `timeoutMs` is for each command. */
 export async function deleteKeys(
   target: Target,
   prefix: string,
   timeoutMs: number,
   onProgress?: (deleted: number) => void,
+  isOwn: (name: string) => boolean = () => true,
 ): Promise<void> {
   const keys = await target.keys({ nodes: null, consistency: 'linearizable', timeoutMs });
   const deleteBatch = (batch: readonly string[]): Promise<unknown> =>
@@ -21,14 +19,17 @@ export async function deleteKeys(
       return Promise.all(batch.map((name) => keys.delete([name])));
     });
   try {
-    for (let deleted = 0; ; ) {
-      const names = await keys.scan(prefix, LISTED_KEYS_MAX);
-      if (names.length === 0) return;
-      for (let from = 0; from < names.length; from += KEYS_TOGETHER_MAX) {
-        const batch = names.slice(from, from + KEYS_TOGETHER_MAX);
-        await deleteBatch(batch);
-        deleted += batch.length;
-        onProgress?.(deleted);
+    // A write that was still on its way may arrive behind the scan, so it is repeated until it finds nothing.
+    for (let [before, deleted] = [-1, 0]; deleted > before; ) {
+      before = deleted;
+      for await (const page of keys.scanPages({ prefix })) {
+        const names = page.filter(isOwn);
+        for (let from = 0; from < names.length; from += KEYS_TOGETHER_MAX) {
+          const batch = names.slice(from, from + KEYS_TOGETHER_MAX);
+          await deleteBatch(batch);
+          deleted += batch.length;
+          onProgress?.(deleted);
+        }
       }
     }
   } finally {

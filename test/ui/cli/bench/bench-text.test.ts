@@ -15,7 +15,12 @@ const PLAN: BenchPlan = {
   },
   ...{ isSpread: false, rivals: [], rounds: 1, keepsKeys: false },
 };
-const RUN: BenchRun = { systems: [systemWith('conclave', [2000])], missing: [], keysLeft: null };
+const RUN: BenchRun = {
+  systems: [systemWith('conclave', [2000])],
+  missing: [],
+  keyPrefix: 'bench:000',
+  keysLeft: null,
+};
 const view = { glyphs: UNICODE, paint: painter(false) };
 
 test('the cluster alone: plots, latency, nodes and the cost of a put', () => {
@@ -47,7 +52,7 @@ test('what makes a result doubtful is said', () => {
   expect(text).toContain('failed conclave: 7 times CLUSTERDOWN\n');
   expect(text).toContain('behind conclave reached 2000 of 5000 requests a second\n');
   expect(text).toContain('limited conclave: the generator alone reaches 2100/s, so it may be');
-  expect(text).toContain('kept some keys: No quorum. The next benchmark deletes them.\n');
+  expect(text).toContain('kept some keys: No quorum. They start with bench:000\n');
 });
 
 test('JSON has the plan, and medians and rounds of each system', () => {

@@ -32,7 +32,7 @@ async function keysOf(cluster: ClusterInProcess): Promise<readonly string[]> {
 test('measures every round, and deletes the keys', async () => {
   const cluster = await ClusterInProcess.start();
   const { systems, ...rest } = await run(cluster);
-  expect(rest).toEqual({ missing: [], keysLeft: null });
+  expect(rest).toEqual({ missing: [], keyPrefix: 'bench:000', keysLeft: null });
   expect(systems).toHaveLength(1);
   expect(systems[0]!.rounds).toHaveLength(2);
   for (const { load } of systems[0]!.rounds) expect(load.requests).toBeGreaterThan(0);

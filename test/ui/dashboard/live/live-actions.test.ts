@@ -18,6 +18,7 @@ function actionsOn(nodes: readonly ListeningNode[]): LiveActions {
       ...targetOf({ members: nodes.map(({ address }) => address) }),
       patienceMs: PATIENCE_MS,
       sharding: null,
+      clusterId: '3fa9c1d07e',
     };
   };
   const actions = new LiveActions({ open, find: () => null } as unknown as Clusters, 'default', 1000);
@@ -31,6 +32,10 @@ it('a write uses another node only if the chosen one is down', async () => {
   expect(await actions.write('n2')).toMatch(/by n2$/);
   await chosen.stop();
   expect(await actions.write('n2')).toMatch(/by n1 \(n2 is unreachable\)$/);
+});
+
+it('writes only keys that have a part of the random id of the cluster, so none of an application', async () => {
+  expect(await actionsOn([await listen('n1')]).write('n1')).toMatch(/^wrote dash-3fa9c1:1: /);
 });
 
 it('gives a write more time than a slow cluster takes to reject it', async () => {
