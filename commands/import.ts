@@ -1,16 +1,21 @@
 /** `conclave import`. */
 
 import { usageError } from '../src/base/errors/user-error.js';
+import { shortened } from '../src/base/errors/wrong-value.js';
 import { requireStandardInput } from '../src/base/input/standard-input.js';
+import { formatCount } from '../src/base/text/count.js';
+import { toPrintable } from '../src/base/text/printable.js';
+import { clusterChanged } from '../src/cluster/api/clusters.js';
+import type { ExistingKeys } from '../src/cluster/transfer/data/existing-keys.js';
 import { runImport } from '../src/cluster/transfer/data/run-import.js';
 import { DataCommand, skipInvalidFlag } from '../src/ui/cli/backup/data-command.js';
-import { ACCEPTS_YES } from '../src/ui/cli/flags/ignored-flags.js';
+import { yesFlag } from '../src/ui/cli/flags/ignored-flags.js';
 import { fileArgument } from '../src/ui/cli/flags/value-flags.js';
 
 export default class Import extends DataCommand {
   static override summary = 'Load a file of Redis commands, or a backup, into a cluster.';
   static override description =
-    `The file has one command on each line, as you type them in redis-cli; a line that begins with # is a comment. It may also be RESP, as for "redis-cli --pipe" or in an append-only file, or a backup of conclave, whose keys replace those of the same name. Each may be compressed with gzip.
+    `The file has one command on each line, as you type them in redis-cli; a line that begins with # is a comment. It may also be RESP, as for "redis-cli --pipe" or in an append-only file, or a backup of conclave. Each may be compressed with gzip. If the cluster has keys of the same name as a backup, it says how many, and asks before it replaces them.
 
 The whole file is checked first, so a syntax error or a command that the engine lacks changes nothing; the error lists the first 20 such lines. Only commands on data are allowed, with scripts, SELECT and transactions. Commands without an effect, such as PING and SAVE, are ignored.
 
@@ -30,7 +35,10 @@ If the cluster refuses a command, the import stops and exits with code 1, also w
     }),
   };
 
-  static override flags = { ...skipInvalidFlag, ...ACCEPTS_YES };
+  static override flags = {
+    ...skipInvalidFlag,
+    yes: { ...yesFlag(), description: 'Let a backup replace keys without asking.' },
+  };
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Import);
@@ -43,7 +51,20 @@ If the cluster refuses a command, the import stops and exits with code 1, also w
         'To type commands: conclave repl',
       );
     const backend = await this.wokenBackend(flags);
-    const loaded = await this.transfer(flags, (options) => runImport(backend, args.file, options));
+    const loaded = await this.transfer(flags, (options, progress) => {
+      const { clusterId, name } = backend;
+      const ask = async ({ count, example }: ExistingKeys): Promise<void> => {
+        progress.clear();
+        const which = `${count === 1 ? '' : 'such as '}${shortened(toPrintable(example ?? ''))}`;
+        const them = count === 1 ? 'it' : 'them';
+        await this.confirm(
+          `"${name}" already has ${formatCount(count, 'key')} of the backup (${which}). Replace ${them}?`,
+          options,
+        );
+        if (this.clusters.open(name).clusterId !== clusterId) throw clusterChanged(name);
+      };
+      return runImport(backend, args.file, options, flags.yes ? null : ask);
+    });
     this.printLoaded(loaded);
     return { cluster: backend.name, ...loaded[0] };
   }

@@ -136,6 +136,25 @@ test('a failed backup leaves no file, and keeps the one that was there', async (
   expect(await conclave.failure('backup', file, '--at', 'n7')).toMatchObject({ code: 'UNKNOWN_NODE' });
 });
 
+test('import asks before a backup replaces a key, in any database', async () => {
+  const file = join(temporaryFolder(), 'backup');
+  const key = ['asked', '--db', '3'];
+  await conclave.output('exec', 'FLUSHALL');
+  await conclave.output('put', 'asked', 'old', '--db', '3');
+  await conclave.output('backup', file);
+  await conclave.output('put', 'asked', 'newer', '--db', '3');
+  expect(await conclave.failure('import', file)).toMatchObject({
+    code: 'CONFIRMATION_NEEDED',
+    message: expect.stringContaining('1 key of the backup (asked)'),
+  });
+  expect(await conclave.output('get', ...key)).toBe('newer');
+  await conclave.output('import', file, '--yes');
+  expect(await conclave.output('get', ...key)).toBe('old');
+  await conclave.output('del', ...key);
+  await conclave.output('import', file);
+  expect(await conclave.output('del', ...key)).toBe('1\n');
+});
+
 test('restore refuses an existing cluster and damaged files, and creates nothing', async () => {
   const file = join(temporaryFolder(), 'backup');
   await conclave.output('put', 'k', 'v'.repeat(1000));

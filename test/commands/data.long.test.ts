@@ -179,7 +179,7 @@ describe('on one node', () => {
     const backup = fileWith('');
     await conclave.output('backup', backup);
     await conclave.output('put', 'piped', 'changed');
-    await conclave.run(['import', '-'], { input: gzipSync(readFileSync(backup)) });
+    await conclave.run(['import', '-', '--yes'], { input: gzipSync(readFileSync(backup)) });
     expect(await conclave.output('get', 'piped')).toBe('29999');
   });
 

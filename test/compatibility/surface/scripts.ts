@@ -96,7 +96,7 @@ export const SCRIPTS: Readonly<Record<string, readonly string[]>> = {
     'export @/some.redis.gz --match k*',
     'export -',
     'import @/keys.redis',
-    'import @/backup',
+    'import @/backup --yes',
     'import @/schedule.txt',
     'import @/missing',
     'scan --all --values',

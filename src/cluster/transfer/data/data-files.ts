@@ -25,6 +25,7 @@ import { CommandChecker } from './command-checker.js';
 import { CommandLoader } from './command-loader.js';
 import { DataInput } from './data-input.js';
 import type { DataTarget } from './engine-limits.js';
+import { type ExistingKeys, findExistingKeys } from './existing-keys.js';
 import { otherFormatError } from './other-formats.js';
 import { type FileCommand, readRespCommands, readTextCommands } from './read-commands.js';
 
@@ -61,6 +62,9 @@ export type LoadedFile = { readonly file: string } & (
 /** Loads the checked files in their order. Each begins in database 0. */
 export type LoadData = (backend: Backend) => Promise<readonly LoadedFile[]>;
 
+/** For each backup among the checked files, the keys of the cluster that it would replace. */
+type FindReplaced = (backend: Backend) => Promise<readonly ExistingKeys[]>;
+
 type LoadFile = (backend: Backend, keys: Keys) => Promise<LoadedFile>;
 type OpenFile = DataInput | ArchiveFile;
 
@@ -72,19 +76,29 @@ export async function withCheckedData<T>(
   paths: readonly string[],
   target: DataTarget,
   options: LoadingOptions,
-  work: (load: LoadData) => Promise<T>,
+  work: (load: LoadData, findReplaced: FindReplaced) => Promise<T>,
 ): Promise<T> {
   const opened: OpenFile[] = [];
   try {
     const loads: LoadFile[] = [];
     for (const path of paths)
       loads.push(await checkFile(path, target, options, opened).catch(throwUnchanged));
-    return await work(async (backend) => {
+    const loadAll: LoadData = async (backend) => {
       const loaded: LoadedFile[] = [];
       for (const load of loads)
         loaded.push(await withWriter(backend, options, (keys) => load(backend, keys)));
       return loaded;
-    });
+    };
+    const findReplaced: FindReplaced = async (backend) => {
+      const onProgress = (count: number): void =>
+        options.onProgress?.(`Looked for ${formatNumber(count)} keys in the cluster`);
+      const found: ExistingKeys[] = [];
+      for (const file of opened)
+        if (file instanceof ArchiveFile)
+          found.push(await withWriter(backend, options, (keys) => findExistingKeys(file, keys, onProgress)));
+      return found;
+    };
+    return await work(loadAll, findReplaced);
   } finally {
     for (const file of opened) await file.close();
   }

@@ -23,12 +23,14 @@ import {
   requireServing,
   withCheckedData,
 } from './data-files.js';
+import type { ExistingKeys } from './existing-keys.js';
 
-/** `file` may be `-` for standard input. */
+/** `file` may be `-` for standard input. `confirm` is called if a backup would replace keys, and throws to cancel; null: do not ask. */
 export async function runImport(
   backend: Backend,
   file: string,
   options: LoadingOptions,
+  confirm: ((replaced: ExistingKeys) => Promise<void>) | null = null,
 ): Promise<readonly LoadedFile[]> {
   requireRestored(backend);
   const path = file === '-' ? file : shellWord(resolve(file));
@@ -36,14 +38,22 @@ export async function runImport(
     kind: 'import',
     command: `conclave import ${path}${skipFlag(options)} -c ${backend.name}`,
   };
-  return withCheckedData([file], await dataTargetOf(backend, options), options, async (load) => {
-    await requireServing(backend, options);
-    const isRepeat = backend.operations.some((one) => isSameOperation(one, operation));
-    // That error says exactly what was loaded, so later commands have nothing to add.
-    const isExplained = (error: unknown): boolean =>
-      !isRepeat && error instanceof FailedCommandError && error.code !== 'UNKNOWN_OUTCOME';
-    return asOperation(backend, operation, options, () => load(backend), { isExplained, endOf });
-  });
+  return withCheckedData(
+    [file],
+    await dataTargetOf(backend, options),
+    options,
+    async (load, findReplaced) => {
+      await requireServing(backend, options);
+      const isRepeat = backend.operations.some((one) => isSameOperation(one, operation));
+      // An unfinished import has had its answer, and would find the keys that it has written itself.
+      if (confirm !== null && !isRepeat)
+        for (const replaced of await findReplaced(backend)) if (replaced.count > 0) await confirm(replaced);
+      // That error says exactly what was loaded, so later commands have nothing to add.
+      const isExplained = (error: unknown): boolean =>
+        !isRepeat && error instanceof FailedCommandError && error.code !== 'UNKNOWN_OUTCOME';
+      return asOperation(backend, operation, options, () => load(backend), { isExplained, endOf });
+    },
+  );
 }
 
 interface ResetRequest {
