@@ -121,7 +121,7 @@ terminalTest('Ctrl-R searches the history of all sessions, which contains no pas
   first.send(`${ctrl('U')}quit\r`);
   expect(await first.exited).toBe(0);
   expect(first.leftovers).toEqual([]);
-  const file = conclave.home.historyFile;
+  const file = conclave.home.historyFile('default');
   expect(readFileSync(file, 'utf8')).toContain('put searched 2\n');
   expect(readFileSync(file, 'utf8')).not.toContain('secret-word');
   expect(statSync(file).mode & 0o077).toBe(0);

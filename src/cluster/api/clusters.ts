@@ -281,8 +281,12 @@ export interface ClusterUse {
 }
 
 export interface Clusters {
-  /** Absolute paths to show: the home folder, the settings, and the history of the REPL. */
-  readonly files: { readonly folder: string; readonly settings: string; readonly history: string };
+  /** Absolute paths: the home folder, the settings, and the history of the prompt, which is deleted with its cluster. */
+  readonly files: {
+    readonly folder: string;
+    readonly settings: string;
+    readonly historyOf: (cluster: string) => string;
+  };
   readonly settings: Settings;
   names(): readonly string[];
   /** For advice about a cluster that need not exist. */

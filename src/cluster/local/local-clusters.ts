@@ -48,8 +48,8 @@ export class LocalClusters implements Clusters {
   private readonly home: Home;
 
   constructor(home: Home, workingDirectory = '.') {
-    const { folder, historyFile, settingsFile } = home;
-    this.files = { folder, settings: settingsFile, history: historyFile };
+    const { folder, settingsFile } = home;
+    this.files = { folder, settings: settingsFile, historyOf: (cluster) => home.historyFile(cluster) };
     this.settings = new LocalSettings(home, workingDirectory);
     this.home = new Home(
       folder,

@@ -1,6 +1,7 @@
 /** Runs the commands typed at the bottom of the dashboard. The REPL provides the implementation. */
 import type { KeyUse } from '../../cluster/api/key-use.js';
 import type { Completion } from '../repl/prompt/candidates.js';
+import type { HistoryFile } from '../repl/prompt/history.js';
 import type { RunsLines } from '../repl/prompt/loop.js';
 import type { Quoting } from '../repl/session/parse-line.js';
 
@@ -10,7 +11,7 @@ export interface CommandLine extends RunsLines {
   /** A line to show while the prompt is empty. */
   readonly example: string;
   /** Where typed lines are saved; omitted if they last only as long as the screen. */
-  readonly historyFile?: string;
+  readonly historyFile?: HistoryFile;
   /** Whether the line ends within a quote; omitted if the commands have no quotes. */
   quoting?(line: string): Quoting;
   /** Candidates to replace the text from `start` to the cursor. Never rejects. */

@@ -5,7 +5,9 @@ import { COMMAND_NAMES } from '../../base/resp/catalog/catalog.js';
 import { MISSING_COMMANDS } from '../../base/resp/catalog/missing-commands.js';
 import { readSwitch } from '../../cluster/api/settings.js';
 import type { CommandTable } from '../cli/command-table.js';
+import type { HistoryFile } from './prompt/history.js';
 import { SESSION_WORDS } from './session/interpret.js';
+import { clustersNamedIn, historyFiles } from './session/named-clusters.js';
 import { openSession, type ReplSession } from './session/session.js';
 import type { SessionOptions } from './session/session-options.js';
 import { Verbs } from './session/verbs.js';
@@ -27,7 +29,7 @@ export function openPanelSession({
   canSwitch = false,
   ...options
 }: PanelOptions): ReplSession & {
-  readonly historyFile?: string;
+  readonly historyFile?: HistoryFile;
   readonly names: readonly string[];
   readonly example: string;
 } {
@@ -82,7 +84,11 @@ export function openPanelSession({
     },
   });
   const aids = { names: firstWordsOf(table), example: 'put user:1001 kim' };
-  return Object.assign(session, aids, isTemporary ? {} : { historyFile: clusters.files.history });
+  return Object.assign(
+    session,
+    aids,
+    isTemporary ? {} : { historyFile: historyFiles(clusters, () => cluster) },
+  );
 }
 
 /** Every word that a user may begin a line with, in lower case. Commands that only get an explanation count too. */
@@ -95,12 +101,4 @@ export function firstWordsOf(table: Pick<CommandTable, 'entries' | 'standalone'>
     MISSING_COMMANDS,
   ];
   return [...new Set(words.flat().map((word) => word.toLowerCase().replace(/[ |].*/, '')))];
-}
-
-function clustersNamedIn(argv: readonly string[]): readonly string[] {
-  const flags = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
-  return flags.flatMap((word, at) => {
-    const joined = /^(?:--cluster(?:=|$)|-c=?)(.*)/s.exec(word)?.[1];
-    return joined === undefined ? [] : joined || (flags[at + 1] ?? []);
-  });
 }

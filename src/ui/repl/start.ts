@@ -8,6 +8,7 @@ import { withInterrupt } from '../terminal/interrupt.js';
 import { batchLines, runBatch } from './batch.js';
 import { History } from './prompt/history.js';
 import { runInteractive, runPlain } from './prompt/interactive.js';
+import { historyFiles } from './session/named-clusters.js';
 import { openSession, type ReplSession } from './session/session.js';
 import type { SessionOptions } from './session/session-options.js';
 import { type SettingValues, SWITCHED_OFF } from './session/settings.js';
@@ -73,7 +74,7 @@ async function startPrompt(basis: ReplBasis): Promise<void> {
     isShown: true,
     progressStream: process.stderr,
   });
-  const history = new History(basis.clusters.files.history);
+  const history = new History(historyFiles(basis.clusters, () => session.settings.cluster));
   const isPlain = process.env.TERM === 'dumb';
   const isMissing = isUnknown(basis);
   try {

@@ -1,4 +1,6 @@
 /** Switching between two clusters that have real prompts. Nothing that is meant for one may act on the other. */
+import { mkdirSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { UserError } from '../../../src/base/errors/user-error.js';
@@ -26,6 +28,7 @@ async function open() {
     ClusterInProcess.start('two', 'raft', 1),
   ]);
   const clusters = ClustersInProcess.with(...backends);
+  for (const { name } of backends) mkdirSync(dirname(clusters.files.historyOf(name)), { recursive: true });
   /** Each line that has run, after the name of its cluster. */
   const ran: string[] = [];
   const opened: ReturnType<typeof connect>[] = [];
@@ -136,7 +139,7 @@ it('a switch keeps the view, closes the former cluster, and sends keys and lines
   ]);
 });
 
-it('the database, a password and the settings stay behind', async () => {
+it('the database, a password, the settings and the history stay behind', async () => {
   const { controller, enter, keys, opened, said } = await open();
   await enter('SELECT 3', 'AUTH secret', '.at n1', '.confirm-flush off', '.cluster two');
   const { commandLine } = opened[1]!;
@@ -145,6 +148,9 @@ it('the database, a password and the settings stay behind', async () => {
     0,
     { at: null, 'confirm-flush': 'on' },
   ]);
+  keys('up');
+  expect(controller().commands!.current().line.text).toBe('');
+  await enter('.cluster one');
   keys('up', 'up', 'up', 'up');
   expect(controller().commands!.current().line.text).toBe('SELECT 3');
 });

@@ -57,8 +57,13 @@ export class Home {
     return join(this.folder, 'settings.json');
   }
 
-  /** The history of the REPL. */
-  get historyFile(): string {
+  /** The history of the prompt, under a name that no node can have. */
+  historyFile(cluster: string): string {
+    return join(this.clusterFolder(cluster), '_repl-history');
+  }
+
+  /** Releases before 0.14.0 kept the lines of all clusters here. */
+  get sharedHistoryFile(): string {
     return join(this.folder, 'repl-history');
   }
 

@@ -41,7 +41,8 @@ export function removeCluster(home: Home, name: string): void {
   const record = home.recordFile(name);
   const parts = home.machine.listFolder(folder).map((part) => join(folder, part));
   const others = parts.filter((part) => part !== record);
-  for (const path of [home.ephemeralFolder(name), ...others, folder]) home.machine.remove(path);
+  for (const path of [home.ephemeralFolder(name), home.sharedHistoryFile, ...others, folder])
+    home.machine.remove(path);
   for (const folder of [home.clustersFolder, home.ephemeralClustersFolder])
     home.machine.removeIfEmpty(folder);
   home.machine.portClaims(home.clusterFolder(name)).removeAll();

@@ -1,7 +1,9 @@
-/** The history of the prompt, kept in a file between sessions. Lines with passwords are not kept. */
+/**
+ * The history of the prompt. Its lines have the values of a cluster, so each is saved among the files of that cluster, and is deleted with
+ * it. Lines with passwords are not kept.
+ */
 
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { attempt } from '../../../base/errors/user-error.js';
 import { splitArguments } from '../../../base/resp/split-arguments.js';
 import { toBinary } from '../../../base/text/binary-text.js';
@@ -10,21 +12,28 @@ import { hasPassword } from '../../../base/text/url-passwords.js';
 
 const LINES_MAX = 1000;
 
-/** Matches `AUTH …`, `HELLO 3 AUTH …` and `exec -- AUTH …`, ignoring case, and URLs with a password. */
+/** `AUTH`, also within `HELLO` and `MIGRATE`, the passwords of `CONFIG SET`, and `ACL SETUSER`. */
+const SECRET_WORD = /(^|[\s"'])(auth2?|requirepass|masterauth|setuser)($|[\s"'])/i;
+
+/** Whether the line has a command or a URL with a password. */
 export function isSecret(line: string): boolean {
-  return /(^|[\s"'])auth($|[\s"'])/i.test(line) || hasPassword(line);
+  return SECRET_WORD.test(line) || hasPassword(line);
 }
+
+/** The file of the cluster that a line concerns; an empty line means the present one. Undefined if there is no such cluster. */
+export type HistoryFile = (line: string) => string | undefined;
 
 export class History {
   /** Oldest first. */
   private readonly known: string[];
 
   /** If the file cannot be read or written, only the history is lost. Without a file, it lasts for one session. */
-  constructor(private readonly file?: string) {
+  constructor(private readonly fileFor?: HistoryFile) {
+    const file = fileFor?.('');
     const lines = file === undefined ? [] : readLines(file);
     this.known = lines.slice(-LINES_MAX);
-    if (lines.length > 2 * LINES_MAX)
-      this.attempt((path) => writeFileSync(path, this.text(), { mode: 0o600 }));
+    if (file !== undefined && lines.length > 2 * LINES_MAX)
+      attempt(() => writeFileSync(file, this.text(), { mode: 0o600 }));
   }
 
   /** Newest first. */
@@ -37,22 +46,13 @@ export class History {
     const line = onOneLine(command);
     if (line.trim() === '' || isSecret(command) || line === this.known.at(-1)) return;
     this.known.push(line);
-    this.attempt((path) => {
-      mkdirSync(dirname(path), { recursive: true });
-      appendFileSync(path, `${line}\n`, { mode: 0o600 });
-    });
+    const file = this.fileFor?.(line);
+    // It creates no folder, so a line that comes after the end of its cluster is not saved.
+    if (file !== undefined) attempt(() => appendFileSync(file, `${line}\n`, { mode: 0o600 }));
   }
 
   private text(): string {
     return this.known.map((line) => `${line}\n`).join('');
-  }
-
-  private attempt(write: (path: string) => void): void {
-    try {
-      if (this.file !== undefined) write(this.file);
-    } catch {
-      // The session continues without it.
-    }
   }
 }
 

@@ -16,7 +16,8 @@ const ctrl = (letter: string): string => String.fromCharCode(letter.charCodeAt(0
 
 function open(options: Partial<EditorOptions> = {}, earlier: readonly string[] = []) {
   const terminal = new TerminalInProcess(40, 10);
-  const history = new History(join(temporaryFolder(), 'history'));
+  const file = join(temporaryFolder(), 'history');
+  const history = new History(() => file);
   for (const line of earlier) history.add(line);
   const editor = new LineEditor({
     input: terminal.input,
