@@ -1,6 +1,6 @@
 /** A cluster with a password: all commands use it, and other users cannot see it. */
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
@@ -70,6 +70,22 @@ test('the password is in no argument, log or environment, and in no file that ot
     'node.json',
   ]);
   for (const path of holders) expect(statSync(path).mode & 0o777).toBe(0o600);
+});
+
+test('a file that gets the password or a copy of the keys is closed to other users', async () => {
+  await conclave.output('up', ...QUICK_NODE, '--password-file', file);
+  await conclave.output('put', 'a', '1');
+  const target = join(conclave.home.folder, 'output');
+  const modeAfter = async (...line: string[]): Promise<number> => {
+    rmSync(target, { force: true });
+    const wrapper = ['sh', ['-c', 'umask 022; exec "$@" >"$0"', target]] as const;
+    expect(await conclave.run(line, { wrapper })).toMatchObject({ code: 0 });
+    return statSync(target).mode & 0o777;
+  };
+  for (const line of [['env'], ['env', '--json'], ['repl', '-e', 'env'], ['backup', '-'], ['export', '-']])
+    expect(await modeAfter(...line), line.join(' ')).toBe(0o600);
+  expect(await modeAfter('repl', '-e', `.output ${target}.answers`, '-e', 'get a')).toBe(0o644);
+  expect(statSync(`${target}.answers`).mode & 0o077).toBe(0);
 });
 
 test('the password can come from standard input or a setting', async () => {

@@ -1,4 +1,7 @@
 /** A URL in the wrong place does not show its password. */
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { isSecret } from '../../src/ui/repl/prompt/history.js';
 import { Conclave } from './conclave.js';
@@ -55,4 +58,20 @@ test('the flags after a misplaced URL still count', async () => {
 test('the history keeps no password with a space', () => {
   expect(isSecret('move --from "redis://:SEC RET@host" --to x')).toBe(true);
   expect(isSecret('move --from redis://app@host:6379 --to x')).toBe(false);
+});
+
+test('the list of processes does not show the password of a move that runs', async () => {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const url = `redis://:SECRET@127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const connected = once(server, 'connection');
+  const { child, outcome } = conclave.start(['move', '--from', `${url}/0`, `--to=${url}/1`]);
+  const [socket] = await connected;
+  const shown = execFileSync('ps', ['-ww', '-o', 'args=', '-p', String(child.pid)], { encoding: 'utf8' });
+  child.kill('SIGKILL');
+  socket.destroy();
+  server.close();
+  await outcome;
+  expect(shown).toContain('move --from redis://');
+  expect(shown).not.toContain('SECRET');
 });

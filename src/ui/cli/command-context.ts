@@ -2,6 +2,7 @@
  * The environment of a command: its own process, or the REPL. A command that uses only this interface works in both.
  */
 
+import { makePrivate } from '../../base/output/private-output.js';
 import type { BinaryString } from '../../base/resp/reply.js';
 import type { Interruption } from '../../base/system/interruption.js';
 import { type Paint, painterFor } from '../../base/text/paint.js';
@@ -33,6 +34,8 @@ export interface CommandContext {
   writeMessage(text: string): void;
   /** Writes the result of a command with `--json`. */
   writeJson(value: unknown): void;
+  /** Call it before writing a password. If `write` leads to a file that others can read, it takes their rights and returns true. */
+  makeOutputPrivate?(): boolean;
   /** The value of `writeJson` becomes part of another result, so JSON cannot be streamed with `write`. */
   readonly embedsJson?: boolean;
   /** The words that the REPL added to the command line for its settings. */
@@ -90,6 +93,7 @@ export const processContext: CommandContext = {
     return LocalClusters.of(process.env);
   },
   write: writeOutput,
+  makeOutputPrivate: () => makePrivate(process.stdout.fd),
   writeMessage: (text) => void process.stderr.write(text),
   writeJson: (value) => writeOutput(`${formatJson(value, 2)}\n`),
   get paint() {

@@ -10,9 +10,11 @@ import { pathToFileURL } from 'node:url';
 import { builtFile } from '../../base/system/built-file.js';
 import { CachedBundle } from '../../base/system/code-cache.js';
 import { setUserDefaults } from '../../base/system/unknown-user.js';
+import { withoutPasswords } from '../../base/text/url-passwords.js';
 import type { execute } from './execute.js';
 
 export function launch(): Promise<void> {
+  hidePasswords();
   const removeUserDefaults = setUserDefaults(process.env);
   const folder = builtFile('cli');
   const needsInk: readonly string[] = JSON.parse(readFileSync(join(folder, 'needs-ink.json'), 'utf8'));
@@ -30,4 +32,12 @@ export function launch(): Promise<void> {
   });
   const loaded = bundle.require(join(folder, 'execute.cjs')) as { readonly execute: typeof execute };
   return loaded.execute({ root: dirname(dirname(folder)), removeUserDefaults });
+}
+
+/** Every user can read the arguments in the list of processes. The title takes their place there, so it is set before anything is loaded. */
+function hidePasswords(): void {
+  const words = process.argv.slice(2);
+  const line = words.join(' ');
+  const shown = withoutPasswords(line, words);
+  if (shown !== line) process.title = `conclave ${shown}`;
 }

@@ -1,13 +1,17 @@
 /** Standard output as the place of a backup or an export. A backup that is cut short lacks its last part, so `restore` refuses it. */
 
-import { UserError } from '../../../base/errors/user-error.js';
+import { attempt, UserError } from '../../../base/errors/user-error.js';
+import { makePrivate } from '../../../base/output/private-output.js';
 import type { BackupSink } from '../../../cluster/transfer/backup/save-keys.js';
 import { outputEnded, writeOutput } from '../../terminal/standard-streams.js';
 
 export class StandardOutput implements BackupSink {
   length = 0;
 
-  constructor(private readonly what = 'backup') {}
+  /** A file behind standard output becomes as private as one that the command creates. One of another user keeps the rights that its owner chose. */
+  constructor(private readonly what = 'backup') {
+    attempt(() => makePrivate(process.stdout.fd));
+  }
 
   /** Waits for a slow reader, so memory stays bounded. */
   async write(pieces: readonly Buffer[]): Promise<void> {

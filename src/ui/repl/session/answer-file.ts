@@ -13,6 +13,9 @@ import type { OutputFile } from '../../cli/output-file.js';
 import type { Run, Sink } from './run.js';
 import type { SettingValues } from './settings.js';
 
+/** Answers have the values of a cluster, so only the owner may read a new file. */
+const MODE = 0o600;
+
 /** Creates or truncates the file and returns it under its full path. `isQuiet`: the answer names what it replaces. Throws if it cannot be written. */
 export async function beginAnswerFile(name: string, run: Run, isQuiet: boolean): Promise<OutputFile> {
   const path = resolve(expandHome(name));
@@ -23,7 +26,7 @@ export async function beginAnswerFile(name: string, run: Run, isQuiet: boolean):
   });
   // Answers are appended one by one, so the file is emptied in place, and a program that follows it goes on.
   const empty = (): Promise<void> =>
-    writeFile(path, '').catch((error: unknown) => {
+    writeFile(path, '', { mode: MODE }).catch((error: unknown) => {
       throw notWritable(error, path);
     });
   await file.writeWith(empty, true);
@@ -36,7 +39,7 @@ export function answerFileBefore(sink: Sink, { output }: SettingValues): Sink {
   return {
     write: (chunk) => {
       try {
-        appendFileSync(output, chunk);
+        appendFileSync(output, chunk, { mode: MODE });
       } catch (error) {
         throw notWritable(error, output);
       }

@@ -137,6 +137,7 @@ export class LineRunner {
     return new Run({
       clusters,
       sink: answerFileBefore(sink, settings),
+      answerFile: settings.output,
       mode: settings.mode,
       terminal,
       isPretty: settings.pretty === 'on',

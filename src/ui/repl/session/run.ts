@@ -2,6 +2,7 @@
 
 import { InterruptedError } from '../../../base/errors/interrupted.js';
 import { UserError } from '../../../base/errors/user-error.js';
+import { makePrivate } from '../../../base/output/private-output.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { type Interruption, interruptionOf } from '../../../base/system/interruption.js';
 import { type Paint, painter } from '../../../base/text/paint.js';
@@ -52,6 +53,8 @@ export interface RunContext {
   readonly confirmsFlush: boolean;
   readonly clusters: Clusters;
   readonly sink: Sink;
+  /** The file of `.output`, if there is one. */
+  readonly answerFile: string | null;
   readonly mode: Mode;
   readonly isColoured: boolean;
   /** The output is shown on a terminal. */
@@ -104,6 +107,10 @@ export class Run implements CommandContext {
 
   get decodesValues(): boolean {
     return this.showsTables && this.scene.isPretty;
+  }
+
+  makeOutputPrivate(): boolean {
+    return makePrivate(this.scene.answerFile ?? process.stdout.fd);
   }
 
   /** Sets `formatValue`, for the replies to Redis commands. */
