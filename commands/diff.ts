@@ -18,15 +18,15 @@ import { POINT_FORMS } from '../src/ui/cli/points/point.js';
 import { valueFormat } from '../src/ui/cli/value-format.js';
 import { outputDrained } from '../src/ui/terminal/standard-streams.js';
 
-/** Without flags, for people and for programs. */
-const LIMITS = { text: { keys: 50, elements: 20 }, json: { keys: 1000, elements: 1000 } } as const;
+/** On a terminal, without flags. */
+const SHOWN = { keys: 50, elements: 20 } as const;
 
 export default class Diff extends PastCommand {
   static override summary = 'Show how the keys have changed since an earlier point.';
   static override description =
     `Shows the added (+), removed (-) and changed (~) keys of all databases, down to their fields, members and entries. A time to live that merely runs down is no change. In the REPL, "diff" without --since shows what has changed since the last "diff".
 
-If more than ${LIMITS.text.keys} keys differ, it counts them by prefix instead, and it shows ${LIMITS.text.elements} elements of a key. With --json, both limits are ${LIMITS.json.keys}, and "complete" is false if anything was left out. Needs Raft without shards.`;
+A terminal shows ${SHOWN.elements} elements of a key, and if more than ${SHOWN.keys} keys differ, it counts them by prefix instead. A pipe or --json gets everything; "complete" is false if --limit has left keys out. Needs Raft without shards.`;
   static override examples = [
     '<%= config.bin %> diff --since 5m',
     "<%= config.bin %> diff --since 14:02 --until 14:05 --match 'user:*'",
@@ -50,15 +50,18 @@ If more than ${LIMITS.text.keys} keys differ, it counts them by prefix instead, 
     const since = flags.since ?? this.lastDiff(backend);
     const pattern = match === undefined ? undefined : patternBytes(match);
     const separator = toBinary(readSeparator(this.clusters.settings));
-    const usual = LIMITS[this.jsonEnabled() ? 'json' : 'text'];
     return this.withPast(backend, flags, async (past, { clearProgress, signal }) => {
       const comparison = await past.compare({ database, pattern, since, until, separator });
       clearProgress();
       if (until === undefined)
         this.context.lastDiffs?.revisions.set(backend.clusterId, comparison.until.revision);
       const count = comparison.added + comparison.removed + comparison.changed;
-      const keysMax = all ? count : (limit ?? usual.keys);
-      const pages = pagesOf(past, keysMax, all ? Number.POSITIVE_INFINITY : usual.elements);
+      const keysMax = all ? count : Math.min(count, this.listLimit(limit, SHOWN.keys));
+      const pages = pagesOf(
+        past,
+        keysMax,
+        all ? Number.POSITIVE_INFINITY : this.listLimit(undefined, SHOWN.elements),
+      );
       if (this.jsonEnabled()) {
         const keys: KeyDifference[] = [];
         for await (const page of pages) keys.push(...page);

@@ -8,7 +8,7 @@ import { type ClusterEvent, EVENT_TYPES } from '../src/contracts/trace/events.js
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { shardChoiceFlag, shardOf } from '../src/ui/cli/clusters/shard-flags.js';
 import { ignored, ignoredGlobals, UNDER_JSON, WITHOUT_SHARDS } from '../src/ui/cli/flags/ignored-flags.js';
-import { LIMIT_FLAG } from '../src/ui/cli/flags/shared-flags.js';
+import { LIMIT_FLAG, limitDefault } from '../src/ui/cli/flags/shared-flags.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { chooseEvents } from '../src/ui/cli/logs/event-choice.js';
 import { streamEvents } from '../src/ui/cli/logs/event-stream.js';
@@ -17,6 +17,7 @@ import { sinceFlag } from '../src/ui/cli/points/point.js';
 
 /** Only the processes matter, so a node that hangs must not delay the first event. */
 const LOOK_MS = 100;
+const SHOWN_EVENTS = 100;
 
 export default class Events extends BaseCommand {
   static override summary = 'Show the events of a cluster.';
@@ -50,8 +51,7 @@ With shards, an event names its shard. Elections and commits without one are tho
     follow: boolean({ char: 'f', description: 'Keep printing new events until Ctrl-C.' }),
     limit: wholeFlag(0)({
       ...LIMIT_FLAG,
-      default: 100,
-      description: 'Number of past events to show.',
+      description: `Number of past events to show ${limitDefault(SHOWN_EVENTS)}`,
     }),
     since: sinceFlag(),
     type: stringFlag({
@@ -73,7 +73,8 @@ With shards, an event names its shard. Elections and commits without one are tho
 
   async run(): Promise<readonly ClusterEvent[] | undefined> {
     const { args, flags } = await this.parse(Events);
-    const { limit, since, type: types = [] } = flags;
+    const { since, type: types = [] } = flags;
+    const limit = this.listLimit(flags.limit, SHOWN_EVENTS);
     const sinceMs = since?.timeMs ?? 0;
     if (since?.reading !== undefined) this.warning(since.reading);
     const backend = this.backend(flags);

@@ -8,7 +8,7 @@ import { type FormatValue, toPrintable } from '../src/base/text/printable.js';
 import { shellWord } from '../src/base/text/shell-word.js';
 import type { Moment } from '../src/contracts/past/past.js';
 import { hasPast } from '../src/contracts/report/engines.js';
-import { LIMIT_FLAG } from '../src/ui/cli/flags/shared-flags.js';
+import { LIMIT_FLAG, limitDefault } from '../src/ui/cli/flags/shared-flags.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { collectionTable } from '../src/ui/cli/keys/collection-table.js';
 import { KeyCommand, type KeyFlags, readingFlags } from '../src/ui/cli/keys/key-flags.js';
@@ -17,6 +17,8 @@ import { clusterWords } from '../src/ui/cli/keys/literal-pattern.js';
 import { collectionToJson, type ShownCollection } from '../src/ui/cli/keys/shown-collection.js';
 import { momentToJson } from '../src/ui/cli/points/point.js';
 import { valueFormat } from '../src/ui/cli/value-format.js';
+
+const SHOWN_ELEMENTS = 1000;
 
 export default class Get extends KeyCommand {
   static override summary = 'Print the value of a key.';
@@ -39,8 +41,7 @@ Exits with code 1 if the key does not exist.`;
     ...readingFlags,
     limit: wholeFlag(1)({
       ...LIMIT_FLAG,
-      default: 1000,
-      description: 'Maximum number of elements of a collection.',
+      description: `Maximum number of elements of a collection ${limitDefault(SHOWN_ELEMENTS)}`,
     }),
   };
 
@@ -49,15 +50,17 @@ Exits with code 1 if the key does not exist.`;
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Get);
     const key = toBinary(args.key);
+    const limit = this.listLimit(flags.limit, SHOWN_ELEMENTS);
+    const { isReadByPerson } = this;
     const { asOf, value } = await this.withReader(flags, async (keys, moment) => ({
       asOf: moment && { asOf: momentToJson(moment) },
-      value: await getAnyKey(keys, key, flags.limit).catch((error: unknown) =>
+      value: await getAnyKey(keys, key, { limit, isReadByPerson }).catch((error: unknown) =>
         this.explainAbsence(error, args.key, flags, moment),
       ),
     }));
     const formatValue = await valueFormat(this.context);
     if (typeof value !== 'string')
-      return { ...toJsonField('key', key), ...this.show(value, flags.limit, formatValue), ...asOf };
+      return { ...toJsonField('key', key), ...this.show(value, limit, formatValue), ...asOf };
     if (!this.jsonEnabled()) {
       const { showsValues, endsValues } = this.context;
       this.context.write(showsValues ? formatValue(value) : toBytes(value));
@@ -96,13 +99,19 @@ Exits with code 1 if the key does not exist.`;
     formatValue: FormatValue,
   ): Record<string, unknown> {
     const { elements, size, ttls, type } = collection;
-    const table = this.context.showsTables ? collectionTable(type, elements, formatValue, ttls) : null;
-    this.print(table ?? elements.map((element) => `${element.map(formatValue).join('\t')}\n`).join(''));
+    const table = this.isReadByPerson ? collectionTable(type, elements, formatValue, ttls) : null;
+    if (table !== null) this.print(table);
+    else if (!this.jsonEnabled())
+      // One text for all elements could be longer than a string may be.
+      for (let start = 0; start < elements.length; start += SHOWN_ELEMENTS) {
+        const some = elements.slice(start, start + SHOWN_ELEMENTS);
+        this.print(some.map((element) => `${element.map(formatValue).join('\t')}\n`).join(''));
+      }
+    const part = `These are ${formatNumber(elements.length)} of the ${formatNumber(size)} elements of the ${type}`;
     if (elements.length < size) {
-      const remedy = elements.length === limit ? 'raise --limit' : 'use a Redis client';
-      this.context.writeMessage(
-        `These are ${formatNumber(elements.length)} of the ${formatNumber(size)} elements of the ${type}; ${remedy} to see more.\n`,
-      );
+      if (elements.length === limit) this.context.writeMessage(`${part}; raise --limit to see more.\n`);
+      else if (this.isReadByPerson) this.context.writeMessage(`${part}; a pipe or --json gets all.\n`);
+      else this.warnOfCut(`${part}, which has changed while it was read. Read it again.`);
     }
     return collectionToJson(collection);
   }

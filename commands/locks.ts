@@ -51,7 +51,7 @@ export default class Locks extends KeyCommand {
     this.print(found.length === 0 ? 'No lock is held.\n' : formatLocks(found));
     const complete = found.length < LOCKS_LISTED_MAX;
     if (!complete)
-      this.warning(
+      this.warnOfCut(
         `These are the first ${found.length} locks, and there may be more. For another: conclave locks NAME`,
       );
     return { locks: found.map(lockToJson), complete };

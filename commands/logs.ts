@@ -51,7 +51,11 @@ export default class Logs extends BaseCommand {
       pattern: flags.grep,
       sinceMs: flags.since?.timeMs,
       limit: flags.limit,
-      onOmitted: (node, file) => this.warning(`Older lines of ${node} are left out. They are in ${file}`),
+      onOmitted: (node, file) => {
+        const sentence = `Older lines of ${node} are left out. They are in ${file}`;
+        if (flags.follow || flags.limit !== undefined) this.warning(sentence);
+        else this.warnOfCut(sentence);
+      },
     };
     if (backend.isAttached && args.nodes !== undefined)
       this.warning('The nodes are ignored: an attached cluster has only the logs of its gateway.');

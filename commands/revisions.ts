@@ -5,13 +5,17 @@ import { usageError } from '../src/base/errors/user-error.js';
 import { toBinary } from '../src/base/text/binary-text.js';
 import { patternBytes } from '../src/contracts/faults/command-rule.js';
 import { tableColumnsOf } from '../src/ui/cli/command-context.js';
-import { LIMIT_FLAG } from '../src/ui/cli/flags/shared-flags.js';
+import { LIMIT_FLAG, limitDefault } from '../src/ui/cli/flags/shared-flags.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { choiceFlags, matchOf } from '../src/ui/cli/keys/choice-flags.js';
 import { literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import { PastCommand, spanFlags } from '../src/ui/cli/past/past-command.js';
 import { revisionsText, revisionsToJson } from '../src/ui/cli/past/revisions-text.js';
 import { undoAdvice } from '../src/ui/cli/past/undo-advice.js';
+
+const SHOWN_CHANGES = 50;
+/** They are all in memory at once. */
+const CHANGES_MAX = 1_000_000;
 
 export default class Revisions extends PastCommand {
   static override summary = 'List the history of a key, with the command of each change.';
@@ -33,17 +37,17 @@ Long commands are cut off. To see a value as it was, use "conclave get KEY --as-
     ...spanFlags,
     limit: wholeFlag(
       1,
-      1_000_000,
+      CHANGES_MAX,
     )({
       ...LIMIT_FLAG,
-      default: 50,
-      description: 'Maximum number of changes; the newest are listed.',
+      description: `Maximum number of changes, of which the newest are listed ${limitDefault(SHOWN_CHANGES)}`,
     }),
   };
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Revisions);
-    const { db: database, limit, prefix, since, until } = flags;
+    const { db: database, prefix, since, until } = flags;
+    const limit = Math.min(this.listLimit(flags.limit, SHOWN_CHANGES), CHANGES_MAX);
     const match = matchOf(flags);
     if (args.key !== undefined && match !== undefined)
       throw usageError(
@@ -58,6 +62,8 @@ Long commands are cut off. To see a value as it was, use "conclave get KEY --as-
       past.revisions({ database, key, pattern, since, until, limit }),
     );
     this.print(revisionsText(found, key, this.paint, tableColumnsOf(this.context)));
+    if (!found.isComplete && flags.limit === undefined && !this.isReadByPerson)
+      this.warnOfCut('There are more changes than one list can have. For the older ones, use --until.');
     if (found.revisions.length === 0)
       this.remark(
         literalRemark(
@@ -66,7 +72,7 @@ Long commands are cut off. To see a value as it was, use "conclave get KEY --as-
           (glob) => `Use --match ${glob}`,
         ),
       );
-    const place = { cluster: backend.name, match, ownsTerminal: this.context.ownsTerminal };
+    const place = { cluster: backend.name, match, database, ownsTerminal: this.context.ownsTerminal };
     // Applications delete keys all the time, so among all keys only a flush is likely to be a mistake.
     const isChosen = key !== undefined || match !== undefined;
     const flushes = found.lastFlush === undefined ? [] : [found.lastFlush];

@@ -7,13 +7,14 @@ import { toJsonField } from '../src/base/text/binary-text.js';
 import { formatNumber } from '../src/base/text/count.js';
 import { formatJson, toPrintable } from '../src/base/text/printable.js';
 import type { KeyChoice, KeyReader, ReadKey } from '../src/cluster/api/keys.js';
-import { LIMIT_FLAG } from '../src/ui/cli/flags/shared-flags.js';
+import { LIMIT_FLAG, limitDefault } from '../src/ui/cli/flags/shared-flags.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { choiceFlags, choiceOf } from '../src/ui/cli/keys/choice-flags.js';
 import { KeyCommand, readingFlags } from '../src/ui/cli/keys/key-flags.js';
 import { clusterWords, literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import {
   collectionToJson,
+  type Extent,
   elementText,
   readCollection,
   type ShownCollection,
@@ -21,15 +22,18 @@ import {
 import { momentToJson } from '../src/ui/cli/points/point.js';
 import { outputDrained } from '../src/ui/terminal/standard-streams.js';
 
-/** Of each collection. */
-const ELEMENTS_MAX = 10;
+const SHOWN_KEYS = 1000;
+/** Of each collection, on a terminal. */
+const SHOWN_ELEMENTS = 10;
 const COLLECTIONS_AT_ONCE = 50;
-/** With --all, no more values than this are in memory. */
+/** No more values than this are in memory. */
 const STREAMED_AT_ONCE = 100;
 
 interface Item extends ReadKey {
   readonly collection?: ShownCollection | null;
 }
+
+type Pages = AsyncIterable<readonly string[]> | Iterable<readonly string[]>;
 
 interface Listing {
   readonly count: number;
@@ -41,7 +45,7 @@ interface Listing {
 export default class Scan extends KeyCommand {
   static override summary = 'List keys.';
   static override description =
-    'Prints sorted keys, one per line, and quotes those with unprintable bytes. With --values, a tab and the value follow; for a collection, its type, its size and up to 10 elements, each after a tab. With --json, bytes that are not UTF-8 are in "keyBase64" and "valueBase64", and "complete" is false if keys were left out.';
+    'Prints sorted keys, one per line, and quotes those with unprintable bytes. With --values, a tab and the value follow; for a collection, its type, its size and its elements, each after a tab; a terminal shows 10 of them. With --json, bytes that are not UTF-8 are in "keyBase64" and "valueBase64", and "complete" is false if keys were left out.';
   static override examples = [
     '<%= config.bin %> scan',
     '<%= config.bin %> scan user: --values',
@@ -61,8 +65,7 @@ export default class Scan extends KeyCommand {
     ...readingFlags,
     limit: wholeFlag(1)({
       ...LIMIT_FLAG,
-      default: 1000,
-      description: 'Maximum number of keys; if there are more, the selection is arbitrary.',
+      description: `Maximum number of keys, which are then an arbitrary selection ${limitDefault(SHOWN_KEYS)}`,
     }),
     all: boolean({ description: 'List all keys as they arrive, unsorted.', exclusive: ['limit'] }),
     ...choiceFlags('List only keys'),
@@ -86,11 +89,11 @@ export default class Scan extends KeyCommand {
         'Begin the pattern with the prefix.',
       );
     const choice = choiceOf({ ...flags, prefix });
-    const limit = flags.all ? Number.POSITIVE_INFINITY : flags.limit;
+    const limit = flags.all ? Number.POSITIVE_INFINITY : this.listLimit(flags.limit, SHOWN_KEYS);
     const { asOf, complete, count, items } = await this.withReader(flags, async (cluster, moment) => ({
       asOf: moment && { asOf: momentToJson(moment) },
       ...(flags.all && !this.context.embedsJson
-        ? await this.stream(cluster, choice, flags.values)
+        ? await this.stream(cluster, cluster.scanPages(choice), flags.values)
         : await this.list(cluster, choice, flags.values, limit)),
     }));
     if (count === 0)
@@ -132,6 +135,10 @@ export default class Scan extends KeyCommand {
     return this.context.ownsTerminal ? '\n' : '';
   }
 
+  private get extent(): Extent {
+    return { limit: this.listLimit(undefined, SHOWN_ELEMENTS), isReadByPerson: this.isReadByPerson };
+  }
+
   private async list(
     cluster: KeyReader,
     choice: KeyChoice,
@@ -144,7 +151,10 @@ export default class Scan extends KeyCommand {
       // Only a key beyond the limit proves that there are more.
       if (keys.size > limit) break;
     }
-    const found = await readItems(cluster, [...keys].slice(0, limit).sort(), withValues);
+    const sorted = [...keys].slice(0, limit).sort();
+    if (limit === Number.POSITIVE_INFINITY && !this.context.embedsJson && sorted.length > SHOWN_KEYS)
+      return this.stream(cluster, [sorted], withValues);
+    const found = await readItems(cluster, sorted, withValues, this.extent);
     for (const item of found) this.print(`${formatLine(item)}\n`);
     const complete = keys.size <= limit;
     if (!complete)
@@ -154,12 +164,17 @@ export default class Scan extends KeyCommand {
     return { count: found.length, complete, items: found.map((item) => toJson(item, withValues)) };
   }
 
-  private async stream(cluster: KeyReader, choice: KeyChoice, withValues: boolean): Promise<Listing> {
+  private async stream(cluster: KeyReader, pages: Pages, withValues: boolean): Promise<Listing> {
     let [count, complete] = [0, false];
     await this.follow(async (signal) => {
-      for await (const page of cluster.scanPages(choice)) {
+      for await (const page of pages) {
         for (let start = 0; start < page.length && !signal.aborted; start += STREAMED_AT_ONCE) {
-          const items = await readItems(cluster, page.slice(start, start + STREAMED_AT_ONCE), withValues);
+          const items = await readItems(
+            cluster,
+            page.slice(start, start + STREAMED_AT_ONCE),
+            withValues,
+            this.extent,
+          );
           for (const item of items) this.writeItem(item, withValues);
           count += items.length;
           await outputDrained(signal);
@@ -184,13 +199,12 @@ async function readItems(
   cluster: KeyReader,
   keys: readonly string[],
   withValues: boolean,
+  extent: Extent,
 ): Promise<readonly Item[]> {
   if (!withValues) return keys.map((key) => ({ key, value: null }));
   const found = await cluster.read(keys);
   const complete = async (item: ReadKey): Promise<Item> =>
-    item.value === null
-      ? { ...item, collection: await readCollection(cluster, item.key, ELEMENTS_MAX) }
-      : item;
+    item.value === null ? { ...item, collection: await readCollection(cluster, item.key, extent) } : item;
   const items: Item[] = [];
   for (let start = 0; start < found.length; start += COLLECTIONS_AT_ONCE) {
     items.push(...(await Promise.all(found.slice(start, start + COLLECTIONS_AT_ONCE).map(complete))));

@@ -45,7 +45,7 @@ test.each([
 ])('scan of %s says whether it is complete, and --all lists every key', async (name, flags) => {
   if (flags !== '') await start(name, ...flags.split(' '));
   for (const [words, count] of [
-    ['', 1000],
+    ['', 2100],
     [' --limit 2099', 2099],
     [' --limit 2100', 2100],
     [' --all', 2100],
@@ -58,6 +58,7 @@ test.each([
       count === KEYS.length,
     ]);
   }
+  expect((await run(`scan -c ${name}`)).stdout).toBe(`${KEYS.join('\n')}\n`);
   expect((await run(`scan --all -c ${name}`)).stdout.trim().split('\n').sort()).toEqual(KEYS);
   expect(await conclave.json('scan', 'none', '--all', '-c', name)).toEqual({ items: [], complete: true });
 });
@@ -74,21 +75,33 @@ test('trace has the result of scan --all in its JSON', async () => {
   expect(JSON.parse(stdout).answer).toEqual({ items: [{ key: 'key:2099' }], complete: true });
 });
 
+test('a pipe and --json get all elements, differences and changes', async () => {
+  await send('shop', [['RPUSH', 'long', ...KEYS]]);
+  const lines = async (line: string) => (await run(`${line} -c shop`)).stdout.trimEnd().split('\n');
+  const json = (line: string) => conclave.json(...line.split(' '), '-c', 'shop');
+  expect(await lines('get long')).toEqual(KEYS);
+  expect((await lines('scan long --values'))[0]?.split('\t').slice(-KEYS.length)).toEqual(KEYS);
+  expect(await json('revisions --prefix key:')).toMatchObject({ revisions: { length: KEYS.length } });
+  expect(await json('diff --since 0')).toMatchObject({ complete: true, keys: { length: KEYS.length + 1 } });
+  expect((await lines('diff --since 0 --prefix long')).length).toBeGreaterThan(KEYS.length);
+});
+
 test('other listings say what they leave out, also with --json', async () => {
   expect(await conclave.json('locks', '-c', 'shop')).toEqual({ locks: [], complete: true });
   await send('shop', [
     ['RPUSH', 'list', 'a', 'b'],
     ...KEYS.slice(0, LOCKS_LISTED_MAX + 1).map((key) => ['LOCK', 'ACQUIRE', key, 'me', '600000']),
   ]);
-  expect(await conclave.json('locks', '-c', 'shop')).toMatchObject({ complete: false });
+  const locks = await run('locks -c shop --json');
+  expect(locks).toMatchObject({ code: 1, stderr: expect.stringContaining('the first 1000') });
+  expect(JSON.parse(locks.stdout)).toMatchObject({ complete: false });
   writeFileSync(`${conclave.home.nodeLogFile('shop', 'n1')}.1`, 'old\n');
+  expect((await run('logs -c shop')).stdout).toMatch(/^.*\bold\n/);
   await run('node kill n2 -c shards');
   for (const [line, text] of [
-    ['locks -c shop', 'the first 1000'],
     ['get list --limit 1 -c shop', '1 of the 2'],
     ['events --count 1 -c shop', 'the last 1 of'],
     ['events -c shards', 'n2 does not answer'],
-    ['logs -c shop', 'Older lines of n1'],
     ['ring lookup a -c shop', 'every node stores every key'],
     ['ring show -c shop', 'every node stores every key'],
     ['leader show --shard 0 -c shop', '--shard is ignored'],

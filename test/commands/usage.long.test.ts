@@ -139,6 +139,16 @@ test.each([
   });
 });
 
+test('a topic alone runs its command "show", or fails, so that no script takes help for an answer', async () => {
+  const options = { env: {} };
+  expect(await conclave.run(['leader'], options)).toEqual(await conclave.run(['leader', 'show'], options));
+  expect(await conclave.run(['node'], options)).toMatchObject({
+    code: 2,
+    stdout: '',
+    stderr: expect.stringContaining('needs a subcommand'),
+  });
+});
+
 test('global flags may stand before the command', async () => {
   const { code, stdout } = await conclave.run(['--json', 'node', '-cother', 'kill', 'n1']);
   expect([code, JSON.parse(stdout).error.message]).toEqual([2, expect.stringContaining('"other"')]);

@@ -43,6 +43,8 @@ interface QuestionOptions {
   readonly asksInScript?: boolean;
 }
 
+const EXIT_INCOMPLETE = 1;
+
 export type Parsed = Record<string, unknown>;
 
 export abstract class BaseCommand extends Command {
@@ -239,6 +241,22 @@ export abstract class BaseCommand extends Command {
         writeMessage: (text) => this.remark(text),
       });
     };
+  }
+
+  /** Whether a person reads the output. Only then may it be shortened unasked, since a program would take a part for the whole. */
+  protected get isReadByPerson(): boolean {
+    return this.context.showsTables && !this.jsonEnabled();
+  }
+
+  /** How many items to list: as many as the user has asked for, or else `forPerson` on a terminal, and all in a pipe or with `--json`. */
+  protected listLimit(asked: number | undefined, forPerson: number): number {
+    return asked ?? (this.isReadByPerson ? forPerson : Number.POSITIVE_INFINITY);
+  }
+
+  /** For a list that is incomplete although the user has set no limit. A program learns that from the exit code. */
+  protected warnOfCut(sentence: string): void {
+    this.warning(sentence);
+    if (!this.isReadByPerson) this.context.setExitCode(EXIT_INCOMPLETE);
   }
 
   /** Prints text for people; prints nothing with `--json`. */

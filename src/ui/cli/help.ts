@@ -23,7 +23,8 @@ export default class ConclaveHelp extends FittingHelp {
     const [topic = '', subcommand = ''] = words;
     const isTopic = known.some((id) => id.startsWith(`${topic}:`)) && !known.includes(topic);
     const asksForHelp = others.some((word) => ['help', '--help', '-h'].includes(word));
-    if (isTopic && !asksForHelp && process.argv[3]?.startsWith('-')) return this.answerTopic(topic, known);
+    if (isTopic && !asksForHelp && (process.argv[3] ?? '-').startsWith('-'))
+      return this.answerTopic(topic, known);
     const renamed = this.visibleCommands.find(({ hiddenAliases }) => hiddenAliases.includes(topic));
     if (renamed !== undefined) return this.showCommandHelp(renamed);
     const isUnknown =
@@ -38,7 +39,7 @@ export default class ConclaveHelp extends FittingHelp {
     await super.showHelp(argv);
   }
 
-  /** Flags show that the user expects an answer, and not a page of help. As in the REPL, a topic then means its command `show`. */
+  /** A script would take a page of help for the answer. So, as in the REPL, a topic alone means its command `show`. */
   private async answerTopic(topic: string, known: readonly string[]): Promise<void> {
     if (known.includes(`${topic}:show`)) {
       await this.config.runCommand(`${topic}:show`, process.argv.slice(3));
@@ -46,7 +47,10 @@ export default class ConclaveHelp extends FittingHelp {
     }
     const subcommands = known.flatMap((id) => (id.startsWith(`${topic}:`) ? id.slice(topic.length + 1) : []));
     report(
-      { message: `"conclave ${topic}" needs a subcommand.`, hint: `Use one of: ${subcommands.join(', ')}` },
+      {
+        message: `"conclave ${topic}" needs a subcommand.`,
+        hint: `Use one of: ${subcommands.join(', ')}\nTo see what they do: conclave ${topic} --help`,
+      },
       process.argv.includes('--json'),
     );
     exit(EXIT_USAGE);

@@ -65,7 +65,8 @@ test.each(['raft', 'paxos'] as const)(
 test('get shows a time to live only for the fields that have one', async () => {
   const { keys, run } = await start('a');
   for (const text of ['HSET h ends 1 stays 2', 'HEXPIRE h 7259 FIELDS 1 ends']) await run(text);
-  const hash = (await readCollection(keys, 'h', 10)) ?? expect.unreachable();
+  const hash =
+    (await readCollection(keys, 'h', { limit: 10, isReadByPerson: false })) ?? expect.unreachable();
   expect(collectionToJson(hash).elements).toEqual([
     { field: 'ends', value: '1', ttlMs: expect.closeTo(7_259_000, -5) },
     { field: 'stays', value: '2' },

@@ -85,10 +85,10 @@ export function testScan(conclave: Conclave): void {
     expect(stderr).toContain('There are more keys');
   });
 
-  test('scan --all goes beyond the usual 1000 keys', async () => {
+  test('scan in a pipe, and scan --all, go beyond the 1000 keys of a terminal', async () => {
     const pairs = Array.from({ length: 1001 }, (_, key) => `${key} v`);
     await output('import', fileWith(`SELECT 2\nMSET ${pairs.join(' ')}\n`));
-    expect(await json('scan --db 2')).toMatchObject({ complete: false, items: { length: 1000 } });
+    expect(await json('scan --db 2')).toMatchObject({ complete: true, items: { length: 1001 } });
     expect(await json('scan --db 2 --all')).toMatchObject({ complete: true, items: { length: 1001 } });
     await output('exec --db 2 FLUSHDB');
   });

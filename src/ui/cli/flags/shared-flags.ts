@@ -6,6 +6,11 @@
 /** For `limit`: how many keys, lines or changes a command shows at most. */
 export const LIMIT_FLAG = { aliases: ['count'], helpValue: 'COUNT' };
 
+/** Ends the description of a `limit` that `BaseCommand.listLimit` applies. */
+export function limitDefault(forPerson: number): string {
+  return `(default: ${forPerson}). Without this flag, a pipe or --json gets all.`;
+}
+
 /** For `time`: how long a command runs. */
 export const TIME_FLAG = { aliases: ['duration'], char: 't' as const, helpValue: 'TIME' };
 

@@ -5,7 +5,7 @@ import { quoted } from '../../../base/errors/wrong-value.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import type { KeyReader, Keys, PutOptions } from '../../../cluster/api/keys.js';
-import { readCollection, type ShownCollection } from './shown-collection.js';
+import { type Extent, readCollection, type ShownCollection } from './shown-collection.js';
 
 /** Throws `PRECONDITION_FAILED` if the condition does not hold. */
 export async function putKey(
@@ -26,18 +26,18 @@ export async function getKey(keys: KeyReader, key: BinaryString): Promise<Binary
   throw new UserError('KEY_NOT_FOUND', `There is no key ${toPrintable(key)}.`);
 }
 
-/** Like `getKey`, but also reads up to `limit` elements of a collection. */
+/** Like `getKey`, but also reads a collection. */
 export async function getAnyKey(
   keys: KeyReader,
   key: BinaryString,
-  limit: number,
+  extent: Extent,
 ): Promise<BinaryString | ShownCollection> {
   try {
     return await getKey(keys, key);
   } catch (error) {
     if (!(error instanceof UserError) || error.code !== 'WRONGTYPE') throw error;
     // It may have been deleted or replaced since.
-    return (await readCollection(keys, key, limit)) ?? getKey(keys, key);
+    return (await readCollection(keys, key, extent)) ?? getKey(keys, key);
   }
 }
 

@@ -1,4 +1,4 @@
-/** Reads the beginning of a collection of any size, and shows it as text or JSON. */
+/** Reads a collection of any size, or its beginning, and shows it as text or JSON. */
 
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { replyText } from '../../../base/resp/reply-text.js';
@@ -19,14 +19,21 @@ export interface ShownCollection {
 }
 
 const PAGE_SIZE = 100;
-/** Reading stops after the page that exceeds this. */
-const BYTES_MAX = 16 * 1024 * 1024;
+/** For a person, reading stops after the page that exceeds this. */
+const SHOWN_BYTES_MAX = 16 * 1024 * 1024;
+
+export interface Extent {
+  /** The number of elements. */
+  readonly limit: number;
+  /** Very long elements may then end the reading earlier. */
+  readonly isReadByPerson: boolean;
+}
 
 /** Up to `limit` elements. Null if the key holds no collection. Pages are read one after the other, not at one moment. */
 export async function readCollection(
   keys: KeyReader,
   key: BinaryString,
-  limit: number,
+  { isReadByPerson, limit }: Extent,
 ): Promise<ShownCollection | null> {
   const type = replyText(await keys.send(['TYPE', key]));
   if (!isCollectionType(type)) return null;
@@ -34,8 +41,9 @@ export async function readCollection(
   const elements: Element[] = [];
   const ttls = new Map<BinaryString, number>();
   const send: Send = (command) => keys.send(command);
+  const bytesMax = isReadByPerson ? SHOWN_BYTES_MAX : Number.POSITIVE_INFINITY;
   let bytes = 0;
-  for (let next: BinaryString | null = '0'; next !== null && elements.length < limit && bytes < BYTES_MAX; ) {
+  for (let next: BinaryString | null = '0'; next !== null && elements.length < limit && bytes < bytesMax; ) {
     const page = await readElements(send, key, type, next, Math.min(PAGE_SIZE, limit - elements.length));
     elements.push(...page.elements);
     if (type === 'hash')

@@ -1,6 +1,6 @@
 /**
- * Merges the log files of several nodes into one stream, ordered by time. It leaves out `node.log.1`, to which a node moves its older
- * lines once its log is full.
+ * Merges the log files of several nodes into one stream, ordered by time. A node moves its older lines to `node.log.1` once its log is
+ * full. Following leaves that file out.
  */
 import { pause } from '../../../../base/system/poll.js';
 import type { LogFilter, LogLine, NodeLogLine } from '../../../api/observer.js';
@@ -18,7 +18,11 @@ export function readLogs(
   nodes: readonly string[],
   filter: LogFilter,
 ): readonly NodeLogLine[] {
-  const files = nodes.map((node) => new NodeLog(home, home.nodeLogFile(cluster, node), node, filter));
+  const files = nodes.flatMap((node) => {
+    const path = home.nodeLogFile(cluster, node);
+    const paths = hasOlderLines(home, path, filter) ? [rotatedOf(path), path] : [path];
+    return paths.map((one) => new NodeLog(home, one, node, filter));
+  });
   return inOrderOfTime(
     files.map((file) => [...file.next(), ...file.rest()]),
     filter.limit,
@@ -39,7 +43,9 @@ export async function followLogs(
 ): Promise<void> {
   const known = new Map<string, NodeLog>();
   const logOf = (node: string): NodeLog => {
-    const log = known.get(node) ?? new NodeLog(home, home.nodeLogFile(cluster, node), node, filter);
+    const path = home.nodeLogFile(cluster, node);
+    if (!known.has(node) && hasOlderLines(home, path, filter)) filter.onOmitted?.(node, rotatedOf(path));
+    const log = known.get(node) ?? new NodeLog(home, path, node, filter);
     known.set(node, log);
     return log;
   };
@@ -55,6 +61,14 @@ export async function followLogs(
   }
 }
 
+function rotatedOf(path: string): string {
+  return `${path}.1`;
+}
+
+function hasOlderLines({ machine }: Home, path: string, { sinceMs = 0 }: LogFilter): boolean {
+  return (machine.factsOf(rotatedOf(path))?.mtimeMs ?? -1) >= sinceMs;
+}
+
 class NodeLog {
   private readonly reader: LogFileReader;
   private lastTime = 0;
@@ -66,9 +80,7 @@ class NodeLog {
     private readonly filter: LogFilter,
   ) {
     this.reader = new LogFileReader(home.machine, path, null, FIRST_BYTES_MAX);
-    const rotated = `${path}.1`;
-    const [older, current] = [rotated, path].map((file) => home.machine.factsOf(file));
-    if (older && older.mtimeMs >= (filter.sinceMs ?? 0)) filter.onOmitted?.(node, rotated);
+    const current = home.machine.factsOf(path);
     if (current && current.size > FIRST_BYTES_MAX) filter.onOmitted?.(node, path);
   }
 
