@@ -12,7 +12,7 @@ import { parseKeyPrefix } from '../src/contracts/faults/kinds/command.js';
 import type { Comparison, Point, Revision } from '../src/contracts/past/past.js';
 import { DataCommand } from '../src/ui/cli/backup/data-command.js';
 import { yesFlag } from '../src/ui/cli/flags/ignored-flags.js';
-import { choiceFlags, matchOf } from '../src/ui/cli/keys/choice-flags.js';
+import { choiceFlags, matchOf, onlyDatabaseFlag } from '../src/ui/cli/keys/choice-flags.js';
 import { rewindCommand, typedCommand, undoAdvice } from '../src/ui/cli/past/undo-advice.js';
 import { momentToJson, POINT_FORMS, parsePoint } from '../src/ui/cli/points/point.js';
 import { momentText } from '../src/ui/terminal/revision-text.js';
@@ -37,18 +37,25 @@ All keys change in one step, so applications can keep running. What they write b
     }),
   };
 
-  static override flags = { ...choiceFlags('Rewind only keys', parseKeyPrefix), yes: yesFlag() };
+  static override flags = {
+    ...choiceFlags('Rewind only keys', parseKeyPrefix),
+    db: { ...onlyDatabaseFlag.db, description: 'Rewind only this database (default: all).' },
+    yes: yesFlag(),
+  };
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Rewind);
     const match = matchOf(flags);
+    const { db: database } = flags;
     const backend = await this.wokenBackend(flags);
-    const commandFor = (revision: number): string => rewindCommand(revision, backend.name, match);
-    const place = { cluster: backend.name, match, ownsTerminal: this.context.ownsTerminal };
+    const commandFor = (revision: number): string =>
+      rewindCommand(revision, backend.name, { database, match });
+    const place = { cluster: backend.name, match, database, ownsTerminal: this.context.ownsTerminal };
     const rewound = await this.transfer(flags, (options, progress) => {
       const ask = (plan: Comparison): Promise<void> => {
         progress.clear();
-        const question = `Rewind "${backend.name}" to ${momentText(plan.since)}? That ${effectOf(plan, 's')}.`;
+        const part = database === undefined ? '' : `database ${database} of `;
+        const question = `Rewind ${part}"${backend.name}" to ${momentText(plan.since)}? That ${effectOf(plan, 's')}.`;
         return this.confirm(question, options);
       };
       const onRemoval = (removals: readonly Revision[]): void => {
@@ -60,7 +67,7 @@ All keys change in one step, so applications can keep running. What they write b
       const pattern = match === undefined ? undefined : patternBytes(match);
       return runRewind(
         backend,
-        { point: args.point, pattern, commandFor, onRemoval, confirm: flags.yes ? null : ask },
+        { point: args.point, database, pattern, commandFor, onRemoval, confirm: flags.yes ? null : ask },
         { ...options, host: processHost, onStep: markStep },
       );
     });

@@ -46,17 +46,19 @@ test('get points to revisions only for a person', async () => {
   expect((await conclave.run(['get', 'no key'])).stderr).not.toContain('revisions');
 });
 
-test('a large difference is counted by prefix, and no limit is silent', async () => {
+test('a large difference is counted by prefix for a person, and no limit is silent', async () => {
   const revision = await present();
   const pairs = Array.from({ length: 1100 }, (_, at) => [
     at < 1000 ? `app:user:${at}` : `job:${at}:log`,
     'v',
   ]);
   await conclave.output('exec', 'MSET', ...pairs.flat());
-  expect(await conclave.output('diff', '--since', revision)).toMatch(
+  const { context, outcome } = collectingContext(LocalClusters.of({ CONCLAVE_HOME: conclave.home.folder }));
+  await (await commandsInProcess()).run('diff', ['--since', revision], { ...context, showsTables: true });
+  expect(outcome().stdout.toString()).toMatch(
     /^1,100 keys added.*\n\nDB +PREFIX.*\n0 +app:user:\* +1,000 +0 +0\n0 +job:\* +100 +0 +0\n\n.*--all/,
   );
-  const some = await conclave.run(['diff', '--since', revision, '--json']);
+  const some = await conclave.run(['diff', '--since', revision, '--limit', '1000', '--json']);
   expect(JSON.parse(some.stdout)).toMatchObject({ added: 1100, keys: { length: 1000 }, complete: false });
   expect(some.stderr).toContain('--all');
   expect(await conclave.json('diff', '--since', revision, '--all')).toMatchObject({
@@ -92,13 +94,30 @@ test('rewind changes nothing without a confirmation', async () => {
   expect(await present()).toBe(revision);
 });
 
+test.each([
+  ['DEL cart', 'cart'],
+  ['FLUSHDB', '--prefix='],
+])('the command that undoes %s leaves a later write in another database alone', async (removal, choice) => {
+  await conclave.output('put', 'cart', 'apple');
+  await conclave.output('exec', ...removal.split(' '));
+  await conclave.output('put', 'cart', removal, '--db', '1');
+  const { stderr } = await conclave.run(['revisions', choice]);
+  const [undo = ''] = /(?<= {2}conclave )rewind .*/.exec(stderr) ?? [];
+  expect(await conclave.json(...undo.replaceAll("'", '').split(' '), '--yes')).toMatchObject({
+    undo: expect.stringContaining('--db 0'),
+  });
+  expect(await conclave.output('get', 'cart')).toBe('apple');
+  expect(await conclave.output('get', 'cart', '--db', '1')).toBe(removal);
+  await conclave.output('del', 'cart', '--db', '1');
+});
+
 test('revisions prints the command that undoes a removal, and a rewind to the removal itself suggests it', async () => {
   const undoIn = ({ stderr }: { stderr: string }): string[] =>
     stderr.match(/(?<= {2})conclave rewind .*/g) ?? [];
   await conclave.output('exec', 'MSET', 'a*', '1', 'ab', '2', 'b', '3');
   const before = await present();
   await conclave.output('del', 'a*');
-  const own = `conclave rewind ${before} --match='a\\*' -c default`;
+  const own = `conclave rewind ${before} --match='a\\*' --db 0 -c default`;
   expect(undoIn(await conclave.run(['revisions', 'a*']))).toEqual([own]);
   expect(await conclave.json('revisions', 'a*')).toMatchObject({ revisions: [{}, { undo: own }] });
   expect(undoIn(await conclave.run(['revisions', 'ab']))).toEqual([]);
@@ -113,7 +132,7 @@ test('revisions prints the command that undoes a removal, and a rewind to the re
   expect(undoIn(await conclave.run(['revisions', '--limit', '1']))).toEqual([whole]);
   expect(undoIn(await conclave.run(['revisions', '--since', flush]))).toEqual([]);
   expect(undoIn(await conclave.run(['revisions', 'ab']))).toEqual([
-    `conclave rewind ${intact} --match=ab -c default`,
+    `conclave rewind ${intact} --match=ab --db 0 -c default`,
     whole,
   ]);
   expect(undoIn(await conclave.run(['rewind', flush, '--yes']))).toEqual([whole]);

@@ -152,6 +152,11 @@ function rewind(): Buffer {
   );
 }
 
+function databaseRewind(): Buffer {
+  const base = { revision: 0, timeMs: 2, pattern: 'k*', database: 3 };
+  return Buffer.from(encodeHeader({ base, counts: [], pointMs: 1 }), 'latin1');
+}
+
 function registerState(): Buffer {
   const command = { kind: 'single', database: 0, arguments: ['SET', key, 'value', 'EX', '100'] } as const;
   return Buffer.from(String(new SingleKeyMachine().run(null, command, START_MS).state), 'latin1');
@@ -360,6 +365,7 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
   }),
   'commands and records of locks': locks(),
   rewind: rewind(),
+  'rewind of one database': databaseRewind(),
   store: snapshotOf(machine().store),
   'register state': registerState(),
   'register records': encodeRecords([

@@ -32,6 +32,7 @@ export interface RewindPlan {
   readonly header: BinaryString;
   /** How much more memory the keys will take; negative if they will take less. */
   readonly growthBytes: number;
+  readonly isOfOneDatabase: boolean;
 }
 
 /** The keys that commands have changed between two revisions. */

@@ -69,7 +69,7 @@ export const FORMATS = {
   plan: { version: 14, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
   run: { version: 1, title: 'torture run', code: 'RUN_TOO_NEW' },
   // Raise it for every new kind of entry or register state: see `server/peers/cluster-version.ts`.
-  clusterVersion: { version: 12, title: 'cluster version', code: 'DATA_TOO_NEW' },
+  clusterVersion: { version: 13, title: 'cluster version', code: 'DATA_TOO_NEW' },
   /** Version 4 carries runs, version 5 the order of forwarded writes, version 6 the adaptive heartbeat, version 7 the identity of the sender's process, version 8 the generation of a forwarded write, and version 9 the notices of Paxos acceptors. Each connection uses the newest version that both ends know. */
   peerProtocol: { version: 9, title: 'peer protocol', code: 'PEER_TOO_NEW' },
 } as const satisfies Record<string, Format>;

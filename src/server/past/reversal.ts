@@ -51,11 +51,13 @@ export class Reversal {
 
   plan(): RewindPlan {
     const { after, before, scope } = this.comparison;
-    const base = { revision: after.revision, timeMs: Math.floor(after.timeMs), pattern: scope.pattern };
+    const { database, pattern } = scope;
+    const base = { revision: after.revision, timeMs: Math.floor(after.timeMs), pattern, database };
     const { counts } = finish(takeCensus(after.machine.keyspace, base, base.timeMs));
     let growthBytes = 0;
     for (const step of this.steps) growthBytes += bytesOf(before, step) - bytesOf(after, step);
-    return { header: encodeHeader({ base, counts, pointMs: Math.floor(before.timeMs) }), growthBytes };
+    const header = encodeHeader({ base, counts, pointMs: Math.floor(before.timeMs) });
+    return { header, growthBytes, isOfOneDatabase: database !== undefined };
   }
 
   nextPart(): BinaryString | null {

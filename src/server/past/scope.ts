@@ -8,11 +8,14 @@ import type { Machine } from './machine.js';
 export class Scope {
   /** Never the internal one, which has the locks. */
   readonly databases: readonly number[];
+  /** Undefined for all. */
+  readonly database: number | undefined;
   readonly pattern: BinaryString;
   readonly matches: Glob;
 
   constructor(private readonly scope: KeyScope) {
     const { database, key, pattern = '*' } = scope;
+    this.database = database;
     this.pattern = pattern;
     this.databases =
       database === undefined ? Array.from({ length: DATABASE_COUNT }, (_, at) => at) : [database];
@@ -24,7 +27,7 @@ export class Scope {
   }
 
   hasDatabase(database: number): boolean {
-    return database < DATABASE_COUNT && database === (this.scope.database ?? database);
+    return database < DATABASE_COUNT && database === (this.database ?? database);
   }
 
   /** The keys with a matching name that a database has at `nowMs`. */

@@ -197,6 +197,20 @@ describe('beside an application', () => {
     (key) => rangeOf(hashText(key)) === rangeOf(hashText('same')),
   );
 
+  test.each(['SET fresh 3', 'SET same 3', 'FLUSHDB'])(
+    'a rewind of one database takes back %s just before the commit, and nothing in another database',
+    async (write) => {
+      const cluster = usualCluster();
+      cluster.history.write('COPY changed removed DB 1');
+      onFirst(cluster, 'COMMIT', () =>
+        cluster.history.write('COPY added changed DB 1', write, 'DEL nothing'),
+      );
+      await cluster.rewind({ ...FIRST, database: 0 });
+      expect([strings(cluster), strings(cluster, 1)]).toEqual([AT_POINT, { removed: '2', changed: '2' }]);
+      expect(cluster.requests[0]).toBe('BEGINDB');
+    },
+  );
+
   test.each([
     ['SET fresh 3', 1],
     ['MSET changed 3 added 3 removed 3', 1],

@@ -42,7 +42,6 @@ const EXEMPT: Readonly<Record<string, readonly [flags: string, reason: string]>>
     'match db',
     'Its journal and its guard against a reversal compare prefixes. A URL names a database.',
   ],
-  rewind: ['db', 'Its entry in the log has a pattern but no database, and nodes check it against all.'],
 };
 
 test('what selects keys takes --match, --prefix and --db, unless there is a reason', () => {

@@ -15,6 +15,8 @@ import { syncWrites } from './sync-writes.js';
 export interface RewindRequest {
   readonly point: Point;
   readonly pattern: BinaryString | undefined;
+  /** Every database if left out. */
+  readonly database?: number | undefined;
   /** The command line that rewinds the same keys to a revision. */
   commandFor(revision: number): string;
   /** Called if the point is itself a removal that the rewind would not bring back, since the user then probably means the revision before. */
@@ -106,15 +108,21 @@ class Rewind {
       );
     const revision = await new StagedRewind(backend, past, point, options).run();
     // After a late Ctrl-C the past is closed, but the rewind must still be reported.
-    await past.unpin(request.pattern === undefined).catch(() => {});
+    await past.unpin(request.pattern === undefined && request.database === undefined).catch(() => {});
     return revision;
   }
 
   /** Asked first, since the comparison can then continue from that revision. */
   private async removalsAtPoint(): Promise<readonly Revision[]> {
-    const { onRemoval, pattern, point } = this.request;
+    const { database, onRemoval, pattern, point } = this.request;
     if (onRemoval === undefined || !('revision' in point) || point.revision === 0) return [];
-    const query = { pattern, since: { revision: point.revision - 1 }, until: point, limit: REMOVALS_MAX };
+    const query = {
+      database,
+      pattern,
+      since: { revision: point.revision - 1 },
+      until: point,
+      limit: REMOVALS_MAX,
+    };
     try {
       return (await this.past.revisions(query)).revisions.filter(isRemoval);
     } catch (error) {
@@ -125,13 +133,14 @@ class Rewind {
   }
 
   private compare(): Promise<Comparison> {
-    const { pattern, point } = this.request;
-    return this.past.compare({ since: point, pattern, separator: ':' });
+    const { database, pattern, point } = this.request;
+    return this.past.compare({ since: point, database, pattern, separator: ':' });
   }
 
   /** Whether this rewind leaves nothing of what an unfinished operation has written. */
   private supersedes(operation: Operation): boolean {
-    const { pattern } = this.request;
+    const { database, pattern } = this.request;
+    if (database !== undefined) return false;
     if (operation.kind === 'rewind') return pattern === undefined || pattern === operation.pattern;
     return pattern === undefined && (operation.kind === 'reset' || operation.kind === 'import');
   }
@@ -146,7 +155,8 @@ class Rewind {
   private async otherWrites(since: number, until: number): Promise<OtherWrites | null> {
     try {
       await this.past.refresh();
-      return await this.past.otherWrites(since, until, { pattern: this.request.pattern });
+      const { database, pattern } = this.request;
+      return await this.past.otherWrites(since, until, { database, pattern });
     } catch (error) {
       if (error instanceof UserError || this.options.signal.aborted) return null;
       throw error;

@@ -62,8 +62,8 @@ export class StagedRewind {
 
   private async commit(keys: Keys): Promise<number> {
     const { past } = this;
-    const { growthBytes, header } = await past.planRewind();
-    await this.send(keys, 'BEGIN', String(growthBytes), header);
+    const { growthBytes, header, isOfOneDatabase } = await past.planRewind();
+    await this.send(keys, isOfOneDatabase ? 'BEGINDB' : 'BEGIN', String(growthBytes), header);
     for (let count = 0, attempt = 1; ; attempt += 1) {
       for (let part = await past.nextPart(); part !== null; ) {
         count += 1;
@@ -140,9 +140,9 @@ export class StagedRewind {
     if (isAbort(error)) return new InterruptedError([`Interrupted. ${state}`, ...check].join('\n'));
     if (!isOperatingError(error)) return error;
     const { code, hint, message } = explainClientError(error);
-    if (code === 'REFUSED' && message.includes('unknown command')) {
+    if (code === 'REFUSED' && /unknown (sub)?command/.test(message)) {
       const { name } = this.backend;
-      const reason = `The nodes of "${name}" run an earlier version of conclave, which cannot rewind in one step.`;
+      const reason = `The nodes of "${name}" run an earlier version of conclave, which cannot rewind ${message.includes('subcommand') ? 'one database' : 'in one step'}.`;
       return new UserError('NOT_SUPPORTED', `${reason}\n${state}`, `Run: conclave upgrade -c ${name}`);
     }
     if (message.includes('needs cluster version')) {

@@ -1,4 +1,4 @@
-/** STAGE BEGIN | PART | COMMIT | CANCEL | HOLD, for `conclave rewind`. The store does the work: see `store/rewind/handlers.ts`. */
+/** STAGE BEGIN | BEGINDB | PART | COMMIT | CANCEL | HOLD, for `conclave rewind`. The store does the work: see `store/rewind/handlers.ts`. */
 import { type BinaryString, ErrorReply, OK } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { ENGINES, hasPast } from '../../../contracts/report/engines.js';
@@ -46,6 +46,8 @@ export function stageCommand(
   clusterVersion: number,
 ): SingleCommand | ErrorReply {
   switch (upperCase(subcommand)) {
+    // The plan for one database has a subcommand of its own, so that it never reaches a node that cannot read it.
+    case 'BEGINDB':
     case 'BEGIN':
       return Number(number) > Math.max(dataBytesMax - dataBytes, 0)
         ? TOO_MUCH

@@ -11,6 +11,7 @@ interface NewerOption {
   find(words: Words): string | null;
 }
 
+const DATABASE_REWIND_VERSION = 13;
 const WITHSCORE = ofNewerRedis('WITHSCORE', (words) => words.length > 3);
 
 /** By command. */
@@ -19,6 +20,13 @@ export const NEWER_OPTIONS: ReadonlyMap<string, NewerOption> = new Map([
   [
     'HSCAN',
     ofNewerRedis('NOVALUES', (words) => scanOptionsIn(words.slice(3)).some(([name]) => name === 'NOVALUES')),
+  ],
+  [
+    'STAGE',
+    {
+      clusterVersion: DATABASE_REWIND_VERSION,
+      find: (words) => (upperCase(words[1] ?? '') === 'BEGINDB' ? 'BEGINDB' : null),
+    },
   ],
   ['XREAD', ofNewerRedis('the ID +', readsNewestEntry)],
   ['ZRANK', WITHSCORE],

@@ -53,6 +53,7 @@ export function* takeCensus(keyspace: Keyspace, base: Base, nowMs: number): Long
   for (const [database, { keys, swappedAtVersion }] of keyspace.databases
     .slice(0, DATABASE_COUNT)
     .entries()) {
+    if (database !== (base.database ?? database)) continue;
     const { memory } = keys;
     for (const addresses of keys.unordered()) {
       for (const address of addresses) {

@@ -35,6 +35,8 @@ export interface Base {
   readonly timeMs: number;
   /** Only the keys that match are rewound. */
   readonly pattern: BinaryString;
+  /** Only this database is rewound; all of them if it is left out. A header can end with it since cluster version 13. */
+  readonly database?: number | undefined;
 }
 
 export interface PlanHeader {
@@ -67,6 +69,7 @@ export function encodeHeader({ base, counts, pointMs }: PlanHeader): BinaryStrin
   for (const number of [base.revision, base.timeMs, pointMs]) output.writeFloat64(number);
   output.writeString(base.pattern);
   for (const count of counts) output.writeCount(count);
+  if (base.database !== undefined) output.writeByte(base.database);
   return Buffer.concat(output.take()).toString('latin1');
 }
 
@@ -78,8 +81,9 @@ export function decodeHeader(text: BinaryString): PlanHeader {
   const pattern = reader.readString();
   if (checkPattern(pattern) !== null) reader.fail('the pattern is too long');
   const counts = Array.from({ length: RANGE_COUNT }, () => reader.readCount());
+  const database = reader.position < text.length ? readBelow(reader, DATABASE_COUNT) : undefined;
   reader.expectEnd();
-  return { base: { revision, timeMs, pattern }, counts, pointMs };
+  return { base: { revision, timeMs, pattern, database }, counts, pointMs };
 }
 
 /** A key as a step has it. */

@@ -118,7 +118,7 @@ test('z rewinds the key to the selected revision, or to just before its removal,
   desk.press('v');
   await sees('z brings it back, Z all keys.');
   desk.press('z');
-  expect(typed()).toBe('rewind 2 --match="k\\\\*"');
+  expect(typed()).toBe('rewind 2 --match="k\\\\*" --db 0');
   await sees('REWIND 2');
   desk.press('escape');
   await sees('z brings it back');

@@ -19,10 +19,7 @@ export function listChanges(keys: KeyBrowser, commands: Console | null): void {
     );
 }
 
-/**
- * Goes back to the selected revision, or to just before it if it has removed the key. `rewind` has no `--db`, so rewinding one key also
- * rewinds the keys of that name in other databases.
- */
+/** Goes back to the selected revision, or to just before it if it has removed the key. */
 export function rewindToSelected(keys: KeyBrowser, commands: Console, isForAllKeys: boolean): void {
   const { opened, revisions } = keys;
   const moment = revisions?.selected;
@@ -31,7 +28,7 @@ export function rewindToSelected(keys: KeyBrowser, commands: Console, isForAllKe
   else if (!revisions?.pager.page?.moments?.some((one) => 'event' in one))
     refuse(keys, 'Nothing has happened to this key, so there is nothing to undo.');
   else {
-    const choice = isForAllKeys ? '' : ` --match=${quote(exactPattern(opened.key))}`;
+    const choice = isForAllKeys ? '' : ` --match=${quote(exactPattern(opened.key))} --db ${keys.database}`;
     void commands
       .enter(`rewind ${moment.revision - Number(isRemoval(moment))}${choice}`)
       .then(() => keys.refresh());
