@@ -19,15 +19,20 @@ export function countText(count: number, one: string, many = `${one}s`): string 
   return `${count} ${count === 1 ? one : many}`;
 }
 
-/** For example `5 nodes`, or `5 nodes and 2 spare ones`. */
+/** For example `5 nodes`, `5 nodes and 2 spare ones`, or `3 nodes and a proxy`. */
 export function nodesText({
   nodes,
   founders,
+  proxy,
   sharding,
-}: Pick<Plan, 'nodes' | 'founders' | 'sharding'>): string {
-  const spares = nodes.length - founders;
+}: Pick<Plan, 'nodes' | 'founders' | 'proxy' | 'sharding'>): string {
+  const spares = nodes.length - founders - Number(proxy !== undefined);
+  const others = [
+    ...(spares === 0 ? [] : [countText(spares, 'spare one')]),
+    ...(proxy === undefined ? [] : ['a proxy']),
+  ];
   const shards = sharding === undefined ? '' : ` with ${countText(sharding.shards, 'shard')}`;
-  return `${countText(founders, 'node')}${spares === 0 ? '' : ` and ${countText(spares, 'spare one')}`}${shards}`;
+  return `${[countText(founders, 'node'), ...others].join(' and ')}${shards}`;
 }
 
 function spanParts(timeMs: number): readonly [string, string] {

@@ -18,6 +18,7 @@ export function formatPlan(plan: Plan, bug: string | null, paint: Paint): string
   const lines = [
     paint('bold', planTitle(plan)),
     timingText(plan),
+    ...settingsLines(plan),
     ...(bug === null ? [] : [`Planted bug: ${paint('yellow', bug)}`]),
     ...wrapWords(faultsText(faults), WIDTH),
     ...(lasting === undefined
@@ -47,6 +48,16 @@ function timingText({
   }
   const electionMs = electionTimeoutTicks * tickMs;
   return `Heartbeat every ${heartbeatTicks * tickMs} ms, election timeout ${electionMs} to ${2 * electionMs} ms.`;
+}
+
+/** The settings are drawn from the seed, so the command line does not show them. The classic ones need no line. */
+function settingsLines({ idleHeartbeatMs, leaseMs, syncsInBackground }: Plan): readonly string[] {
+  const settings = [
+    ...(leaseMs === undefined ? [] : ['read leases']),
+    ...(idleHeartbeatMs === undefined ? [] : ['adaptive heartbeat']),
+    ...(syncsInBackground ? ['no syncs'] : []),
+  ];
+  return settings.length === 0 ? [] : [`Settings: ${settings.join(', ')}.`];
 }
 
 /** For example `Planned faults: 3 crash, 1 partition.` */

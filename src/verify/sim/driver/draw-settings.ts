@@ -41,7 +41,8 @@ export function withSettings(seed: number, choices: PlanChoices): PlanChoices {
   const { engine = 'raft', faults, schedule, workload } = choices;
   const random = new Random(seed, 'settings');
   const drawn = random.pick(CLUSTERS);
-  const hasConnections = workload === undefined ? random.chance(PROXIED_RUNS) : workload === 'connections';
+  const hasConnections =
+    workload === undefined ? random.stream('endpoint').chance(PROXIED_RUNS) : workload === 'connections';
   // The promise of the proxy needs faults that are drawn for it.
   const keepsConnections = drawn.keepsConnections && hasConnections && (faults ?? schedule) === undefined;
   if (engine !== 'raft') return { keepsConnections, ...choices };

@@ -20,6 +20,7 @@ import {
   planOf,
 } from '../../../../src/ui/cli/sim/plan-flags.js';
 import { planSchema } from '../../../../src/ui/cli/sim/plan-schema.js';
+import { formatPlan } from '../../../../src/ui/cli/sim/replay-text.js';
 import { chooseSeeds, seedFlags } from '../../../../src/ui/cli/sim/seeds.js';
 import { hasUnicode } from '../../../../src/ui/terminal/glyphs.js';
 import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
@@ -333,4 +334,17 @@ describe('the settings of a run', () => {
       true,
     );
   });
+});
+
+it('a replay names the settings that were drawn, and the proxy', () => {
+  const flags = {
+    nodes: 3,
+    'lease-reads': true,
+    'adaptive-heartbeat': true,
+    sync: false,
+    'keep-connections': true,
+  };
+  const text = formatPlan(planOf(1, parsePlanFlags({ ...flags, faults: [] })), null, (_, words) => words);
+  expect(text).toContain('Seed 1: 3 nodes and a proxy,');
+  expect(text).toContain('\nSettings: read leases, adaptive heartbeat, no syncs.\n');
 });

@@ -45,6 +45,12 @@ test.each(['crash', 'pause', 'stop', 'partition'])(
   },
 );
 
+test('a Paxos run ends although a client observes a lock that nobody has taken', async () => {
+  const plan = planOf({ engine: 'paxos', durationMs: 50 }, []);
+  const connections = { ...plan.connections!, applications: [], programs: ['locks' as const] };
+  expect((await simulate({ ...plan, connections })).violation).toBeNull();
+});
+
 test('a closed connection is caught, unless the faults were too much', async () => {
   const outcome = async (target: FaultTarget) => {
     let isClosed = false;

@@ -2,9 +2,11 @@
 
 import { expect, it } from 'vitest';
 import { OK } from '../../../../src/base/resp/reply.js';
+import { flagWords } from '../../../../src/ui/cli/sim/plan-flags.js';
 import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
 import { addShardCounts, NO_SHARD_COUNTS } from '../../../../src/verify/sim/checkers/shard-counts.js';
 import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
+import { CLASSIC } from '../../../../src/verify/sim/driver/draw-settings.js';
 import type { Step } from '../../../../src/verify/sim/driver/steps.js';
 import { SIMULATED_WORKLOADS } from '../../../../src/verify/sim/plan.js';
 import { RowBuilder } from '../../../../src/verify/sim/transcript/row-builder.js';
@@ -40,10 +42,11 @@ it('replicas move, are deleted and return under faults, with every workload', as
     // Once each workload has run and everything has happened, only a campaign goes on.
     if (!IS_CAMPAIGN && done >= SIMULATED_WORKLOADS.length && missing().length === 0) break;
     const sharding = { shards: 4, replicas: 3 };
-    const result = await simulate(drawPlan(seed, { sharding, workload, durationMs: 8_000 }));
+    const choices = { sharding, workload, durationMs: 8_000 };
+    const result = await simulate(drawPlan(seed, choices));
     expect(
       result.violation,
-      `conclave sim --shards 4 --time 8s --workload ${workload} --seed ${seed}`,
+      `conclave sim --seed ${seed}${flagWords({ bug: null, choices: { ...CLASSIC, ...choices } })}`,
     ).toBeNull();
     counts = addShardCounts(counts, result.shardCounts ?? NO_SHARD_COUNTS);
     for (const name of ['delivered', 'grants', 'watched', 'cached'] as const) got[name] += result[name];

@@ -177,11 +177,12 @@ function noteHolder(actor: Actor, { attempts }: Contest, token: number, attempt:
 function observing(actor: Actor, contest: Contest): Actor {
   const { endedMs, hasBreaks, judge } = contest;
   const { locks } = actor.openKeys();
-  const ending = new AbortController();
+  let ending = new AbortController();
   let newest = 0;
-  const observe = async (): Promise<void> => {
+  let isChecking = false;
+  const observe = async (signal: AbortSignal): Promise<void> => {
     let last: LockHolder | null | undefined;
-    for await (const holder of locks.observe(judge.name, ending.signal)) {
+    for await (const holder of locks.observe(judge.name, signal)) {
       const isNew =
         last === undefined
           ? (holder?.token ?? newest) >= newest
@@ -195,11 +196,23 @@ function observing(actor: Actor, contest: Contest): Actor {
       noteHolder(actor, contest, holder.token, holder.value ?? '');
     }
   };
-  const keepObserving = async (): Promise<void> => {
-    while (!ending.signal.aborted) await actor.call(['LOCK', 'OBSERVE', judge.name], observe);
+  const keepObserving = async ({ signal }: AbortController): Promise<void> => {
+    while (!signal.aborted) await actor.call(['LOCK', 'OBSERVE', judge.name], () => observe(signal));
   };
-  actor.spawn(keepObserving());
+  actor.spawn(keepObserving(ending));
+  const { durationMs, engine } = actor.world.plan;
+  // Under Paxos, each look at a lock that nobody has taken yet leaves a tombstone, and a cluster has recovered only once it has none.
+  if (!ENGINES[engine].hasSharedLog) {
+    actor.host.after(Math.max(0, durationMs - actor.nowMs), () => {
+      if (newest === 0 && !isChecking) ending.abort();
+    });
+  }
   actor.lastChecks = async () => {
+    isChecking = true;
+    if (ending.signal.aborted) {
+      ending = new AbortController();
+      actor.spawn(keepObserving(ending));
+    }
     const lock = await locks.acquire(judge.name, { ttlMs: LASTING_TTL_MS, value: actor.name });
     await actor.eventually('observers see the holder', () =>
       newest === lock?.token ? null : 'had not seen the last holder',
