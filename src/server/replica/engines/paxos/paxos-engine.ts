@@ -207,11 +207,18 @@ export class PaxosEngine implements PaxosNodeEngine {
   private readNow(command: ReadCommand, consistency: Consistency, answer: Answer): void {
     const [name = ''] = command.arguments;
     if (KeySurvey.answers(name)) {
-      (this.core.hasVote ? this.sweep : this.remoteSweep).takeAll();
+      this.sweepAfterSurvey(command);
       if (!scanByType(command, (part, done) => this.readNow(part, consistency, done), answer))
         this.parts.surveys.keys.read(command, consistency, answer);
     } else if (consistency === 'linearizable' || !this.answerStale(command, answer))
       this.request(command, answer);
+  }
+
+  /** The endpoint probes every node with a survey. If each voter then took the proxy's expired keys, they would all fight over them. */
+  private sweepAfterSurvey({ isProbe }: ReadCommand): void {
+    const { configuration, hasVote } = this.core;
+    if (!hasVote) this.remoteSweep.takeAll();
+    else if (!isProbe || configuration.learners.length === 0) this.sweep.takeAll();
   }
 
   /** Starts the requests that are due in this turn. */

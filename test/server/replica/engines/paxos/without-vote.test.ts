@@ -104,11 +104,13 @@ it('its keys expire unread, also while a voter is down, and leave nothing behind
   expect(replica('p1').engine.status()).toMatchObject({ keys: 0, prepared: 0 });
 });
 
-it('its keys expire by its own clock', async () => {
+it('its keys expire by its own clock, also while the endpoint probes the voters', async () => {
   await running();
   await cluster.ask('p1', 'SET', 'kept', 'v', 'EX', '60');
   await cluster.ask('n1', 'SET', 'gone', 'v', 'EX', '60');
   for (const id of VOTERS) cluster.aheadMsOf.set(id, HOUR_MS);
+  const probe = { kind: 'single', database: 0, arguments: ['SCAN', '0'], isProbe: true } as const;
+  await new Promise((resolve) => replica('n2').engine.read(probe, 'linearizable', resolve));
   await eventually(() => expect(VOTERS.map(registersOf)).toEqual([1, 1, 1]));
   expect(await read('GET', 'kept')).toBe('v');
 });
