@@ -18,8 +18,6 @@ export class ClientPort implements ListeningPort {
   private retryTimer: NodeJS.Timeout | null = null;
   /** Attempts to open the port follow each other. */
   private readonly attempts = new SerialQueue();
-  /** The connections whose users are being looked up. */
-  private readonly unchecked = new Set<Socket>();
 
   /** Without `owners`, every connection is accepted. */
   constructor(
@@ -52,15 +50,10 @@ export class ClientPort implements ListeningPort {
     if (this.retryTimer !== null) clearTimeout(this.retryTimer);
     this.server?.close();
     this.server = null;
-    // Nothing of them has run, so they end like those that the system has not handed over yet.
-    for (const socket of this.unchecked) socket.destroy();
   }
 
   private async admit(socket: Socket, owners: OwnerCheck): Promise<void> {
-    this.unchecked.add(socket);
-    const isAdmitted = await owners.admitsUnread(socket);
-    this.unchecked.delete(socket);
-    if (isAdmitted && !socket.destroyed) this.accept(socket.resume());
+    if (await owners.admitsUnread(socket)) this.accept(socket.resume());
   }
 
   private async listen(): Promise<void> {

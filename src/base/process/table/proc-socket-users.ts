@@ -14,6 +14,7 @@ const PIECE_BYTES = 512;
 const PIECES_MAX = 256;
 /** Each read is this much longer than the last. Short ones spare the kernel the rest of its walk, and long ones spare this thread its turns. */
 const GROWTH = 1.25;
+const USUAL_READS = 3;
 /** A row can be skipped if its neighbour is removed between two reads. */
 const PASSES = 2;
 /** Both addresses with their ports, the uid and the inode. */
@@ -24,6 +25,8 @@ type Table = 'tcp' | 'tcp6';
 
 /** A program such as Java reaches an address of IPv4 with a socket of IPv6. The next client is probably of the same kind. */
 let tables: readonly [Table, Table] = ['tcp', 'tcp6'];
+/** The length of the first read, in pieces. It follows the size of the table, so that a few reads usually do. */
+let firstLength = 1;
 let unmappedUid: number | null | undefined;
 
 export async function usersAtOtherEnds(
@@ -54,7 +57,8 @@ async function readUsers(
   const descriptor = openSync(`/proc/net/${table}`, 'r');
   try {
     let rest = '';
-    for (let length = 1; users.size < keys.size; length *= GROWTH) {
+    let totalPieces = 0;
+    for (let length = firstLength; users.size < keys.size; length *= GROWTH) {
       const count = Math.min(Math.floor(length), PIECES_MAX);
       const bytes = Buffer.allocUnsafe(count * PIECE_BYTES);
       const pieces = Array.from({ length: count }, (_, at) =>
@@ -62,12 +66,14 @@ async function readUsers(
       );
       const { bytesRead } = await promisify(readv)(descriptor, pieces);
       if (bytesRead === 0) break;
+      totalPieces += bytesRead / PIECE_BYTES;
       const text = rest + bytes.toString('latin1', 0, bytesRead);
       const end = text.lastIndexOf('\n') + 1;
       rest = text.slice(end);
       for (const [, key = '', uid, inode] of text.slice(0, end).matchAll(ROW))
         if (keys.has(key)) users.set(key, userOf(Number(uid), Number(inode)));
     }
+    firstLength = Math.max(1, (firstLength + totalPieces / USUAL_READS) / 2);
   } finally {
     closeSync(descriptor);
   }

@@ -113,6 +113,7 @@ export class ClientServer {
   private readonly context: ServerContext;
   private cancelSweep: Cancel | undefined;
   private accepted = 0;
+  private isClosed = false;
   private readonly recorder: TrafficRecorder;
   readonly withSightings: WithSightings;
 
@@ -217,6 +218,7 @@ export class ClientServer {
   async close(): Promise<void> {
     const { scheduler } = this.context;
     this.stopListening();
+    this.isClosed = true;
     const releaseAll = (): void => {
       for (const session of this.sessions) this.readers.push(session.release());
     };
@@ -280,6 +282,11 @@ export class ClientServer {
   }
 
   accept(link: Link): void {
+    // The check of a connection's user can outlast the port.
+    if (this.isClosed) {
+      link.destroy();
+      return;
+    }
     const { statistics, configuration } = this.context;
     statistics.connectionsReceived += 1;
     if (this.sessions.size >= configuration.limits.connectionsMax) {

@@ -325,3 +325,11 @@ describe('the port', () => {
 function bind(host: Awaited<ReturnType<typeof startHost>>) {
   return { engine: host.engine, connect: () => host.connect() };
 }
+
+it('a link that arrives after the server has closed gets no session', async () => {
+  const { server } = await startHost();
+  await server.close();
+  const link = new Socket();
+  server.accept(link);
+  expect([link.destroyed, server.connections]).toEqual([true, 0]);
+});
