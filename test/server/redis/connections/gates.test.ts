@@ -18,6 +18,7 @@ async function open(options: HostOptions = {}) {
   Object.assign(link, {
     write: (piece: string | Buffer) => written.push(piece.toString()) > 0,
     resetAndDestroy: () => link.destroy(),
+    setKeepAlive: () => link,
   });
   host.server.accept(link as unknown as Link);
   onTestFinished(() => void link.destroy());
