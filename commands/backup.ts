@@ -18,7 +18,7 @@ export default class Backup extends BaseCommand {
   static override description =
     `The file holds keys, values, expiry times and databases, with checksums, and nothing of the engine: "conclave restore" makes a new cluster of any engine and size from it. The cluster keeps serving meanwhile.
 
-Under Raft and on etcd, the file shows all keys at one moment, with every write that was acknowledged before the command began. With shards, that holds for each shard by itself; if one cannot be read, the backup fails. Under Paxos, which has no common log, that holds for each key by itself: keys that change during the backup may be from different moments.
+The file shows all keys at one moment, with every write that was acknowledged before the command began. With shards and under Paxos, all nodes take part, and hold back new writes at that moment. If a shard cannot be read, the backup fails.
 
 The file appears under its name only once it is complete, and replaces an older one, whose permissions it keeps. If that file is of another kind, or there are no keys to write, it is kept as FILE.replaced. If its name ends in .gz, it is compressed.`;
   static override examples = [

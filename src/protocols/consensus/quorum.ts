@@ -4,6 +4,8 @@
  */
 import type { Configuration, NodeId } from './types.js';
 
+type Voters = Pick<Configuration, 'voters' | 'votersOutgoing'>;
+
 /** The size of a majority of `voterCount` voters: 1 of 1, 2 of 2, 2 of 3, 3 of 4, … */
 export function majorityOf(voterCount: number): number {
   return Math.floor(voterCount / 2) + 1;
@@ -32,14 +34,14 @@ function countAtLeast(values: readonly number[], least: number): number {
 }
 
 /** The largest value that a quorum has reached: in a joint configuration, a majority of both sets. */
-export function quorumValue(configuration: Configuration, reachedBy: (voter: NodeId) => number): number {
+export function quorumValue(configuration: Voters, reachedBy: (voter: NodeId) => number): number {
   const incoming = majorityValue(configuration.voters, reachedBy);
   if (configuration.votersOutgoing.length === 0) return incoming;
   return Math.min(incoming, majorityValue(configuration.votersOutgoing, reachedBy));
 }
 
 /** Whether the voters for which `holds` is true are a quorum. An empty configuration has no quorum. */
-export function isQuorum(configuration: Configuration, holds: (voter: NodeId) => boolean): boolean {
+export function isQuorum(configuration: Voters, holds: (voter: NodeId) => boolean): boolean {
   if (configuration.voters.length === 0) return false;
   return quorumValue(configuration, (voter) => (holds(voter) ? 1 : 0)) >= 1;
 }

@@ -183,7 +183,7 @@ function expires(state: BinaryString): boolean {
   return expiresIn(state.charCodeAt(0));
 }
 
-function decodeState(state: BinaryString): SingleRecord {
+export function decodeState(state: BinaryString): SingleRecord {
   const head = state.charCodeAt(0);
   const encoding = encodingIn(head);
   if (encoding === null) throw new UnknownEntryError(`unknown kind of value ${head}`);

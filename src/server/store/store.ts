@@ -76,6 +76,8 @@ export class Store {
   private readonly random = new SeededRandom();
   private appliedIndex: LogIndex = 0;
   private clockMs = 0;
+  /** No later entry has done more than advance the clock. Replicas may differ in this. */
+  lastWritten: LogIndex = 0;
   private readonly listeners = new ChangeListeners(true);
   /** The changes of each entry, reported as soon as all of it is applied. */
   readonly changes: ChangeFeed = this.listeners;
@@ -252,6 +254,7 @@ export class Store {
     // A transaction that was partly applied never ends.
     this.execution.replyBytesLeft = REPLY_BYTES_MAX;
     this.appliedIndex = lastApplied;
+    this.lastWritten = lastApplied;
     this.clockMs = timeMs;
     this.history.restart(lastApplied);
     this.audience?.missed();
@@ -267,6 +270,7 @@ export class Store {
 
   private applySet(index: LogIndex, payload: Uint8Array, start: number, end: number): Reply {
     const set = this.plainSet;
+    this.lastWritten = index;
     set.read(payload, start, end, index);
     const { database, key } = set;
     if (this.passTime(commandTime(payload, start), EXPIRED_BY_ENTRY_MAX)) this.recordIfExpired(database, key);
@@ -312,6 +316,7 @@ export class Store {
   private begin(index: LogIndex, payload: Uint8Array, start: number, end: number): StoredCommand {
     const { command, timeMs } = openCommand(payload, start, end);
     this.passTime(timeMs, command.kind === 'clock' ? EXPIRED_BY_CLOCK_ENTRY_MAX : EXPIRED_BY_ENTRY_MAX);
+    if (command.kind !== 'clock') this.lastWritten = index;
     const { execution } = this;
     execution.nowMs = this.clockMs;
     this.stored.index = index;

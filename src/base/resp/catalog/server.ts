@@ -9,11 +9,11 @@ const WHILE_LOADING = ['loading', 'stale'];
 export const serverCommands = onNode('server', [
   {
     name: 'BACKUP',
-    arity: 2,
+    arity: -2,
     flags: ['admin', 'noscript', 'no_multi'],
-    subcommands: { BEGIN: 2, NEXT: 2, END: 2 },
+    subcommands: { BEGIN: 2, NEXT: 2, END: 2, HOLD: 3, FREEZE: 2, RELEASE: 2 },
     changesNothing: true,
-    syntax: 'BEGIN|NEXT|END',
+    syntax: 'BEGIN|NEXT|END|HOLD milliseconds|FREEZE|RELEASE',
     since: '0.1.0',
     summary: 'Sends a copy of all keys piece by piece, for conclave backup',
   },

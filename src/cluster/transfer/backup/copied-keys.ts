@@ -20,6 +20,10 @@ export interface CopiedKeys {
   readonly ending?: () => Promise<
     Pick<BackupReport, 'highestToken'> & { readonly shards: readonly ShardMoment[] }
   >;
+  /** The keys were meant to be of one moment, but a node is of a release that cannot hold its writes. */
+  readonly isPiecemeal?: boolean;
+  /** Call it once the pieces are no longer needed, read or not. */
+  close(): void;
 }
 
 export interface KeyCopies {
@@ -33,7 +37,10 @@ export interface KeyCopies {
 export function wholeCopies(keys: Keys): KeyCopies {
   const report = async (): Promise<BackupReport> =>
     readFields(BACKUP_FIELDS, await keys.send(['BACKUP', 'BEGIN']));
-  return { report, open: async () => ({ report: await report(), pieces: readPieces(keys) }) };
+  return {
+    report,
+    open: async () => ({ report: await report(), pieces: readPieces(keys), close: () => undefined }),
+  };
 }
 
 /** Of the copy that has begun on this connection. */

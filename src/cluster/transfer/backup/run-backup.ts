@@ -8,9 +8,9 @@ import { requireRestored } from '../../api/operation.js';
 import { withOwnKeys } from '../in-place/own-keys.js';
 import { copyCheck } from './bare-heads.js';
 import { clusterClocks } from './clocks.js';
+import { momentCopiesOf } from './cluster-copies.js';
 import { CompressedFile } from './compressed-file.js';
 import { type BackupSink, type EmptyCheck, type SavedKeys, saveKeys } from './save-keys.js';
-import { copiesOf } from './shard-copies.js';
 
 export interface BackupRequest extends EmptyCheck {
   readonly backend: Backend;
@@ -34,7 +34,7 @@ export async function runBackup(
     return await withOwnKeys(backend, { nodes, timeoutMs }, signal, (keys) =>
       saveKeys(
         backend,
-        copiesOf(backend, keys, { nodes, timeoutMs, signal }),
+        momentCopiesOf(backend, keys, { nodes, timeoutMs, signal }),
         clusterClocks(backend, keys, timeoutMs),
         copyCheck(backend.name, keys),
         file,

@@ -29,6 +29,8 @@ export interface SavedKeys {
   readonly savedAt: string;
   /** Only with shards, where each has its own log. */
   readonly shards?: readonly ShardMoment[];
+  /** The keys are from different moments, because a node runs an earlier release. */
+  readonly piecemeal?: true;
 }
 
 /** `onProgress` gets the number of keys so far and the approximate total. */
@@ -44,23 +46,27 @@ export async function saveKeys(
   const copy = await copies.open();
   const { highestToken, index, keyCount, term } = copy.report;
   const writer = new ArchiveWriter(crc32);
-  await file.write(
-    writer.begin({
-      cluster: name,
-      engine,
-      savedAt,
-      index,
-      term,
-      ...(sharding ? { shards: sharding.shards } : {}),
-      ...(password === null ? {} : { hadPassword: true }),
-      ...(engine === 'etcd' && { hasWholeKeys: true }),
-      ...(highestToken === null ? {} : { highestToken }),
-    }),
-  );
-  for await (const piece of copy.pieces) {
-    if (engine === 'etcd') await check(readRecords(piece.bytes));
-    await file.write(writer.add(await onOwnClock(piece, clocks)));
-    onProgress(writer.keyCount, keyCount);
+  try {
+    await file.write(
+      writer.begin({
+        cluster: name,
+        engine,
+        savedAt,
+        index,
+        term,
+        ...(sharding ? { shards: sharding.shards } : {}),
+        ...(password === null ? {} : { hadPassword: true }),
+        ...(engine === 'etcd' && { hasWholeKeys: true }),
+        ...(highestToken === null ? {} : { highestToken }),
+      }),
+    );
+    for await (const piece of copy.pieces) {
+      if (engine === 'etcd') await check(readRecords(piece.bytes));
+      await file.write(writer.add(await onOwnClock(piece, clocks)));
+      onProgress(writer.keyCount, keyCount);
+    }
+  } finally {
+    copy.close();
   }
   const ending = await copy.ending?.();
   await file.write(writer.end(ending?.highestToken));
@@ -74,6 +80,7 @@ export async function saveKeys(
     term,
     savedAt,
     ...(ending && { shards: ending.shards }),
+    ...(copy.isPiecemeal && { piecemeal: true }),
   };
 }
 

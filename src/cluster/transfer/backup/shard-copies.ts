@@ -1,134 +1,125 @@
 /**
- * Copies the keys of a cluster with shards: one shard after the other, each at one moment and from one of its replicas. A shard is
- * never left out, and never put together from two copies.
+ * Copies the keys of a cluster with shards, each shard from one of its replicas. All copies begin while the nodes hold their writes, so they are
+ * of one moment. A shard is never left out, and never put together from two copies.
  */
 
-import { setMaxListeners } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { usageError } from '../../../base/errors/user-error.js';
-import { remainingMsOf } from '../../../base/host/client-host.js';
-import { processHost } from '../../../base/system/process-host.js';
 import type { ArchivedPiece } from '../../../contracts/archive/record.js';
-import { BACKUP_FIELDS, type BackupReport } from '../../../contracts/report/backup-report.js';
+import { BACKUP_FIELDS, type BackupReport, WRITTEN_FIELDS } from '../../../contracts/report/backup-report.js';
 import { listOf, readFields, text } from '../../../contracts/report/fields.js';
 import { type ShardId, shardIds } from '../../../contracts/shards/slots.js';
-import type { Backend } from '../../api/backend.js';
-import { ClientError, TEMPORARY_CODES } from '../../api/client-error.js';
-import type { Keys, KeysOptions } from '../../api/keys.js';
-import { type CopiedKeys, type KeyCopies, readPieces, type ShardMoment, wholeCopies } from './copied-keys.js';
+import { ClientError } from '../../api/client-error.js';
+import type { Keys } from '../../api/keys.js';
+import { type CopiedKeys, type KeyCopies, readPieces } from './copied-keys.js';
+import {
+  BOUND,
+  type CopyConnection,
+  type CopyOptions,
+  connect,
+  type HeldBackend,
+  HeldNodes,
+  patiently,
+} from './held-nodes.js';
 
-/** So much of a shard is read before any of it is passed on. Until then, another replica can begin again. */
+/** So much is read before any of it is passed on. Until then, the copy can begin again with other replicas. */
 const HELD_BYTES_MAX = 32 * 1024 * 1024;
-const RETRY_MS = 50;
-const BOUND = { isBound: true };
 
-interface ShardCopyOptions extends Pick<KeysOptions, 'nodes' | 'timeoutMs'> {
+interface ShardCopyOptions extends CopyOptions {
   readonly shards: number;
-  readonly signal: AbortSignal;
   readonly heldBytesMax?: number;
 }
 
-/** The copies of any cluster. `keys`: a connection that nothing else uses. */
-export function copiesOf(backend: Backend, keys: Keys, options: Omit<ShardCopyOptions, 'shards'>): KeyCopies {
-  const { sharding } = backend;
-  return sharding
-    ? new ShardCopies(backend, keys, { ...options, shards: sharding.shards })
-    : wholeCopies(keys);
+/** A copy that has begun on a replica, and lasts as long as its connection. */
+interface ShardCopy extends CopyConnection {
+  readonly id: ShardId;
+  readonly report: BackupReport;
+  readonly lastWritten: number | null;
 }
 
 export class ShardCopies implements KeyCopies {
   /** `keys` is used to find the replicas. */
   constructor(
-    private readonly backend: Pick<Backend, 'keys'>,
+    private readonly backend: HeldBackend,
     private readonly keys: Pick<Keys, 'send'>,
     private readonly options: ShardCopyOptions,
-  ) {
-    // Each shard has a connection that listens. Node.js would warn of more than ten.
-    setMaxListeners(0, options.signal);
-  }
+  ) {}
 
   /** Fails unless every shard can be copied. */
   async report(): Promise<BackupReport> {
-    const reportOf = async (shard: ShardId): Promise<BackupReport> => {
-      const { close, result } = await this.onReplica(shard, async (_, report) => report);
-      close();
-      return result;
-    };
-    const reports = await Promise.all(shardIds(this.options.shards).map(reportOf));
-    return {
-      index: null,
-      term: null,
-      keyCount: reports.reduce((sum, { keyCount }) => sum + keyCount, 0),
-      highestToken: Math.max(...reports.map(({ highestToken }) => highestToken ?? 0)) || null,
-    };
+    const copies = await this.beginAll();
+    closeAll(copies);
+    return reportOf(copies);
   }
 
-  async open(): Promise<CopiedKeys> {
-    const shards: ShardMoment[] = [];
-    return {
-      report: await this.report(),
-      pieces: this.pieces(shards),
-      // A key of a later shard may hold a token that an earlier shard granted after its own moment.
-      ending: async () => ({ highestToken: (await this.report()).highestToken, shards }),
-    };
-  }
-
-  private async *pieces(moments: ShardMoment[]): AsyncGenerator<ArchivedPiece, void> {
-    const { heldBytesMax = HELD_BYTES_MAX, shards } = this.options;
-    for (const id of shardIds(shards)) {
-      const { close, result } = await this.onReplica(id, async (keys, report) => {
-        const rest = readPieces(keys);
-        return { report, rest, held: await take(rest, heldBytesMax) };
-      });
+  open(): Promise<CopiedKeys> {
+    return patiently(this.options, async () => {
+      // If a shard has no majority, this fails before any write is held.
+      const trials = await this.beginAll();
       try {
-        yield* result.held;
-        yield* result.rest;
+        const together = await this.atOneMoment(trials);
+        const copies = together ?? trials;
+        const rest = piecesOf(copies);
+        const held = await take(rest, this.options.heldBytesMax ?? HELD_BYTES_MAX);
+        const shards = copies.map(({ id, report: { index, term } }) => ({ id, index, term }));
+        return {
+          report: reportOf(copies),
+          pieces: joined(held, rest),
+          // Locks are not held, so a key may have a token that another shard granted after its own copy began.
+          ending: async () => ({ highestToken: (await this.report()).highestToken, shards }),
+          isPiecemeal: together === null,
+          close: () => closeAll(copies),
+        };
       } catch (error) {
-        throw ofShard(error, id);
-      } finally {
-        close();
+        closeAll(trials);
+        throw error;
       }
-      moments.push({ id, index: result.report.index, term: result.report.term });
+    });
+  }
+
+  /** Replaces the copies on their connections. The result is null if the nodes cannot hold their writes. */
+  private async atOneMoment(trials: readonly ShardCopy[]): Promise<readonly ShardCopy[] | null> {
+    const nodes = await HeldNodes.open(this.backend, this.options);
+    try {
+      return await nodes.during(async () => {
+        const first = await beginAgain(trials);
+        return nodes.hasSilentNode ? confirmed(first) : first;
+      });
+    } finally {
+      nodes.close();
     }
   }
 
-  /** Begins a copy and runs `work`, on one replica after the other until that succeeds. The copy lasts until `close` is called. */
-  private async onReplica<T>(
-    shard: ShardId,
-    work: (keys: Keys, report: BackupReport) => Promise<T>,
-  ): Promise<{ readonly result: T; close(): void }> {
-    const { signal, timeoutMs } = this.options;
-    const sinceMs = performance.now();
+  /** By shard. */
+  private async beginAll(): Promise<readonly ShardCopy[]> {
+    const outcomes = await Promise.allSettled(
+      shardIds(this.options.shards).map((id) => this.beginOnReplica(id)),
+    );
+    const copies = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? [outcome.value] : []));
+    const failure = outcomes.find((outcome) => outcome.status === 'rejected');
+    if (failure === undefined) return copies;
+    closeAll(copies);
+    throw failure.reason;
+  }
+
+  /** Tries one replica after the other. */
+  private beginOnReplica(id: ShardId): Promise<ShardCopy> {
     const failed = new Set<string | null>();
-    for (;;) {
-      const startedMs = performance.now();
-      const replicas = await this.replicasOf(shard);
+    return patiently(this.options, async () => {
+      const replicas = await this.replicasOf(id);
       if (replicas.every((node) => failed.has(node))) failed.clear();
       const nodes = replicas.filter((node) => !failed.has(node));
-      const keys = await this.backend.keys({ nodes, consistency: 'linearizable', timeoutMs });
-      const close = (): void => {
-        signal.removeEventListener('abort', close);
-        keys.close();
-      };
-      signal.addEventListener('abort', close);
+      const { close, keys } = await connect(this.backend, { ...this.options, nodes });
       let node: string | null = null;
       try {
-        signal.throwIfAborted();
-        await keys.send(['SHARD', 'SELECT', String(shard)]);
+        await keys.send(['SHARD', 'SELECT', String(id)]).catch((error: unknown) => failIn(id, error));
         node = keys.connectedTo;
-        const report = readFields(BACKUP_FIELDS, await keys.send(['BACKUP', 'BEGIN'], BOUND));
-        return { result: await work(keys, report), close };
+        return { id, keys, close, ...(await begin(keys, id)) };
       } catch (error) {
         close();
-        const nowMs = performance.now();
-        const hasTime = remainingMsOf(processHost, sinceMs, timeoutMs) > nowMs - startedMs + RETRY_MS;
-        // A temporary error means that the replica has failed or moved.
-        if (!(error instanceof ClientError && TEMPORARY_CODES.includes(error.code) && hasTime))
-          throw ofShard(error, shard);
         for (const each of node === null ? nodes : [node]) failed.add(each);
+        throw error;
       }
-      await sleep(RETRY_MS, undefined, { signal });
-    }
+    });
   }
 
   private async replicasOf(shard: ShardId): Promise<readonly string[]> {
@@ -148,6 +139,55 @@ export class ShardCopies implements KeyCopies {
   }
 }
 
+async function begin(keys: Keys, shard: ShardId): Promise<Pick<ShardCopy, 'lastWritten' | 'report'>> {
+  const reply = await keys.send(['BACKUP', 'BEGIN'], BOUND).catch((error: unknown) => failIn(shard, error));
+  return { report: readFields(BACKUP_FIELDS, reply), ...readFields(WRITTEN_FIELDS, reply) };
+}
+
+function beginAgain(copies: readonly ShardCopy[]): Promise<readonly ShardCopy[]> {
+  return Promise.all(copies.map(async (copy) => ({ ...copy, ...(await begin(copy.keys, copy.id)) })));
+}
+
+/** A node that holds no writes may have made some. If two rounds of copies are the same, all shards were like that between the rounds. */
+async function confirmed(first: readonly ShardCopy[]): Promise<readonly ShardCopy[]> {
+  const second = await beginAgain(first);
+  if (second.every(({ id, lastWritten }) => lastWritten === first[id]?.lastWritten)) return second;
+  const message =
+    'the shards could not be copied at one moment, because a node does not answer and keys keep changing';
+  throw new ClientError('TIMEOUT', message, 'see `conclave status`, and resume or stop that node');
+}
+
+function reportOf(copies: readonly ShardCopy[]): BackupReport {
+  return {
+    index: null,
+    term: null,
+    keyCount: copies.reduce((sum, { report }) => sum + report.keyCount, 0),
+    highestToken: Math.max(...copies.map(({ report }) => report.highestToken ?? 0)) || null,
+  };
+}
+
+function closeAll(copies: readonly ShardCopy[]): void {
+  for (const { close } of copies) close();
+}
+
+async function* piecesOf(copies: readonly ShardCopy[]): AsyncGenerator<ArchivedPiece, void> {
+  for (const { id, keys } of copies) {
+    try {
+      yield* readPieces(keys);
+    } catch (error) {
+      failIn(id, error);
+    }
+  }
+}
+
+async function* joined(
+  first: readonly ArchivedPiece[],
+  rest: AsyncIterable<ArchivedPiece>,
+): AsyncGenerator<ArchivedPiece, void> {
+  yield* first;
+  yield* rest;
+}
+
 /** The first pieces, until they have `bytesMax` or there are no more. */
 async function take(
   pieces: AsyncIterator<ArchivedPiece>,
@@ -163,13 +203,13 @@ async function take(
   return taken;
 }
 
-function ofShard(error: unknown, shard: ShardId): unknown {
-  if (!(error instanceof ClientError)) return error;
+function failIn(shard: ShardId, error: unknown): never {
+  if (!(error instanceof ClientError)) throw error;
   const named = new ClientError(
     error.code,
     `shard ${shard} could not be copied: ${error.message}`,
     error.hint,
   );
   named.shard = shard;
-  return named;
+  throw named;
 }

@@ -24,8 +24,8 @@ import { requireRestored } from '../../api/operation.js';
 import { withPast } from '../../api/past.js';
 import { copyCheck } from '../backup/bare-heads.js';
 import { clusterClocks } from '../backup/clocks.js';
+import { momentCopiesOf } from '../backup/cluster-copies.js';
 import type { BackupSink, EmptyCheck } from '../backup/save-keys.js';
-import { copiesOf } from '../backup/shard-copies.js';
 import { withOwnKeys } from '../in-place/own-keys.js';
 import { clusterSource } from '../move/live-keys.js';
 import type { DataOptions, LoadingOptions } from './data-files.js';
@@ -108,8 +108,9 @@ function readPresent(
   const access = { nodes: null, timeoutMs, signal };
   return withOwnKeys(backend, access, signal, async (keys) => {
     const clocks = clusterClocks(backend, keys, timeoutMs);
-    const reading = clusterSource(copiesOf(backend, keys, access), clocks).read(matches, (read, about) =>
-      onProgress?.(readingText(read, about)),
+    const reading = clusterSource(momentCopiesOf(backend, keys, access), clocks).read(
+      matches,
+      (read, about) => onProgress?.(readingText(read, about)),
     );
     const check = copyCheck(backend.name, keys);
     for await (const records of reading) {

@@ -63,13 +63,17 @@ export function clusterSource(copies: KeyCopies, clocks: MeasureClocks): KeySour
     highestToken: () => highestToken,
     count: async () => (await copies.report()).keyCount,
     async *read(isWanted, onRead) {
-      const { ending, pieces, report } = await copies.open();
+      const { close, ending, pieces, report } = await copies.open();
       highestToken = report.highestToken;
       let read = 0;
-      for await (const { bytes, keyCount } of pieces) {
-        yield await fromServerClock(readRecords(bytes).filter(isWanted), clocks);
-        read += keyCount;
-        onRead(read, Math.max(read, report.keyCount));
+      try {
+        for await (const { bytes, keyCount } of pieces) {
+          yield await fromServerClock(readRecords(bytes).filter(isWanted), clocks);
+          read += keyCount;
+          onRead(read, Math.max(read, report.keyCount));
+        }
+      } finally {
+        close();
       }
       if (ending !== undefined) ({ highestToken } = await ending());
     },

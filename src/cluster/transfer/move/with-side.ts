@@ -1,8 +1,8 @@
 /** Gives a move a connection to one of its sides, which ends with its work. */
 import { VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type ClockMemory, clusterClocks } from '../backup/clocks.js';
+import { copiesOf } from '../backup/cluster-copies.js';
 import { loadTraitsOf } from '../backup/key-loader.js';
-import { copiesOf } from '../backup/shard-copies.js';
 import { withOwnKeys } from '../in-place/own-keys.js';
 import { clusterSource } from './live-keys.js';
 import type { MoveRequest, MoveSide, SideConnection } from './move-side.js';

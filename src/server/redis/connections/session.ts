@@ -15,7 +15,7 @@ import { FollowedFeeds } from '../context/followed-feeds.js';
 import type { Client, ServerContext } from '../context/server-context.js';
 import type { Interceptor } from '../interception/interceptor.js';
 import type { MemoryHolder } from '../limits/client-memory.js';
-import { endCopy } from '../node-commands/backup.js';
+import { endBackup } from '../node-commands/backup.js';
 import { ClientOutput } from '../replies/client-output.js';
 import { RequestInterpreter } from '../requests/request-interpreter.js';
 import { RequestRunner } from '../requests/request-runner.js';
@@ -270,7 +270,7 @@ export class Session extends ClientData implements Client, MemoryHolder {
     this.cache.stop();
     this.server.subscriptions.removeAll(this);
     this.server.monitors.clients.delete(this);
-    endCopy(this);
+    endBackup(this);
   }
 
   // The rest is what commands, limits and sweeps ask of a connection.

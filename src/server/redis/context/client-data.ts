@@ -3,7 +3,7 @@
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../base/resp/reply-writer.js';
 import type { ShardScope } from '../../../contracts/shards/slots.js';
-import type { KeyCopy, Shard } from '../../replica/contract/engine.js';
+import type { PieceSource, Shard, WriteHold } from '../../replica/contract/engine.js';
 import type { Requester } from '../../store/command.js';
 import { ReplyMode } from '../replies/reply-mode.js';
 
@@ -37,7 +37,8 @@ export class ClientData {
   /** Name of the last command that was taken, and of its subcommand, as CLIENT LIST shows it. */
   lastCommand: BinaryString = 'NULL';
   /** The copy of all keys that it is reading; see `BACKUP`. */
-  heldCopy: KeyCopy | null = null;
+  heldCopy: PieceSource | null = null;
+  writeHold: WriteHold | null = null;
   /** EXEC is running its commands: none of them may wait for others. */
   isExecuting = false;
   /** The keys or the lock that it is blocked on; null if there are none. */

@@ -1,19 +1,21 @@
 /**
  * BACKUP BEGIN | NEXT | END: a copy of all keys, sent in pieces that the client requests one by one, so neither side
  * holds much of it. The copy belongs to the connection and ends with it. With shards, it is a copy of the selected one.
+ * `backup-hold.ts` has the other subcommands.
  */
 
 import { APPLICATIONS_VERSION } from '../../../base/resp/catalog/description.js';
 import { BytesReply, ErrorReply, OK } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
-import { BACKUP_FIELDS } from '../../../contracts/report/backup-report.js';
+import { BACKUP_FIELDS, WRITTEN_FIELDS } from '../../../contracts/report/backup-report.js';
 import { writeFields } from '../../../contracts/report/fields.js';
 import type { Answer, Engine } from '../../replica/contract/engine.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import type { Uses } from '../context/server-context.js';
 import { type ScopedClient, scopedEngine } from '../shards/shard-scope.js';
+import { freeze, type Holder, hold, release } from './backup-hold.js';
 
-type Caller = ScopedClient & Uses<'heldCopy' | 'isClosed'>;
+type Caller = ScopedClient & Holder & Uses<'isClosed'>;
 
 const NOT_BEGUN = new ErrorReply('ERR BACKUP NEXT without BACKUP BEGIN on this connection');
 
@@ -23,13 +25,22 @@ const NO_SHARD_SELECTED = new ErrorReply(
 
 export const backup: NodeBehaviour<Caller> = {
   // A piece is read only after the one before it.
-  run: (client, [, subcommand = ''], answer) => {
+  run: (client, [, subcommand = '', time = ''], answer) => {
     switch (upperCase(subcommand)) {
       case 'BEGIN':
         begin(client, answer);
         return;
       case 'NEXT':
         next(client, answer);
+        return;
+      case 'HOLD':
+        hold(client, time, answer);
+        return;
+      case 'FREEZE':
+        answer(freeze(client));
+        return;
+      case 'RELEASE':
+        answer(release(client));
         return;
       default:
         endCopy(client);
@@ -38,7 +49,12 @@ export const backup: NodeBehaviour<Caller> = {
   },
 };
 
-export function endCopy(client: Uses<'heldCopy'>): void {
+export function endBackup(client: Uses<'heldCopy' | 'writeHold'>): void {
+  release(client);
+  endCopy(client);
+}
+
+function endCopy(client: Uses<'heldCopy'>): void {
   client.heldCopy?.end();
   client.heldCopy = null;
 }
@@ -62,7 +78,14 @@ function begin(client: Caller, answer: Answer): void {
       if (token instanceof ErrorReply) {
         endCopy(client);
         answer(token);
-      } else answer(writeFields(BACKUP_FIELDS, { ...copy.report, highestToken: Number(token) || null }));
+      } else {
+        const report = {
+          ...copy.report,
+          highestToken: Number(token) || null,
+          lastWritten: copy.lastWritten ?? null,
+        };
+        answer(writeFields({ ...BACKUP_FIELDS, ...WRITTEN_FIELDS }, report));
+      }
     });
   });
 }

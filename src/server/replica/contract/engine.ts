@@ -5,7 +5,7 @@
 
 import type { BinaryString, ErrorReply, Reply } from '../../../base/resp/reply.js';
 import type { ArchivedPiece } from '../../../contracts/archive/record.js';
-import type { BackupReport } from '../../../contracts/report/backup-report.js';
+import type { AcceptorReport, BackupReport } from '../../../contracts/report/backup-report.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { EtcdStatus } from '../../../contracts/report/etcd-report.js';
 import type { PaxosStatus } from '../../../contracts/report/paxos-report.js';
@@ -108,6 +108,11 @@ interface ReplicatedMachine {
   readonly replicaCounts: ReplicaCounter | null;
   /** Opens a copy of all keys, for a backup. It contains every write that was answered before. Each shard has its own. */
   readonly copyKeys: ((answer: (copy: KeyCopy | ErrorReply) => void) => void) | null;
+  /**
+   * No write of this node begins until the hold is released. `drained` is called once those that had begun are answered. Left out for an
+   * engine whose copy is of one moment anyway.
+   */
+  holdWrites?(drained: () => void): WriteHold;
   /** Writes a snapshot of this node's data now, and deletes the log that it covers. The snapshot has no value that was deleted before. */
   readonly takeSnapshot: ((answer: (taken: SnapshotReport | ErrorReply) => void) => void) | null;
   /** Accepts no new work; requests in progress are still answered. */
@@ -241,8 +246,26 @@ export type Engine = RaftNodeEngine | PaxosNodeEngine | EtcdNodeEngine;
 export const CATCH_UP_READ = { kind: 'single', database: 0, arguments: [VERSION_READ, ''] } as const;
 
 /** A copy of all keys for a backup, read piece by piece while the cluster keeps working. */
-export interface KeyCopy {
+export interface KeyCopy extends PieceSource {
   readonly report: Omit<BackupReport, 'highestToken'>;
+  /** See `WRITTEN_FIELDS`. */
+  readonly lastWritten?: LogIndex;
+}
+
+export interface WriteHold {
+  /** Call it exactly once. */
+  release(): void;
+  /** Only under Paxos: see `engines/paxos/acceptor-holds.ts`. The result is null if this node's acceptor does not count. */
+  readonly freeze?: () => FrozenAcceptor | null;
+}
+
+export interface FrozenAcceptor {
+  readonly report: AcceptorReport;
+  /** Its pieces have registers instead of records: see `contracts/archive/register-piece.ts`. */
+  readonly copy: PieceSource;
+}
+
+export interface PieceSource {
   /**
    * Answers with the next keys, or null after the last ones. Wait for the answer before the next call. After an
    * error, the next call tries the same keys again.

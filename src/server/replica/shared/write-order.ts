@@ -23,6 +23,7 @@ export class WriteOrder {
   newest = 0;
   /** While this is true, a write must go to `postpone`. */
   isHolding = false;
+  private holderCount = 0;
   private readonly postponed = new Queue<() => void>();
   /** These begin together once the postponed writes have, so neither reads nor writes starve. */
   private readonly nextHolders = new Queue<Holder>();
@@ -45,6 +46,13 @@ export class WriteOrder {
     if (!this.isHolding) this.startHolders();
   }
 
+  /** Like `hold`, but it waits for no other holder: two backups could each hold a node that the other needs. Returns the release. */
+  holdNow(): () => void {
+    this.holderCount += 1;
+    this.isHolding = true;
+    return this.release;
+  }
+
   /** Runs a read of many keys. `isInParts` says afterwards whether it has looked at them at different moments. */
   readAtOneMoment(read: (answer: Answer) => void, isInParts: () => boolean, answer: Answer): void {
     const { newest } = this;
@@ -64,15 +72,16 @@ export class WriteOrder {
 
   private startHolders(): void {
     const holders = this.nextHolders.takeAll();
-    let left = holders.length;
-    this.isHolding = left > 0;
-    const release = (): void => {
-      left -= 1;
-      if (left > 0) return;
-      // A write that is answered at once may lead to another one, which must go to the end of this line.
-      while (this.postponed.size > 0) this.postponed.shift()?.();
-      this.startHolders();
-    };
-    for (const holder of holders) holder(release);
+    this.holderCount += holders.length;
+    this.isHolding = this.holderCount > 0;
+    for (const holder of holders) holder(this.release);
   }
+
+  private readonly release = (): void => {
+    this.holderCount -= 1;
+    if (this.holderCount > 0) return;
+    // A write that is answered at once may lead to another one, which must go to the end of this line.
+    while (this.postponed.size > 0 && this.holderCount === 0) this.postponed.shift()?.();
+    this.startHolders();
+  };
 }

@@ -14,7 +14,7 @@ export type RecordVisitor = (memory: RecordMemory, address: Address) => void;
 
 export class FrozenTable {
   /** Hashes below this have been read. */
-  private position = 0;
+  position = 0;
   /** Copies of records that the table no longer has, linked to each other. */
   private readonly kept = new RecordMemory();
   private lastKept: Address = NO_RECORD;

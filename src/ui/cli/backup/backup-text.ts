@@ -11,15 +11,15 @@ import type { SavedKeys } from '../../../cluster/transfer/backup/save-keys.js';
 import type { TakenSnapshots } from '../../../cluster/transfer/in-place/take-snapshots.js';
 
 export function formatSaved(
-  { engine, name }: Backend,
+  { name }: Backend,
   file: string,
-  { bytes, index, keys, shards, term }: SavedKeys,
+  { bytes, index, keys, piecemeal, shards, term }: SavedKeys,
 ): string {
-  const withoutIndex =
-    engine === 'etcd' ? 'All keys are from one moment.' : 'Each key is as it was when it was read.';
-  const moment = shards
-    ? 'Each shard is as it was at one moment.'
-    : index === null
+  const withoutIndex = piecemeal
+    ? 'The keys are from different moments, because a node runs an earlier release.'
+    : 'All keys are from one moment.';
+  const moment =
+    index === null
       ? withoutIndex
       : `It contains every write up to log entry ${index}${term === null ? '' : ` of term ${term}`}.`;
   return `Saved ${formatCount(keys, 'key')} of cluster "${name}" to ${file === '-' ? 'standard output' : file} (${sizeText(bytes)}). ${moment}

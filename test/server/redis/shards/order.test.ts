@@ -169,3 +169,35 @@ test('a subscriber to expiries makes no pipeline wait', async () => {
   await nodes.begin(reader, `GET ${nodes.b}`);
   expect(await nodes.replies(reader, 1)).toEqual(['1']);
 });
+
+describe('BACKUP HOLD', () => {
+  test('waits for the writes that have begun, and holds back later ones until it is released', async () => {
+    const nodes = await atStranger();
+    const { a, b } = nodes;
+    const [backup, writer] = [await nodes.client(), await nodes.client()];
+    nodes.delay(about(0, 'forward'));
+    await nodes.begin(writer, `SET ${a} 1`);
+    await nodes.begin(backup, 'BACKUP HOLD 60000', `GET ${b}`, 'BACKUP RELEASE');
+    await nodes.begin(writer, `SET ${b} 1`);
+    expect(backup.replies).toHaveLength(3);
+    nodes.release();
+    expect(await nodes.replies(backup, 3)).toEqual(['OK', null, 'OK']);
+    expect(await nodes.replies(writer, 2)).toEqual(['OK', 'OK']);
+  });
+
+  test('ends with its connection, and after its time, which the release then says', async () => {
+    const nodes = await atStranger();
+    const [closing, slow, writer] = [await nodes.client(), await nodes.client(), await nodes.client()];
+    await nodes.begin(closing, 'BACKUP HOLD 60000');
+    await nodes.begin(slow, 'BACKUP HOLD 0', 'BACKUP HOLD 1');
+    await nodes.begin(writer, `SET ${nodes.a} 1`);
+    closing.destroy();
+    expect(await nodes.replies(writer, 1)).toEqual(['OK']);
+    await nodes.begin(slow, 'BACKUP RELEASE');
+    expect(await nodes.replies(slow, 3)).toEqual([
+      expect.stringMatching(/^-ERR/),
+      'OK',
+      expect.stringMatching(/^-TRYAGAIN/),
+    ]);
+  });
+});

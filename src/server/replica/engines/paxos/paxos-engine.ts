@@ -38,6 +38,7 @@ import type {
   InspectedAcceptor,
   KeyCopy,
   PaxosNodeEngine,
+  WriteHold,
 } from '../../contract/engine.js';
 import {
   diskIsFull,
@@ -58,6 +59,7 @@ import { SlowScriptGate } from '../../shared/slow-script-gate.js';
 import { scanByType } from '../../shared/typed-scan.js';
 import { WriteOrder } from '../../shared/write-order.js';
 import type { AcceptorFigures } from './acceptor-figures.js';
+import { AcceptorHolds } from './acceptor-holds.js';
 import { BallotFeed } from './ballot-feed.js';
 import { ExpirySweep } from './expiry-sweep.js';
 import { KeySurvey } from './key-survey.js';
@@ -107,6 +109,7 @@ export class PaxosEngine implements PaxosNodeEngine {
   readonly messages = null;
   readonly locks: Locks;
   readonly ballots: BallotFeed;
+  readonly holds: AcceptorHolds;
   private readonly lockRegisters: PaxosLocks;
   private readonly core: PaxosCore<Reply>;
   private readonly machine: SingleKeyMachine;
@@ -124,6 +127,7 @@ export class PaxosEngine implements PaxosNodeEngine {
 
   constructor(private readonly parts: PaxosEngineParts) {
     this.core = parts.core;
+    this.holds = new AcceptorHolds(parts);
     this.order = new WriteOrder(parts.host.steps);
     this.openWrites = new OpenWrites(parts.host.steps);
     this.ballots = new BallotFeed(parts.core);
@@ -297,6 +301,12 @@ export class PaxosEngine implements PaxosNodeEngine {
 
   copyKeys(answer: (copy: KeyCopy) => void): void {
     answer(new RegisterCopy(this, this.core, this.parts.surveys.keys, this.parts.figures));
+  }
+
+  holdWrites(drained: () => void): WriteHold {
+    const hold = this.holds.holdOf(this.order.holdNow());
+    this.openWrites.after(this.order.newest, drained);
+    return hold;
   }
 
   takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void {

@@ -106,7 +106,9 @@ export class PaxosReplica implements NodeReplica {
   }
 
   receive(from: NodeId, message: ReplicaMessage): void {
-    if (message.type === 'paxos') this.driver.step(message.message);
+    const { holds } = this.engine;
+    if (message.type === 'paxos' && holds.isFrozen) holds.postpone(() => this.receive(from, message));
+    else if (message.type === 'paxos') this.driver.step(message.message);
     else if (message.type === 'survey') this.surveys.receive(from, message.message);
     else if (message.type === 'notice') this.engine.noticed(from, message.message);
   }

@@ -269,7 +269,12 @@ export class RaftEngine implements RaftNodeEngine {
       else {
         const keys = store.keys();
         const report = { index: keys.lastApplied, term: core.termAt(keys.lastApplied), keyCount: keys.size };
-        answer({ report, read: (done) => done(keys.read()), end: () => keys.end() });
+        answer({
+          report,
+          lastWritten: store.lastWritten,
+          read: (done) => done(keys.read()),
+          end: () => keys.end(),
+        });
       }
     });
   }

@@ -19,8 +19,10 @@ import type {
   MessageSource,
   RaftNodeEngine,
   ReplicaCounter,
+  WriteHold,
 } from '../../contract/engine.js';
 import type { Locks } from '../../contract/lock-request.js';
+import { askEach } from '../../shared/ask-all.js';
 import { leastCounts } from '../../shared/shard-choices.js';
 import type { RaftEngine } from '../raft/raft-engine.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
@@ -94,6 +96,13 @@ export class ShardedEngine implements RaftNodeEngine {
 
   readAtOnce(command: ReadCommand, answer: Answer): boolean {
     return this.shards.readAtOnce(command, answer);
+  }
+
+  holdWrites(drained: () => void): WriteHold {
+    const { all, order } = this.dependencies;
+    const release = order.holdNow();
+    askEach(all, ({ slots }, done) => slots.afterAllWrites(() => done(null)), drained);
+    return { release };
   }
 
   get expiredKeys(): number {

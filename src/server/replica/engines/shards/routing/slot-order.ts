@@ -45,6 +45,10 @@ export class SlotOrder {
     this.open.after(this.newestWriteFor(command), start);
   }
 
+  afterAllWrites(start: () => void): void {
+    this.open.after(this.newest, start);
+  }
+
   private begin(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
     const write = this.open.begin(this.order.next());
     const slot = onlySlotOf(command);
