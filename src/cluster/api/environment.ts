@@ -7,8 +7,8 @@ export type ClusterAddress = Pick<
   'endpointHost' | 'endpointPort' | 'name' | 'nodes' | 'password' | 'proxy'
 >;
 
-/** The values of `env` in a project's file, by the names of their variables. */
-export type VariableTemplates = Readonly<Record<string, string>>;
+/** The values of `env` in a project's file, by the names of their variables. Null leaves one of the `PLACEHOLDERS` unset. */
+export type VariableTemplates = Readonly<Record<string, string | null>>;
 
 export const PLACEHOLDERS = ['REDIS_URL', 'REDIS_HOST', 'REDIS_PORT', 'REDIS_PASSWORD'] as const;
 
@@ -31,8 +31,12 @@ export function environmentOf(
       name === 'REDIS_HOST' && colon ? `${bracketed(address[name])}:` : address[name] + colon,
     );
   return {
-    ...address,
-    ...Object.fromEntries(Object.entries(templates).map(([name, template]) => [name, fill(template)])),
+    ...Object.fromEntries(Object.entries(address).filter(([name]) => templates[name] !== null)),
+    ...Object.fromEntries(
+      Object.entries(templates).flatMap(([name, template]) =>
+        template === null ? [] : [[name, fill(template)]],
+      ),
+    ),
     ...(first && {
       CONCLAVE_NODES: countedNodesOf(cluster)
         .map(({ clientPort, host }) => `${host}:${clientPort}`)

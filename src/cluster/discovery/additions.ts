@@ -1,7 +1,8 @@
 /** Decides what a project's file takes from a survey. */
 import type { ClusterSettings } from '../../contracts/settings/cluster-settings.js';
 import type { VariableTemplates } from '../api/environment.js';
-import type { Survey } from './survey.js';
+import { isSetByDev } from './redis-variables.js';
+import { isOfOtherServer, type Survey } from './survey.js';
 
 const EVENTS = 'notify-keyspace-events';
 
@@ -22,10 +23,22 @@ export function additionsOf(
   const isMissing = (name: string, template: string): boolean => {
     if (!Object.hasOwn(env, name)) return template !== `\${${name}}`;
     // An entry that lacks only its database number or its stream still draws a note from `dev`.
-    const entry = env[name] ?? '';
-    return template.startsWith(entry) && /^(?!\/0$)[/?]/.test(template.slice(entry.length));
+    const entry = env[name];
+    return (
+      typeof entry === 'string' &&
+      template.startsWith(entry) &&
+      /^(?!\/0$)[/?]/.test(template.slice(entry.length))
+    );
   };
-  const entries = wanted.filter(([name, template]) => isMissing(name, template));
+  // `dev` would lead these to the cluster unless the file stops it.
+  const unset = findings
+    .filter(isOfOtherServer)
+    .flatMap(({ name }) => (name === 'REDIS_HOST' ? [name, 'REDIS_PORT', 'REDIS_PASSWORD'] : name))
+    .filter((name) => isSetByDev(name) && !Object.hasOwn(env, name));
+  const entries = [
+    ...wanted.filter(([name, template]) => isMissing(name, template)),
+    ...unset.map((name) => [name, null] as const),
+  ];
   return {
     ...(keyspaceEvents && present?.settings[EVENTS] === undefined && { [EVENTS]: keyspaceEvents.value }),
     ...(entries.length > 0 && { env: Object.fromEntries(entries) }),
@@ -35,7 +48,7 @@ export function additionsOf(
 /** The entries of a project's file that lead a second server to the cluster. */
 export function mergingEntries({ findings }: Survey, env: VariableTemplates): readonly string[] {
   return findings
-    .filter(({ remarks }) => remarks.some(({ kind }) => kind === 'second-server'))
+    .filter(isOfOtherServer)
     .map(({ name }) => name)
     .filter((name) => Object.hasOwn(env, name) && env[name]?.includes('${REDIS_'));
 }

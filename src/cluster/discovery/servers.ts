@@ -33,7 +33,7 @@ export function serverUses(mapped: readonly Definition[], settings: ProjectSetti
     .sort((one, other) => claim(other) - claim(one) || one.server - other.server);
 }
 
-/** A variable of each server, if `env` leads several to the cluster; otherwise empty. It has templates or values. */
+/** A variable of each server, if `env` leads several to the cluster; otherwise empty. It has values. */
 export function mergedServers(uses: readonly ServerUse[], env: VariableTemplates): readonly string[] {
   const names = new Map<number, string>();
   for (const { name, server } of uses)

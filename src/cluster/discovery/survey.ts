@@ -2,6 +2,7 @@
  * Decides which variables of a project get an entry in `env` of its config file, and why the others are left alone. It goes by the
  * definitions from `project-settings.ts`, and never reads the project's source code.
  */
+import { dirname } from 'node:path';
 import { type ClientPackage, findClientPackages } from './client-packages.js';
 import { ENTRIES_MAX, INIT_REACH, type Reach } from './limits.js';
 import { type Obstacle, obstaclesOf } from './obstacles.js';
@@ -184,8 +185,11 @@ function taken(
   const databaseOf = (one: Definition): number => one.redis?.database ?? 0;
   const differing = others.find((one) => databaseOf(one) !== databaseOf(chosen));
   const renamed = others.find((one) => one.redis?.names !== redis.names);
+  // The programs of two workspaces run side by side, whereas two files in one folder may be alternatives.
+  const isBeside = (one: Definition): boolean =>
+    one.setup === chosen.setup || (one.purpose === purpose && dirname(one.file) !== dirname(chosen.file));
   const elsewhere = others.find(
-    (one) => one.setup === chosen.setup && /address|host/.test(redis.part) && areApart(chosen, one, settings),
+    (one) => isBeside(one) && /address|host/.test(redis.part) && areApart(chosen, one, settings),
   );
   if (elsewhere !== undefined)
     return {
@@ -241,23 +245,33 @@ function openRemarks({ name, open = [], redis, value }: Definition): readonly Re
   return isAddress && open.length > 0 ? [{ kind: 'open-references', names: open }] : [];
 }
 
-/** Leaves the variables of all servers alone but those of the first. */
+/** Leaves the variables of all servers alone but those of the first, and all parts of an address that stands for two servers. */
 function withOneServer(decisions: readonly Decision[], uses: readonly ServerUse[]): readonly Decision[] {
   const [first] = uses;
-  const partsOf = ({ name }: ServerUse): readonly string[] => [
-    name,
-    ...siblingNames(name, 'port'),
-    ...siblingNames(name, 'password'),
-  ];
-  const [own, others] = [true, false].map(
-    (isOwn) => new Set(uses.filter(({ server }) => (server === first?.server) === isOwn).flatMap(partsOf)),
-  );
-  const remarks: readonly Remark[] = [{ kind: 'second-server', rival: first?.name ?? '' }];
+  const hosts = decisions.flatMap(({ definition: { name, redis } }) => (redis?.part === 'host' ? name : []));
+  // If there is both a URL and a host, the port and the password beside them belong to the host.
+  const partsOf = (name: string): readonly string[] =>
+    !hosts.includes(name) && siblingNames(name, 'host').some((host) => hosts.includes(host))
+      ? [name]
+      : [name, ...siblingNames(name, 'port'), ...siblingNames(name, 'password')];
+  const reasons = new Map<string, readonly Remark[]>();
+  for (const { name, server } of uses)
+    if (server !== first?.server)
+      for (const part of partsOf(name))
+        reasons.set(part, [{ kind: 'second-server', rival: first?.name ?? '' }]);
+  for (const { name, server } of uses)
+    if (server === first?.server) for (const part of partsOf(name)) reasons.delete(part);
+  for (const { definition, remarks } of decisions.filter(isOfOtherServer))
+    for (const part of partsOf(definition.name)) reasons.set(part, remarks);
   return decisions.map((decision) => {
-    const { name } = decision.definition;
-    const isOther = decision.template !== null && others?.has(name) && !own?.has(name);
-    return isOther ? { ...decision, template: null, remarks } : decision;
+    const remarks = decision.template === null ? undefined : reasons.get(decision.definition.name);
+    return remarks === undefined ? decision : { ...decision, template: null, remarks };
   });
+}
+
+/** Whether the variable is left alone because the cluster must not stand in for two servers. */
+export function isOfOtherServer({ remarks }: Pick<Finding, 'remarks'>): boolean {
+  return remarks.some(({ kind }) => kind === 'second-server' || kind === 'other-server');
 }
 
 /** With the host alone, the application would still use the port of its old Redis. */

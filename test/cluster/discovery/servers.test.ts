@@ -189,3 +189,31 @@ test('an existing map counts as wrong only if it merges two servers', () => {
   expect(mergingWith(`${URL}/7`)).toEqual(['B']);
   expect(mergingWith('redis://localhost:6380')).toEqual([]);
 });
+
+const UNSET_HOST = { REDIS_HOST: null, REDIS_PORT: null, REDIS_PASSWORD: null };
+
+test.each<[Files, object]>([
+  [{ '.env': 'REDIS_URL=redis://localhost\nREDIS_HOST=localhost\nREDIS_PORT=6380' }, UNSET_HOST],
+  [
+    { 'a/.env': 'REDIS_URL=redis://localhost', 'b/.env': 'REDIS_URL=redis://localhost:6380' },
+    { REDIS_URL: null },
+  ],
+  [
+    { 'a/.env': 'REDIS_HOST=localhost\nREDIS_PORT=6379', 'b/.env': 'REDIS_HOST=localhost\nREDIS_PORT=6380' },
+    UNSET_HOST,
+  ],
+])('the variables that dev sets by itself do not merge the servers of %j either', (files, env) => {
+  const survey = surveyOf(files);
+  expect(additionsOf(survey).env).toEqual(env);
+  expect(formatSurvey(survey)).toMatch(/^REDIS_\w+ .* left alone: /m);
+});
+
+test('the port beside a URL and a host of two servers belongs to the host', () => {
+  const files = { '.env': 'A_REDIS_URL=redis://localhost\nA_REDIS_HOST=localhost\nA_REDIS_PORT=6380' };
+  expect(additionsOf(surveyOf(files)).env).toEqual({ A_REDIS_URL: URL });
+});
+
+test('a host that stands for two servers keeps its port too', () => {
+  const withPort = (port: number) => `A_REDIS_HOST=localhost\nA_REDIS_PORT=${port}`;
+  expect(additionsOf(surveyOf({ 'a/.env': withPort(6379), 'b/.env': withPort(6380) }))).toEqual({});
+});

@@ -7,7 +7,12 @@ import { PLACEHOLDERS } from '../../../cluster/api/environment.js';
 import { PROJECT_FILE } from '../../../cluster/api/settings.js';
 import type { Additions } from '../../../cluster/discovery/additions.js';
 import { isSetByDev, REDIS_PORT } from '../../../cluster/discovery/redis-variables.js';
-import type { Finding, Remark, Survey } from '../../../cluster/discovery/survey.js';
+import {
+  type Finding,
+  isOfOtherServer,
+  type Remark,
+  type Survey,
+} from '../../../cluster/discovery/survey.js';
 import { variablesNeedingTrust } from '../project/env-trust.js';
 
 const ALWAYS_SET = 'set by "conclave dev" without an entry';
@@ -17,7 +22,7 @@ If the address is in its code, such as localhost:${REDIS_PORT}, stop the Redis o
 Tests do not take the port from the file, so they then need --port, as shown below.
 `;
 const SEVERAL_SERVERS = `The cluster replaces only one Redis, or FLUSHALL on one would empty the other.
-Keep the other one running.
+Keep the servers running whose variables are left alone.
 `;
 const ONLY_HTTP = `No variable in a .env or Compose file leads to a local Redis.
 package.json has only clients for Upstash, which cannot use the cluster.
@@ -49,7 +54,10 @@ export function describeFinding({ remarks, ...finding }: Finding): DescribedFind
 }
 
 function hasLead({ findings, suggestions }: Survey): boolean {
-  return findings.some(({ template }) => template !== null) || Object.keys(suggestions).length > 0;
+  return (
+    findings.some((one) => one.template !== null || isOfOtherServer(one)) ||
+    Object.keys(suggestions).length > 0
+  );
 }
 
 /** Whether `formatSurvey` suggests the usual port of Redis for the file. */
@@ -62,7 +70,7 @@ export function formatSurvey(survey: Survey): string {
   const rows = findings.map((finding) => [
     finding.name,
     toPrintableText(`${finding.file}:${finding.line}`),
-    describeOutcome(describeFinding(finding)),
+    describeOutcome(finding),
   ]);
   const table =
     rows.length === 0
@@ -73,7 +81,7 @@ export function formatSurvey(survey: Survey): string {
   const events =
     keyspaceEvents &&
     `The Redis in ${toPrintableText(keyspaceEvents.file)} has notify-keyspace-events ${keyspaceEvents.value}.\n`;
-  const hasSeveral = findings.some(({ remarks }) => remarks.some(({ kind }) => kind === 'second-server'));
+  const hasSeveral = findings.some(isOfOtherServer);
   return `${variables}${hasSeveral ? SEVERAL_SERVERS : ''}${events ?? ''}\n`;
 }
 
@@ -85,9 +93,11 @@ function formatSuggestions(suggestions: Survey['suggestions']): string {
   return `If your application needs it for Redis, add to "env" in ${PROJECT_FILE}:\n${entries.join(',\n')}\n`;
 }
 
-function describeOutcome({ name, remark, template }: DescribedFinding): string {
+function describeOutcome(finding: Finding): string {
+  const { name, remark, template } = describeFinding(finding);
   const printable = remark === undefined ? undefined : toPrintableText(remark);
-  if (template === null) return isSetByDev(name) ? ALWAYS_SET : `left alone: ${printable}`;
+  if (template === null)
+    return isSetByDev(name) && !isOfOtherServer(finding) ? ALWAYS_SET : `left alone: ${printable}`;
   const outcome = template === `\${${name}}` ? ALWAYS_SET : template;
   return printable === undefined ? outcome : `${outcome} (${printable})`;
 }

@@ -90,6 +90,7 @@ export function variablesNeedingTrust(
 ): readonly UntrustedVariable[] {
   let files: readonly (readonly [name: string, path: string])[] | undefined;
   return Object.entries(env).flatMap(([name, template]): UntrustedVariable | [] => {
+    if (template === null) return [];
     const words = name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_');
     const fits = ([value, names]: readonly [RegExp, RegExp, ...unknown[]]): boolean =>
       value.test(template) && names.test(words);

@@ -1,5 +1,5 @@
 /** The keys of a project's file, and their JSON Schema. */
-import type { VariableTemplates } from '../../../cluster/api/environment.js';
+import { PLACEHOLDERS, type VariableTemplates } from '../../../cluster/api/environment.js';
 import { PROJECT_FILE, type Project } from '../../../cluster/api/settings.js';
 import {
   type ClusterSettings,
@@ -10,6 +10,7 @@ import {
 import { VARIABLE_NAME } from './project-env.js';
 
 export const SCHEMA_FILE = 'conclave.schema.json';
+const VALUE_TYPES = ['string', 'number', 'boolean'];
 
 export interface ProjectContent {
   /** Paths are absolute and real, and lead to files within the project. */
@@ -53,10 +54,13 @@ export function projectSchema(): object {
       ...Object.fromEntries(properties),
       env: {
         description:
-          'The variables in which your application expects its Redis. A value may contain the placeholders REDIS_URL, REDIS_HOST, REDIS_PORT and REDIS_PASSWORD, each in braces after a dollar sign.',
+          'The variables in which your application expects its Redis. A value may contain the placeholders REDIS_URL, REDIS_HOST, REDIS_PORT and REDIS_PASSWORD, each in braces after a dollar sign. One of these four variables is not set if its value is null.',
         type: 'object',
         propertyNames: { pattern: VARIABLE_NAME },
-        additionalProperties: { type: ['string', 'number', 'boolean'] },
+        properties: Object.fromEntries(
+          PLACEHOLDERS.map((name) => [name, { type: [...VALUE_TYPES, 'null'] }]),
+        ),
+        additionalProperties: { type: VALUE_TYPES },
       },
     },
   };

@@ -1,4 +1,5 @@
 /** Reads and checks a project's file. It is not trusted, so no path in it may lead out of the project. */
+
 import { realpathSync, statSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
 import { type Node, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
@@ -9,6 +10,7 @@ import { readFailure } from '../../../base/input/read-failure.js';
 import { lineAt } from '../../../base/input/text-encoding.js';
 import { readUserFile } from '../../../base/input/user-file.js';
 import { checkEndpointChoice } from '../../../cluster/api/endpoint.js';
+import { PLACEHOLDERS } from '../../../cluster/api/environment.js';
 import { PROJECT_BYTES_MAX, type Project } from '../../../cluster/api/settings.js';
 import { shardingOf } from '../../../cluster/api/sharding.js';
 import { parseSettingValue } from '../../../cluster/settings/read-settings.js';
@@ -45,7 +47,7 @@ export async function readProject({
     }
   };
   const places = new Map<string, Node>();
-  const env = new Map<string, string>();
+  const env = new Map<string, string | null>();
   const entries: [string, unknown][] = [];
   for (const { children: [name, value] = [] } of propertiesOf(text, file)) {
     if (name === undefined || value === undefined || name.value === '$schema') continue;
@@ -121,9 +123,13 @@ function variablesOf({ children = [], type }: Node): readonly Node[] {
   );
 }
 
-function readVariable({ children: [name, value] = [] }: Node, env: Map<string, string>): void {
+function readVariable({ children: [name, value] = [] }: Node, env: Map<string, string | null>): void {
   checkVariableName(name?.value);
   checkSingle(name?.value, env);
+  if (value?.type === 'null' && PLACEHOLDERS.includes(name?.value)) {
+    env.set(name?.value, null);
+    return;
+  }
   if (typeof (value?.value ?? {}) === 'object') throw usageError(CODE, `${name?.value} must be text.`);
   checkTemplate(String(value?.value));
   env.set(name?.value, String(value?.value));

@@ -206,6 +206,17 @@ test('the file ranks between the environment and the configuration', async () =>
     expect(table).toContain(row);
 });
 
+test('null keeps a variable of the cluster from being set, without trust', async () => {
+  const checkout = new Checkout({
+    env: { REDIS_HOST: null, A_URL: `redis://\${REDIS_HOST}:\${REDIS_PORT}` },
+  });
+  const { stdout, stderr } = await checkout.run('env', '--json');
+  expect(stderr).not.toContain('trust');
+  const variables = JSON.parse(stdout);
+  expect(variables).not.toHaveProperty('REDIS_HOST');
+  expect(variables.A_URL).toBe(variables.REDIS_URL);
+});
+
 test('a flag overrides its key, and those that would contradict it', async () => {
   const checkout = new Checkout({ nodes: 5, engine: 'paxos', standalone: true, port: 7000 });
   const flags = { nodes: 1, endpoint: false };
