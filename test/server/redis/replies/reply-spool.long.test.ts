@@ -48,6 +48,8 @@ class Wire extends Duplex {
     spy.mockRestore();
   }
 
+  setKeepAlive(): void {}
+
   resetAndDestroy(): void {
     this.destroy();
   }
