@@ -22,7 +22,8 @@ let conclave: Conclave;
 beforeAll(async () => {
   conclave = new Conclave({ timing: 'default' });
   // The first test needs one leader under its load, and deletes this cluster. The others wait for elections.
-  await conclave.output('up', '--election-timeout', '3000');
+  // With so long a lease, a leader would still serve a backup seconds after it has lost its majority.
+  await conclave.output('up', '--election-timeout', '3000', '--no-lease-reads');
 });
 
 /** Starts the nodes that the test before has ended. */

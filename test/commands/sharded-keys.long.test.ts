@@ -22,7 +22,9 @@ const conclave = new Conclave();
 const CALM = ['--election-timeout', '1500'];
 
 beforeAll(async () => {
-  await conclave.output('up', '--nodes', '6', '--shards', String(SHARDS), '--redirects', ...CALM);
+  // Under a lease, the trace of a read shows no other replica.
+  const flags = ['--redirects', '--no-lease-reads', ...CALM];
+  await conclave.output('up', '--nodes', '6', '--shards', String(SHARDS), ...flags);
   await conclave.output('wait', '--for', 'healthy');
 });
 
