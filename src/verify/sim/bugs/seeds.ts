@@ -66,7 +66,7 @@ export const BUG_SEEDS: Readonly<Record<string, BugSeed>> = {
   'change-applied-twice': { seed: 1, invariant: 'linearizability' },
   'cut-tail-answers': { seed: 2952, invariant: 'promises are kept' },
   'highest-ballot-ignored': { seed: 2, invariant: 'chosen values stay chosen' },
-  'new-voters-lack-values': { seed: 965, invariant: 'chosen values stay chosen' },
+  'new-voters-lack-values': { seed: 4525, invariant: 'chosen values stay chosen' },
   'old-majority-chooses': { seed: 2430, invariant: 'chosen by a majority' },
   'promise-not-kept': { seed: 2, invariant: 'promises are kept' },
   'promise-not-persisted': { seed: 1, invariant: 'promises are kept' },
