@@ -22,13 +22,13 @@ let conclave: Conclave;
 beforeAll(async () => {
   conclave = new Conclave({ timing: 'default' });
   // The first test needs one leader under its load, and deletes this cluster. The others wait for elections.
-  // With so long a lease, a leader would still serve a backup seconds after it has lost its majority.
   await conclave.output('up', '--election-timeout', '3000', '--no-lease-reads');
 });
 
 /** Starts the nodes that the test before has ended. */
 beforeEach(async () => {
-  await conclave.output('up');
+  // Under a lease, a leader still serves a backup for a moment after it has lost its majority.
+  await conclave.output('up', '--no-lease-reads');
   await conclave.output('wait', '--for', 'healthy');
 });
 
