@@ -8,7 +8,7 @@ import { invariant } from '../consensus/invariant.js';
 import type { MemberChange } from '../consensus/member-change.js';
 import type { LogIndex, NodeId, SnapshotMetadata, Term } from '../consensus/types.js';
 import { isResting, sendHeartbeats, wake, wakeForWork } from './adaptive/idling.js';
-import { handleDisconnected } from './adaptive/lost-leader.js';
+import { handleDisconnected, handleSteppedDown } from './adaptive/lost-leader.js';
 import { CoreView } from './core-view.js';
 import { campaign, handleRequestVoteResponse } from './election.js';
 import { expectLongWork } from './long-work.js';
@@ -87,6 +87,11 @@ export class RaftCore extends CoreView {
     const follower = progress.get(peer);
     if (follower !== undefined) follower.recentlyActive = true;
     else if (peer === leader) noteLeaderContact(this.state);
+  }
+
+  /** The leader has shown that it leads no more. Under the adaptive heartbeat, this node then acts as after `peerDisconnected`. */
+  leaderSteppedDown(): void {
+    handleSteppedDown(this.state);
   }
 
   /** Handles a message from an authenticated peer. Throws `InvariantError` if a peer broke the protocol. */

@@ -11,8 +11,8 @@ export class AdaptiveState {
   /** On a follower: what the last message of its leader announced, and how much of that silence is left. */
   announcedTicks = 0;
   silenceLeftTicks = 0;
-  /** The connection from the leader of `term` has closed. `waitTicks` is null once this node has had its turn to campaign. */
-  lostLeader: { readonly term: Term; waitTicks: number | null } | null = null;
+  /** The leader of `term` seems to be gone. `waitTicks` is null once this node has had its turn to campaign. */
+  lostLeader: { readonly term: Term; readonly reason: string; waitTicks: number | null } | null = null;
 
   constructor(readonly idleTicks: number) {}
 

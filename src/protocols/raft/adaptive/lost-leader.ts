@@ -14,9 +14,16 @@ import { isBoundByPromise } from '../reads/lease.js';
 import { setLeader } from '../roles.js';
 import type { RaftState } from '../state.js';
 
-const REASON = 'the connection to the leader closed';
-
 export function handleDisconnected(state: RaftState, peer: NodeId, successor?: NodeId): void {
+  loseLeader(state, peer, 'the connection to the leader closed', successor);
+}
+
+/** See `RaftCore.leaderSteppedDown`. */
+export function handleSteppedDown(state: RaftState): void {
+  if (state.leader !== null) loseLeader(state, state.leader, 'the leader has stepped down');
+}
+
+function loseLeader(state: RaftState, peer: NodeId, reason: string, successor?: NodeId): void {
   const { adaptive, configuration, currentTerm: term, id, options } = state;
   if (adaptive?.isAgreed !== true || peer !== state.leader || peer === id) return;
   if (options.usesPreVote?.() === false) return;
@@ -26,7 +33,7 @@ export function handleDisconnected(state: RaftState, peer: NodeId, successor?: N
     .sort((one, other) => Number(other === successor) - Number(one === successor))
     .indexOf(id);
   const turnTicks = Math.ceil(options.heartbeatTicks / 2);
-  adaptive.lostLeader = { term, waitTicks: Math.max(0, place) * turnTicks };
+  adaptive.lostLeader = { term, waitTicks: Math.max(0, place) * turnTicks, reason };
   awaitTurn(state);
 }
 
@@ -46,6 +53,7 @@ export function overtakeRival(state: RaftState, request: RequestVote): void {
 
 function takeTurn(state: RaftState): void {
   const lost = state.adaptive?.lostLeader;
-  if (lost) lost.waitTicks = null;
-  campaign(state, true, false, REASON);
+  if (!lost) return;
+  lost.waitTicks = null;
+  campaign(state, true, false, lost.reason);
 }

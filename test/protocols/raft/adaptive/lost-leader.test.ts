@@ -21,6 +21,14 @@ it.each([3, 5, 7])(
   },
 );
 
+it('followers that learn that their leader has stepped down do not wait for their timeouts either', () => {
+  const network = idleNetwork();
+  network.node('n1').crash();
+  for (const id of ['n2', 'n3']) network.node(id).core.leaderSteppedDown();
+  network.settle();
+  expect([network.leader?.id, network.leader?.core.term]).toEqual(['n2', 2]);
+});
+
 it('the next leader is replaced as quickly, although a member has never answered it', () => {
   const network = idleNetwork({ size: 5 });
   crash(network, 'n1');

@@ -6,7 +6,7 @@
  */
 
 import { Chances } from '../../../../base/progress/chances.js';
-import { EXTENSION_MS_MAX } from '../../../../base/progress/timeouts.js';
+import { EXTENSION_MS_MAX, SELF } from '../../../../base/progress/timeouts.js';
 import { isQuorum, votersOf } from '../../../../protocols/consensus/quorum.js';
 import type { NodeId, Term } from '../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../protocols/raft/core.js';
@@ -54,7 +54,12 @@ export class StarvedPeers {
   admitTick(nowMs: number): boolean {
     const { electionElapsedTicks, leader, role } = this.core;
     if (role === 'leader') this.vouchForFollowers(nowMs);
-    if (role === 'leader' || leader === null || this.endedTerm === this.core.term) return true;
+    if (role === 'leader' || leader === null) return true;
+    if (this.endedTerm === this.core.term) {
+      // A starved node has few turns, so the ticks of its election timeout would take many seconds.
+      if (this.host.timeouts?.isStarved(SELF) === true) this.core.leaderSteppedDown();
+      return true;
+    }
     const silentMs = (electionElapsedTicks + this.skippedTicks) * this.times.tickMs;
     if (!this.isExcused(leader, silentMs)) return true;
     this.skippedTicks += 1;

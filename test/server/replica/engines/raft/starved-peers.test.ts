@@ -7,7 +7,13 @@ import { StarvedPeers } from '../../../../../src/server/replica/engines/raft/sta
 
 /** A follower in term 2, whose leader n2 is starved and has long been silent. */
 function follower() {
-  const core = { role: 'follower', leader: 'n2', term: 2, electionElapsedTicks: 10 };
+  const core = {
+    role: 'follower',
+    leader: 'n2',
+    term: 2,
+    electionElapsedTicks: 10,
+    leaderSteppedDown: vi.fn(),
+  };
   const peer = { usableMs: 0 };
   const host = { timeouts: { isStarved: () => true, usableMs: () => peer.usableMs } } as unknown as Host;
   const peers = new StarvedPeers(core as unknown as RaftCore, host, { electionMs: 300, tickMs: 25 });
@@ -29,6 +35,7 @@ test('it waits no longer once the leader asks for votes, until that leads again'
   expect(waits()).toBe(false);
   core.term = 3;
   expect(waits()).toBe(true);
+  expect(core.leaderSteppedDown).toHaveBeenCalledOnce();
 });
 
 test('it waits no longer for a leader that has had the time to send, until that shows its work', () => {
