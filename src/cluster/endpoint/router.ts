@@ -119,11 +119,11 @@ export class Router {
     this.checkUnusedProxy();
   }
 
-  /** If other nodes have clients and the proxy passes, it gets them. */
+  /** If the proxy passes, it gets the clients of other nodes. It also gets the next client, who would otherwise have to move at once. */
   checkUnusedProxy(): void {
     const { proxy } = this;
-    if (proxy !== undefined && [...this.routes.values()].some((one) => one !== proxy && one.clients.size > 0))
-      this.check(proxy);
+    const hasStandIn = [...this.routes.values()].some((one) => one !== proxy && one.clients.size > 0);
+    if (proxy !== undefined && (hasStandIn || this.isProxyAway)) this.check(proxy);
   }
 
   hasAdmitted(client: Link): boolean {

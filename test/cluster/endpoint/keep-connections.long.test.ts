@@ -63,7 +63,7 @@ test.skipIf(!hasEtcd)('on etcd, the loss of a member costs only time (needs etcd
   }
   isOver = true;
   await counting;
-  const { findings } = await cluster.json('doctor');
+  const { findings }: { findings: { isOver?: true }[] } = await cluster.json('doctor');
   expect(findings.filter(({ isOver }) => !isOver)).toEqual([]);
 });
 

@@ -99,7 +99,7 @@ async function connected(proxy?: 'n1') {
     return given;
   };
   const leave = () => route?.clients.delete(client);
-  return Object.assign(staysFor, { arrive, client, drained, generations, leave, nodes, setKeepAlive });
+  return Object.assign(staysFor, { arrive, client, drained, generations, leave, nodes, router, setKeepAlive });
 }
 
 async function pass(durationMs: number): Promise<void> {
@@ -206,6 +206,19 @@ it('lets another node stand in for a proxy that hangs, and drains that node once
   const next = staysFor.arrive({ n1: 'serves' });
   await staysFor(200, { n1: 'serves' });
   expect(next).toEqual(['n1']);
+});
+
+it('gives the first client to a proxy that was repaired while nobody was connected', async () => {
+  const staysFor = await connected('n1');
+  expect(await staysFor(4000, { n1: 'refuses' })).toBe(false);
+  staysFor.leave();
+  await staysFor(300, { n1: 'refuses' });
+  await staysFor(0, { n1: 'serves', n2: 'leads' });
+  staysFor.router.checkUnusedProxy();
+  await pass(100);
+  const given = staysFor.arrive({ n1: 'serves', n2: 'leads' });
+  await pass(200);
+  expect([given, staysFor.drained]).toEqual([['n1'], []]);
 });
 
 it.each([
