@@ -15,8 +15,11 @@ import type { ProcessTable, TcpConnection } from './table/process-table.js';
 import { systemTable } from './table/system-table.js';
 
 const ROOT = 0;
-/** How long a connection has for sending a proof before it is looked up. */
-const FIRST_BYTES_MS = 5;
+/** How long a silent connection has for sending a proof before it is looked up. The endpoint needs that long if it opens hundreds at once. */
+const FIRST_BYTES_MS = 100;
+/** If this many connections arrive during one lookup, more are on their way. The next lookup waits for them, to leave them the processor. */
+const BURST_CONNECTIONS = 10;
+const BURST_MS = 20;
 /** How long a connection that the lookup has not admitted may still send a proof. */
 const PROOF_MS = 5000;
 /** How long a refused client may take to read the refusal. */
@@ -82,7 +85,11 @@ export class OwnerCheck {
     const isProven = first.then(
       (bytes) => bytes !== undefined && hasProof(link, bytes, this.options.secret(), this.listeningSinceMs),
     );
-    if (await Promise.race([isProven, sleep(FIRST_BYTES_MS, false, { ref: false })])) return null;
+    const isProvenSoon = await new Promise<boolean>((resolve) => {
+      const timer = setTimeout(resolve, FIRST_BYTES_MS, false);
+      void isProven.then(resolve).then(() => clearTimeout(timer));
+    });
+    if (isProvenSoon) return null;
     const lookup = this.lookUp(link);
     return Promise.race([
       isProven.then((is) => (is ? null : lookup)),
@@ -115,6 +122,7 @@ export class OwnerCheck {
   private async serveWaiting(): Promise<void> {
     this.isLookingUp = true;
     while (this.waiting.length > 0) {
+      if (this.waiting.length >= BURST_CONNECTIONS) await sleep(BURST_MS);
       const batch = this.waiting.splice(0);
       try {
         const users = await this.table.usersAtOtherEnds(batch.map(({ connection }) => connection));
