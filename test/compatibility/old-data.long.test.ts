@@ -288,6 +288,8 @@ test.each(storedAs('unsynced'))('the cluster %s keeps its mode, its keys and its
   await expectIdentifiedWrites(conclave, name);
   const { revisions } = readJson(join(folder, 'revisions.json'));
   expect(revisions).toHaveLength(3);
+  // The command that undoes a removal names its database since 0.14.0.
+  if (revisions[2].undo !== undefined) revisions[2].undo = revisions[2].undo.replace(' -c ', ' --db 0 -c ');
   expect(await conclave.json('revisions', 'greeting')).toMatchObject({ revisions });
   expect(await conclave.output('get', 'greeting', '--as-of', String(revisions[0].revision))).toBe('first');
   expect(await conclave.output('get', 'greeting', '--as-of', String(revisions[1].revision))).toBe('second');
