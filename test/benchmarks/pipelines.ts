@@ -46,29 +46,44 @@ for (const { flags, name, requests } of CLUSTERS) {
   const compare = async (own: BenchmarkCluster, other: BenchmarkCluster): Promise<void> => {
     for (const cluster of [own, other]) await cluster.conclave('up', ...SHARED_FLAGS, ...flags);
     for (const load of loads) {
-      const ours: number[] = [];
-      const theirs: number[] = [];
+      const ours: Run[] = [];
+      const theirs: Run[] = [];
       while (ours.length < WARM_UP_ROUNDS + Number(values.rounds)) {
-        ours.push(await rateOf(own, load.commands, requests));
-        theirs.push(await rateOf(other, load.commands, requests));
+        ours.push(await run(own, load.commands, requests));
+        theirs.push(await run(other, load.commands, requests));
       }
-      const medians = [median(ours.slice(WARM_UP_ROUNDS)), median(theirs.slice(WARM_UP_ROUNDS))] as const;
-      report(titleOf(load), medians, 'op/s', 'at least 0.8');
+      const medians = (figure: keyof Run): [number, number] => [
+        medianOf(ours, figure),
+        medianOf(theirs, figure),
+      ];
+      report(titleOf(load), medians('rate'), 'op/s', 'at least 0.8');
+      report('  processor time', medians('cpuMicroseconds'), 'µs', 'at most 1.25');
     }
   };
   if (loads.length > 0)
     await BenchmarkCluster.run((own) => BenchmarkCluster.run((other) => compare(own, other), launcher));
 }
 
-/** Of all commands together, until the last has ended. */
-async function rateOf(
-  cluster: BenchmarkCluster,
-  commands: readonly string[],
-  total: number,
-): Promise<number> {
+interface Run {
+  /** Of all commands together, until the last has ended. */
+  readonly rate: number;
+  /** Of all nodes, for one command. */
+  readonly cpuMicroseconds: number;
+}
+
+async function run(cluster: BenchmarkCluster, commands: readonly string[], total: number): Promise<Run> {
   const port = cluster.members[0]?.clientPort ?? 0;
   const requests = Math.ceil((total * Number(values.scale)) / commands.length);
   const options = { clients: 8, keys: 10_000, pipeline: 32, requests };
+  const before = await cluster.cpuSeconds();
   const rates = await Promise.all(commands.map((command) => commandsPerSecond(port, command, options)));
-  return commands.length * Math.min(...rates);
+  const cpuSeconds = (await cluster.cpuSeconds()) - before;
+  return {
+    rate: commands.length * Math.min(...rates),
+    cpuMicroseconds: (1e6 * cpuSeconds) / (commands.length * requests),
+  };
+}
+
+function medianOf(runs: readonly Run[], figure: keyof Run): number {
+  return median(runs.slice(WARM_UP_ROUNDS).map((each) => each[figure]));
 }
