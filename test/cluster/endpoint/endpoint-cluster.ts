@@ -4,6 +4,9 @@ import { onTestFinished } from 'vitest';
 import { type ClusterStatus, type EndpointStatus, nodesAndProxyOf } from '../../../src/cluster/api/status.js';
 import { Conclave } from '../../commands/conclave.js';
 
+/** The endpoint then passes its clients to the nodes, as it also does while its proxy is down. */
+export const WITHOUT_PROXY = ['--endpoint', '--no-keep-connections'];
+
 export class EndpointCluster extends Conclave {
   constructor() {
     super({ timing: 'default' });

@@ -13,7 +13,7 @@ import { endpointFile } from '../../../src/cluster/local/registry/endpoint-file.
 import { saveOperation } from '../../../src/cluster/local/registry/operations.js';
 import { shardOfKey } from '../../../src/contracts/shards/slots.js';
 import { eventually } from '../../eventually.js';
-import { EndpointCluster } from './endpoint-cluster.js';
+import { EndpointCluster, WITHOUT_PROXY } from './endpoint-cluster.js';
 
 test.for([
   ['raft', 'node kill'],
@@ -25,7 +25,7 @@ test.for([
   const cluster = new EndpointCluster();
   const file = join(cluster.home.folder, 'password');
   writeFileSync(file, 'p@ss wörd', { mode: 0o600 });
-  const { host, port } = await cluster.up('--endpoint', '--engine', engine, '--password-file', file);
+  const { host, port } = await cluster.up(...WITHOUT_PROXY, '--engine', engine, '--password-file', file);
   expect(await text(connect(port, host).end('GET a\r\n'))).toMatch(/^-NOAUTH/);
   const { closed, node, redis } = await cluster.connect();
   await redis.incr('count');
@@ -36,7 +36,7 @@ test.for([
 
 test('a node that returns from a pause drops the write that its client has left behind', async () => {
   const cluster = new EndpointCluster();
-  await cluster.up('--endpoint');
+  await cluster.up(...WITHOUT_PROXY);
   const { node, redis } = await cluster.connect();
   await cluster.output('node', 'pause', node);
   await expect(redis.set('order', 'paid')).rejects.toThrow('Connection is closed');
@@ -49,7 +49,7 @@ test('a node that returns from a pause drops the write that its client has left 
 
 test('without a majority, connections stay and get errors; without a node, new ones learn why', async () => {
   const cluster = new EndpointCluster();
-  const { host, port } = await cluster.up('--endpoint');
+  const { host, port } = await cluster.up(...WITHOUT_PROXY);
   const { node, redis } = await cluster.connect();
   await cluster.output('node', 'kill', ['n1', 'n2', 'n3'].filter((id) => id !== node).join());
   const greeting = text(connect(port, host).end('PING\r\n'));
@@ -61,7 +61,7 @@ test('without a majority, connections stay and get errors; without a node, new o
 
 test('it follows the members until none of the first is left', async () => {
   const cluster = new EndpointCluster();
-  await cluster.up('--endpoint', '--nodes', '1');
+  await cluster.up(...WITHOUT_PROXY, '--nodes', '1');
   const first = await cluster.connect();
   await cluster.output('node', 'add');
   await first.redis.set('a', 'kept');
@@ -79,7 +79,7 @@ test('it keeps its port after a crash and a restart, and ends when its files are
   process.kill(Number(pid ?? Number.NaN), 'SIGKILL');
   await eventually(async () => expect(await cluster.output('status')).toContain(`:${port}   crashed`));
   expect(await cluster.output('doctor', '--fix')).toContain('start the endpoint');
-  expect((await cluster.connect()).node).toBe('n1');
+  expect((await cluster.connect()).node).toBe('p1');
   await cluster.output('down');
   await cluster.output('node', 'start', 'all');
   expect(await cluster.output('status')).toContain(`:${port}   running`);
@@ -115,7 +115,7 @@ test('a taken port or a damaged file is reported with a way out', async () => {
 test('with shards, a client sees all keys and no redirection, also once half of the nodes are lost', async () => {
   const cluster = new EndpointCluster();
   await cluster.up(
-    '--endpoint',
+    ...WITHOUT_PROXY,
     '--nodes',
     '6',
     '--shards',

@@ -1,7 +1,7 @@
 /** A client that never connects again gets every reply of a cluster that keeps connections. */
 import { expect, test, vi } from 'vitest';
 import { hasEtcd } from '../../server/etcd/etcd-cluster.js';
-import { EndpointCluster } from './endpoint-cluster.js';
+import { EndpointCluster, WITHOUT_PROXY } from './endpoint-cluster.js';
 
 const WAIT = { timeout: 20_000 };
 
@@ -69,7 +69,7 @@ test.skipIf(!hasEtcd)('on etcd, the loss of a member costs only time (needs etcd
 
 test('clients move to a new proxy, leave one that is killed, and return once it is repaired', async () => {
   const cluster = new EndpointCluster();
-  await cluster.up('--endpoint', '--no-keep-connections', '--nodes', '1');
+  await cluster.up(...WITHOUT_PROXY, '--nodes', '1');
   let client = await cluster.connect();
   for (const [words, node] of [
     ['up --keep-connections', 'p1'],
