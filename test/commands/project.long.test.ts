@@ -74,7 +74,10 @@ test('a trusted bind opens only with a generated password, and closes when the t
   const running = await jsonOf(checkout, 'up');
   expect([running.endpoint.bind, running.unapplied]).toEqual([
     undefined,
-    [expect.objectContaining({ key: 'bind' })],
+    [
+      expect.objectContaining({ key: 'password-file', isRemoved: true }),
+      expect.objectContaining({ key: 'bind' }),
+    ],
   ]);
 
   await checkout.run('down');

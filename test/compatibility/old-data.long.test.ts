@@ -304,7 +304,8 @@ test.each(storedAs('proxy'))('the cluster %s keeps its proxy, its keys and its c
   await conclave.output('up', '--timeout', '60s');
   expect(await conclave.json('status')).toMatchObject({
     keepConnections: true,
-    nodes: [{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }, { id: 'p1', proxy: true, reachable: true }],
+    nodes: [{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }],
+    endpoint: { proxy: { id: 'p1', reachable: true } },
   });
   expect(await readAllKeys(folder)).toEqual(SAMPLE_KEYS);
   expect(await readCollections(folder)).toEqual(SAMPLE_COLLECTIONS);

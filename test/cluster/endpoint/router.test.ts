@@ -99,7 +99,16 @@ async function connected(proxy?: 'n1') {
     return given;
   };
   const leave = () => route?.clients.delete(client);
-  return Object.assign(staysFor, { arrive, client, drained, generations, leave, nodes, router, setKeepAlive });
+  return Object.assign(staysFor, {
+    arrive,
+    client,
+    drained,
+    generations,
+    leave,
+    nodes,
+    router,
+    setKeepAlive,
+  });
 }
 
 async function pass(durationMs: number): Promise<void> {

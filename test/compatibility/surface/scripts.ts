@@ -147,10 +147,12 @@ export const SCRIPTS: Readonly<Record<string, readonly string[]>> = {
     'down',
   ],
   coordination: [
-    '? up --nodes 1 --endpoint',
+    '? up --nodes 1',
+    // The lines below name revisions, and the joining of the proxy takes one.
+    '? exec -- HSET h field value',
+    '? up --endpoint',
     'status',
     'env',
-    '? exec -- HSET h field value',
     '? exec -- XADD s 1-1 field value',
     'get h',
     'get s',
