@@ -129,8 +129,7 @@ test('leader show names the leader of each --shard of its --cluster, as text and
 });
 
 test('leader show does not name a leader that no majority confirms, nor wait beyond --timeout for a node', async () => {
-  // A read lease is a confirmation that lasts for a while.
-  const desk = await deskAfter('up --nodes 2 --no-lease-reads');
+  const desk = await deskAfter('up --nodes 2');
   expect(await desk.output('leader show')).toBe('n1 leads in term 1\n');
   await desk.output('node pause n2');
   expect((await desk.fails('leader show --timeout 100ms', 'NO_LEADER')).hint).toContain('node resume n2');

@@ -15,6 +15,7 @@ import { expectLongWork } from './long-work.js';
 import { type ChangeRefused, changeMembers, completeChange } from './membership/changing.js';
 import type { RaftMessage } from './messages.js';
 import type { RaftOptions, RecoveredState } from './options.js';
+import { forgetPromise } from './reads/lease.js';
 import { beginReadRound, forwardReads, requestRead } from './reads/reads.js';
 import { leadRecovery } from './recovery.js';
 import { advanceLeaderCommit } from './replication/commit.js';
@@ -235,6 +236,7 @@ export class RaftCore extends CoreView {
    * starts a PreVote without waiting for its election timeout. The followers take turns, beginning with `successor` if all name the same.
    */
   peerDisconnected(id: NodeId, successor?: NodeId): void {
+    forgetPromise(this.state, id);
     handleDisconnected(this.state, id, successor);
   }
 

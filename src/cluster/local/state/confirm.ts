@@ -42,6 +42,7 @@ export async function missingRound(
   if (shards !== null) {
     return scope === 'leader' ? null : missingReads(home, record, nodes, shards, readMsOf(record, nodes));
   }
+  if (scope === 'leader' && hasOnlyLease(record, nodes)) return 'the leader does not reach a majority';
   // If etcd does not show its leader, a round of any member proves that there is one.
   const first = findLeader(nodes) ?? nodes.find(({ report }) => report !== null);
   const asked = nodes.filter(
@@ -74,7 +75,9 @@ export async function confirmedLeader(
       const term = node && termLedBy(node, voters);
       if (node !== null && term !== null) {
         const canRead = record.sharding === undefined && applyingOf(node) === null;
-        const holds = canRead ? await isConfirmed(home, record, node, nodes) : isFollowed(voters);
+        const holds = canRead
+          ? !hasOnlyLease(record, nodes) && (await isConfirmed(home, record, node, nodes))
+          : isFollowed(voters);
         if (holds) return { leader: node.member.id, term };
       }
       hasSeenLeader ||= node !== null;
@@ -98,6 +101,11 @@ export function isFollowed(nodes: readonly ObservedNode[]): boolean {
     return node === leader || (report?.leader === leader.member.id && report.term === term);
   });
   return hasQuorum(nodes, following);
+}
+
+/** Under a lease, a read needs no round. It would confirm a leader that has just been cut off, whose successor the user is waiting for. */
+function hasOnlyLease({ leaseReads }: ClusterRecord, nodes: readonly ObservedNode[]): boolean {
+  return leaseReads === true && !isFollowed(nodes);
 }
 
 /** The term in which the node leads, by its own report or, for a silent member of etcd, by those of the others. Null if it does not lead. */

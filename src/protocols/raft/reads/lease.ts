@@ -27,7 +27,7 @@
  * Beyond what the proof needs, leases begin only once every member has promised, and end as soon as one answers without doing so.
  */
 import { isQuorum, isVoter, quorumValue } from '../../consensus/quorum.js';
-import type { Term } from '../../consensus/types.js';
+import type { NodeId, Term } from '../../consensus/types.js';
 import type { AppendEntries, AppendEntriesResponse, RequestVote } from '../messages.js';
 import type { Progress } from '../replication/progress.js';
 import type { RaftState } from '../state.js';
@@ -97,6 +97,14 @@ export function countPromises(state: RaftState): void {
     const follower = progress.get(voter);
     return follower?.countsInQuorum ? follower.promisedUntilMs : NEVER;
   });
+}
+
+/** A follower's connection has closed. Its promise still holds, but whoever has just killed a majority expects the next read to fail. */
+export function forgetPromise(state: RaftState, follower: NodeId): void {
+  const progress = state.progress.get(follower);
+  if (state.role !== 'leader' || progress === undefined) return;
+  progress.promisedUntilMs = NEVER;
+  countPromises(state);
 }
 
 /** The leader is about to send a TimeoutNow. */

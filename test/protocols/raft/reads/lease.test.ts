@@ -41,6 +41,16 @@ describe('a leader with a lease', () => {
     expect(leader.outbox).toEqual([]);
   });
 
+  it('gives it up once the connections of a majority have closed, until they answer again', () => {
+    const { beat, leader } = leased();
+    leader.core.peerDisconnected('n2');
+    expect(leader.core.hasLease).toBe(true);
+    leader.core.peerDisconnected('n3');
+    expect(leader.core.hasLease).toBe(false);
+    beat();
+    expect(leader.core.hasLease).toBe(true);
+  });
+
   it("answers a follower's request at once", () => {
     const { network } = leased();
     const before = network.sent.length;

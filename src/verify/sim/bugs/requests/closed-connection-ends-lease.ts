@@ -5,6 +5,11 @@ import type { PlantedBug } from '../planted-bug.js';
 import { readsUnderLongLease } from './lease-plans.js';
 
 class TrustsTheSocket extends RaftCore {
+  /** A real leader may notice a broken connection long after its follower, but the simulator tells both ends at once. */
+  override peerDisconnected(id: NodeId, successor?: NodeId): void {
+    if (this.role !== 'leader') super.peerDisconnected(id, successor);
+  }
+
   override peerUnreachable(id: NodeId): void {
     super.peerUnreachable(id);
     if (id === this.leader) this.leaderEnded(this.term);
