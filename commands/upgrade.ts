@@ -4,6 +4,7 @@ import { UserError } from '../src/base/errors/user-error.js';
 import { controlOf } from '../src/cluster/api/backend.js';
 import { clusterOption } from '../src/cluster/api/clusters.js';
 import { describeGateways, listGateways } from '../src/cluster/api/gateways.js';
+import { describeMode } from '../src/cluster/api/status.js';
 import { PREFIX_REQUIREMENT, type UpgradeResult } from '../src/cluster/api/upgrade.js';
 import type { ClusterSettings } from '../src/contracts/settings/cluster-settings.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
@@ -45,6 +46,11 @@ Safe to interrupt: run it again to finish. An upgraded cluster cannot go back to
       );
     const result = await upgrade(flags.yes);
     this.print(`Cluster "${result.cluster}" ${OUTCOMES[result.outcome]} conclave ${result.version}.\n`);
+    const mode = describeMode(backend.mode, backend.engine, backend.endpointPort !== null);
+    if (result.outcome === 'upgraded' && mode !== '')
+      this.remark(
+        `It keeps its mode: ${mode}.\nTo get the defaults for all that you have not chosen, run: conclave down${clusterOption(backend)} && conclave up${clusterOption(backend)}\n`,
+      );
     if (result.gateways !== undefined) this.print(`\n${describeGateways(result.gateways)}\n`);
     if (result.expiringFields !== false) return result;
     const remaining = `conclave upgrade --yes${clusterOption(backend)}`;

@@ -65,6 +65,14 @@ test('where the system does not show who connects, upgrade leads to a generated 
   expect(requireClusterRecord(desk.home, 'default').password).toMatch(/^\w{48}$/);
 });
 
+test('upgrade says that a restart brings the defaults which a cluster lacks', async () => {
+  const desk = await clusterOf(EARLIER, 'up --endpoint --no-keep-connections --no-sync');
+  expect((await desk.type('upgrade')).stderr).toMatch(
+    /mode: background sync, no kept connections\.\n.*conclave down && conclave up\n/,
+  );
+  expect(await desk.output('status')).toContain('\nmode background sync, no kept connections\n');
+});
+
 test('upgrade does not begin while a node is paused or cut off', async () => {
   const desk = await clusterOf(EARLIER, 'up', 'node pause n3');
   const pids = desk.pids();

@@ -126,12 +126,14 @@ export const BACKGROUND_SYNC = 'background sync';
 
 /** How the mode differs from the defaults of the engine; empty if it does not. */
 export function describeMode(
-  { adaptiveHeartbeat, backgroundSync, leaseReads }: Mode,
+  { adaptiveHeartbeat, backgroundSync, keepConnections, leaseReads }: Mode,
   engine: EngineName,
+  hasLastingEndpoint = false,
 ): string {
   const { canAdaptHeartbeat, canLeaseReads } = ENGINES[engine];
   return [
     ...(backgroundSync ? [BACKGROUND_SYNC] : []),
+    ...(hasLastingEndpoint && !keepConnections ? ['no kept connections'] : []),
     ...(canLeaseReads && !leaseReads ? ['no lease reads'] : []),
     ...(canAdaptHeartbeat && !adaptiveHeartbeat ? ['no adaptive heartbeat'] : []),
   ].join(', ');

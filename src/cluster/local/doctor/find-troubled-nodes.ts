@@ -149,7 +149,9 @@ function describeScript(record: ClusterRecord, script: LongScript): Problem {
 /** The reports of an attached cluster all come from one process, its gateway. */
 function describePauses(record: ClusterRecord, nodes: readonly ObservedNode[]): readonly Problem[] {
   if (kindOf(record).ownsNodes)
-    return nodes.flatMap(({ member: { id }, report }) => describePause(record, report, id, ` --at ${id}`));
+    return nodes.flatMap(({ member: { id }, report }) =>
+      describePause(record, report, id === record.proxy ? 'The proxy' : id, ` --at ${id}`),
+    );
   return describePause(record, reportsOf(nodes)[0] ?? null, 'The gateway', '');
 }
 

@@ -26,7 +26,7 @@ export const ASPECTS: readonly Aspect[] = [
   {
     keys: ['nodes'],
     fields: ['nodes'],
-    describe: (own, { nodes }) => `it has ${own.nodes} nodes, not ${nodes}`,
+    describe: (own, { nodes }) => `it has ${formatCount(own.nodes, 'node')}, not ${nodes}`,
   },
   {
     keys: ['engine'],

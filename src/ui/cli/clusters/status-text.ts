@@ -167,7 +167,7 @@ export function formatStatus(
     notes.push(...wrapWords(text, width));
   const paragraph =
     notes.length === 0 ? '' : `\n${notes.map((text) => `${paint('yellow', text)}\n`).join('')}`;
-  const mode = describeMode(status, status.engine);
+  const mode = describeMode(status, status.engine, status.endpoint !== undefined && !status.skipsSync);
   const shards = status.sharding === undefined ? '' : `\n${formatShards(status, paint)}`;
   const gateways = status.gateways === undefined ? '' : `\n${describeGateways(status.gateways)}\n`;
   const head = `${formatHeadline(status, paint, option)}\n${formatEndpoint(status, paint)}${mode && `mode ${mode}\n`}`;

@@ -110,7 +110,8 @@ export function formatPlan({ cluster, refused, steps, unapplied }: UpPlan): stri
 const PROXY_CHANGES = {
   added: 'The endpoint now has a proxy, which keeps its connections open when a node fails.',
   repaired: 'The proxy was repaired, and keeps the connections of the endpoint open again.',
-  removed: 'The proxy was removed, so a node that fails closes its connections again.',
+  removed:
+    'The proxy was removed, so a node that fails closes its connections. To get it back, add --keep-connections.',
 } as const;
 
 /** The outcome, the status and commands to try next. `option` selects the cluster in those. */

@@ -1,4 +1,4 @@
-/** Finds the config files that turn syncs off, so that `doctor` can point at the line. Many have it from `init`, and not by choice. */
+/** Finds the projects that have syncs off, so that `doctor` can point at the line. Many have it from `init`, and not by choice. */
 import { join } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
 import { visible } from '../../../base/text/printable.js';
@@ -14,14 +14,21 @@ export async function findUnsyncedProjects(clusters: Clusters): Promise<readonly
       projects.set(folder, { cluster: name, file: join(folder, PROJECT_FILE), folder });
   const here = clusters.settings.project;
   if (here !== null) projects.set(here.folder, here);
-  return (await Promise.all([...projects.values()].map((one) => adviceOn(one).catch(nothingFound)))).flat();
+  return (
+    await Promise.all([...projects.values()].map((one) => adviceOn(one, clusters).catch(nothingFound)))
+  ).flat();
 }
 
-async function adviceOn(project: Project): Promise<readonly Advice[]> {
+async function adviceOn(project: Project, clusters: Clusters): Promise<readonly Advice[]> {
   const { cluster, file } = project;
   const { settings, text } = await readProject(project);
-  if (settings.sync !== false) return [];
-  const message = `${visible(file)}, line ${lineOfKey(text, file, 'sync')}: with "sync": false, a power failure can lose about the last second of writes. Unless you want that, delete the line. The cluster then syncs from its next start.`;
+  const isInFile = settings.sync === false;
+  if (!isInFile && clusters.find(cluster)?.syncsInBackground !== true) return [];
+  const risk = 'a power failure can lose about the last second of writes. Unless you want that';
+  const restart = `conclave down -c ${cluster} && conclave up --sync -c ${cluster}`;
+  const message = isInFile
+    ? `${visible(file)}, line ${lineOfKey(text, file, 'sync')}: with "sync": false, ${risk}, delete the line, and run: ${restart}`
+    : `"${cluster}" still has sync off, so ${risk}, run: ${restart}`;
   return [{ kind: 'background syncs', cluster, message }];
 }
 

@@ -17,13 +17,21 @@ test('doctor points at the line of each config file that turns syncs off', async
   const others = [
     projectWith('blog', '\uFEFF{\r\n  "sync": false,\r\n}'),
     projectWith('safe', '{ "sync": true }'),
+    projectWith('edited', '{}'),
     projectWith('broken', '{ "sync": false'),
     { name: 'gone', folder: join(here.folder, 'gone') },
   ];
-  const clusters = { list: async () => [...others, here], settings: { project: here } };
+  const clusters = {
+    list: async () => [...others, here],
+    settings: { project: here },
+    find: (name: string) => ({ syncsInBackground: name === 'edited' }),
+  };
   const advice = await findUnsyncedProjects(clusters as never);
-  expect(advice.map(({ cluster, message }) => [cluster, message.match(/json, line \d+/)?.[0]])).toEqual([
+  expect(
+    advice.map(({ cluster, message }) => [cluster, message.match(/json, line \d+|still has sync off/)?.[0]]),
+  ).toEqual([
     ['blog', 'json, line 2'],
+    ['edited', 'still has sync off'],
     ['shop', 'json, line 4'],
   ]);
 });
