@@ -65,6 +65,8 @@ test('the JSON of status has the documented fields', async () => {
     'commitIndex',
     'quorum',
     'electionTimeoutMs',
+    'leaseReads',
+    'adaptiveHeartbeat',
     'nodes',
     'shards',
   ]);

@@ -2,6 +2,7 @@
  * Runs commands on real clusters in a temporary home folder. `remove` kills all their nodes. A cluster that `up` creates here gets a
  * timing at which a busy machine causes no election, unless the test asks for another.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,6 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { signalProcess, stateOf } from '../../src/base/process/process-identity.js';
 import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
 import { realHome } from '../../src/cluster/local/real-machine/real-machine.js';
+import { eventually } from '../eventually.js';
 import { runInProcess } from '../ui/cli/commands-in-process.js';
 
 const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
@@ -119,6 +121,14 @@ export class Conclave {
   /** Like `output` with --json, parsed. Fails unless the output is exactly one JSON value. */
   async json(...args: string[]): Promise<never> {
     return parse(await this.output(...args, '--json')) as never;
+  }
+
+  /** An idle leader that is cut off still takes writes for a second, whose outcome is then unknown. */
+  async awaitNoLeader(): Promise<void> {
+    await eventually(async () => {
+      const { nodes }: { nodes: { role: string | null }[] } = await this.json('status');
+      if (nodes.some(({ role }) => role === 'leader')) throw new Error('A node still leads.');
+    });
   }
 
   /** Runs a command that must fail, and returns its exit code and JSON error. */

@@ -84,7 +84,7 @@ test('without a file, dev adds a standalone endpoint, and a cluster that up has 
   const { stdout } = await conclave.run(['dev', '--nodes', '1', '--', ...SELF, 'up', '--json']);
   expect(JSON.parse(stdout)).toMatchObject({ cluster: 'default', endpoint: { standalone: true } });
   expect((await conclave.run(['dev', '--', 'no-such-program'])).code).toBe(127);
-  expect(conclave.pids()).toHaveLength(2);
+  expect(conclave.pids()).toHaveLength(3);
 });
 
 test('up applies what it can of a changed file, and its advice for the rest keeps the data', async () => {
@@ -271,7 +271,7 @@ test('a start says that a file of data has changed, and nothing about a removed 
   writeFileSync(file, 'SET a 3\n');
   await checkout.run('import', file);
   checkout.edit({ data: ['keys.redis'] });
-  expect(await remarks('SET a 3\n')).toMatch(/^Warning: "nodes" .* was removed.*\nPut the key back.*\n$/);
+  expect(await remarks('SET a 3\n')).toMatch(/^Warning: "nodes" was removed .*\n.*node add 2 .*\n$/);
 });
 
 test("a project's file neither chooses nor replaces the password of an open endpoint", async () => {
@@ -350,14 +350,11 @@ test('where init suggests port 6379, it shows the test command with that port', 
   expect((await conclave.run(['init'], { cwd })).stdout).not.toContain('--port');
 });
 
-test('the file of init turns on background syncs, leases and the adaptive heartbeat, until a flag turns them off', async () => {
+test('a new project has the safe defaults, and gets them back when a key is removed', async () => {
   const checkout = new Checkout({}, conclave.home);
   rmSync(checkout.file);
   const run = (...words: string[]) => conclave.run(words, { cwd: checkout.folder });
   await run('init');
-  expect(readFileSync(checkout.file, 'utf8')).toMatch(
-    /\/\/ .*power failure.*\n +"sync": false,\n +\/\/ .*clock.*\n +"lease-reads": true,\n +\/\/ .*hangs.*\n +"adaptive-heartbeat": true,/,
-  );
   const script = [
     '--',
     'sh',
@@ -366,19 +363,22 @@ test('the file of init turns on background syncs, leases and the adaptive heartb
     'sh',
     ...SELF,
   ];
-  const fast = (await run('dev', '--nodes', '1', ...script)).stdout;
-  expect(fast).toMatch(
-    /^mode background sync, lease reads, adaptive heartbeat$.*"backgroundSync": ?true,\s*"leaseReads": ?true,\s*"adaptiveHeartbeat": ?true.*everysec/ms,
-  );
-  expect(fast).not.toContain('skipsSync');
+  const expectSafe = (stdout: string) => {
+    expect(stdout).toMatch(/keeps connections$.*"leaseReads": ?true,\s*"adaptiveHeartbeat": ?true.*always/ms);
+    expect(stdout).not.toMatch(/^mode|backgroundSync|skipsSync/m);
+  };
+  expectSafe((await run('dev', '--nodes', '1', ...script)).stdout);
 
   const temporary = (await run('run', '--project', '--nodes', '1', ...script)).stdout;
-  expect(temporary).toMatch(/no disk sync$.*^mode lease reads, adaptive heartbeat$/ms);
-  const usual = (
-    await run('dev', '--nodes', '1', '--sync', '--no-lease-reads', '--no-adaptive-heartbeat', ...script)
-  ).stdout;
-  expect(usual).toContain('always');
-  expect(usual).not.toMatch(/mode|backgroundSync|leaseReads|adaptiveHeartbeat/);
+  expect(temporary).toMatch(/no disk sync$.*"leaseReads": ?true/ms);
+  expect(temporary).not.toContain('proxy');
+
+  checkout.edit({ nodes: 1, sync: false, 'lease-reads': false, 'keep-connections': false });
+  const fast = (await run('dev', ...script)).stdout;
+  expect(fast).toMatch(/^mode background sync, no kept connections, no lease reads$.*everysec/ms);
+  expect(fast).not.toContain('proxy');
+  checkout.edit({ nodes: 1 });
+  expectSafe((await run('dev', ...script)).stdout);
 });
 
 test('a cluster that lacks background syncs and leases says so at its first start only', async () => {

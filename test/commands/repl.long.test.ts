@@ -9,7 +9,8 @@ let conclave: Conclave;
 
 beforeAll(async () => {
   conclave = new Conclave();
-  await conclave.output('up');
+  // A test needs a time without a leader, which the adaptive heartbeat would end at once.
+  await conclave.output('up', '--no-adaptive-heartbeat');
 });
 
 afterAll(() => conclave.remove());

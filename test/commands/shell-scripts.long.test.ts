@@ -45,7 +45,7 @@ test.runIf(process.platform === 'linux')(
       readdirSync(`/proc/${pid}/fd`).map((number) =>
         attempt(() => readlinkSync(`/proc/${pid}/fd/${number}`)),
       );
-    expect(conclave.pids().map((pid) => filesOf(pid).includes(LOCK))).toEqual([false, false]);
+    expect(conclave.pids().map((pid) => filesOf(pid).includes(LOCK))).toEqual([false, false, false]);
   },
 );
 
@@ -100,7 +100,7 @@ test('events begin at --since, and logs end with --limit lines', async () => {
 test('a cluster in another home leaves the ports of a killed node alone, and env warns while it is down', async () => {
   const other = new Conclave();
   onTestFinished(() => other.remove());
-  await output('node kill n1');
+  await output('node kill n1,proxy');
   for (const words of [['watch', 'k'], ['monitor']])
     expect(await conclave.run([...words, '--time', '100ms'])).toMatchObject({
       code: 1,

@@ -50,6 +50,7 @@ describe.for(ENGINE_NAMES)('%s', (engine) => {
     test('healing fixes an isolated cluster, and failed writes were not applied', async () => {
       await conclave.output('put', 'a', '1');
       for (const id of ['n1', 'n2', 'n3']) await isolate(id);
+      await conclave.awaitNoLeader();
       const error = {
         exit: 1,
         code: 'NO_QUORUM',
@@ -75,6 +76,7 @@ describe.for(ENGINE_NAMES)('%s', (engine) => {
     });
     await conclave.output('node', 'resume', 'n1');
     await conclave.output('node', 'kill', 'n2,n3');
+    if (hasOwnData) await conclave.awaitNoLeader();
     expect(await conclave.failure('put', 'b', '1', '--timeout', '2s')).toMatchObject({
       exit: 1,
       code: 'NO_QUORUM',

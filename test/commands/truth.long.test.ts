@@ -50,6 +50,7 @@ test('doctor finds cut links, and enough of them cost the quorum', async () => {
   await cut('n1', 'n3', 'IN');
   await cut('n2', 'n3', 'IN');
   expect(((await conclave.json('status')) as ClusterStatus).quorum).toBe(false);
+  await conclave.awaitNoLeader();
   expect(await conclave.failure('put', 'a', '1', '--timeout', '1s')).toMatchObject({
     exit: 1,
     code: 'NO_QUORUM',

@@ -75,11 +75,12 @@ export class Cluster {
     }
   }
 
+  /** Without the proxy. */
   get members(): readonly MemberAddress[] {
-    const record: { members: readonly MemberAddress[] } = JSON.parse(
+    const record: { members: readonly MemberAddress[]; proxy?: string } = JSON.parse(
       readFileSync(this.home.recordFile(CLUSTER), 'utf8'),
     );
-    return record.members;
+    return record.members.filter(({ id }) => id !== record.proxy);
   }
 
   get ids(): string[] {

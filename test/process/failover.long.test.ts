@@ -154,7 +154,8 @@ test('a node whose data folder was wiped is rebuilt from a snapshot', async () =
 test.each(['leader', 'follower'] as const)(
   'a %s without quorum answers with an error before the timeout',
   async (role) => {
-    const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
+    // A leader would rightly answer the first read from its lease.
+    const cluster = await Cluster.up({ timing: 'default', nodes: 3, flags: ['--no-lease-reads'] });
     const leader = await cluster.leader();
     const alone = role === 'leader' ? leader.id : cluster.others(leader.id)[0]!;
     const connections = [await cluster.connect(alone), await cluster.connect(alone)] as const;

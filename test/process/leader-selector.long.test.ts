@@ -14,7 +14,7 @@ test('waits for the next leader while a majority runs, and fails once none does'
 test('a step of a schedule is skipped instead, so that later ones are on time', async () => {
   const conclave = new Conclave();
   onTestFinished(() => conclave.remove());
-  await conclave.output('up', '--election-timeout', '3000');
+  await conclave.output('up', '--election-timeout', '3000', '--no-adaptive-heartbeat');
   const { stdout } = await conclave.run(['fault', 'schedule', '-'], {
     input: '0s kill leader\n0s kill leader\n',
   });

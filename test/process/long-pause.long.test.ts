@@ -6,7 +6,9 @@ import { Cluster } from './cluster.js';
 const ANSWER_MS_MAX = 60_000;
 
 test.each(['raft', 'paxos'])('under %s, a node reports how long it was suspended', async (engine) => {
-  const cluster = await Cluster.up({ timing: 'default', nodes: 1, flags: ['--engine', engine] });
+  // An idle node would sleep through so short a pause.
+  const flags = ['--engine', engine, '--no-adaptive-heartbeat'];
+  const cluster = await Cluster.up({ timing: 'default', nodes: 1, flags });
   const client = await cluster.connect('n1');
   const { electionTimeoutMs, heartbeatMs } = cluster.configuration('n1');
   await cluster.signal('n1', 'SIGSTOP');

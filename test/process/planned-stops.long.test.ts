@@ -4,7 +4,7 @@ import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
 import { findProgram } from '../../src/base/system/programs.js';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
-import { EndpointCluster } from '../cluster/endpoint/endpoint-cluster.js';
+import { EndpointCluster, WITHOUT_PROXY } from '../cluster/endpoint/endpoint-cluster.js';
 import { eventually } from '../eventually.js';
 
 const DEPTH = 50;
@@ -52,7 +52,7 @@ async function expectUnnoticed(port: number, steps: readonly (() => Promise<unkn
 
 test('through the endpoint, no command fails or counts twice when nodes or the endpoint leave', async () => {
   const cluster = new EndpointCluster();
-  const { pid, port } = await cluster.up('--endpoint', '--nodes', '2');
+  const { pid, port } = await cluster.up(...WITHOUT_PROXY, '--nodes', '2');
   await expectUnnoticed(port, [
     async () => {
       process.kill(Number(pid ?? Number.NaN), 'SIGTERM');

@@ -133,7 +133,8 @@ for (const { flags, name, nodes, refusal, ways } of SETUPS) {
           await client.call('HELLO 3');
           await checkInspection(
             client,
-            name === 'etcd' ? 0 : nodes - 1,
+            // The proxy is a peer too. Gateways have no links to each other.
+            name === 'etcd' ? 0 : nodes,
             name !== 'shards' || way === 'the leader' || way === 'a follower',
           );
           if (name !== 'Paxos') await checkSubscribing(client);
@@ -189,7 +190,9 @@ async function checkInspection(client: TestClient, peers: number, holdsKeys: boo
   const lines = String(await client.call('CLUSTER NODES'))
     .trim()
     .split('\n');
-  const others = lines.filter((line) => !line.includes('myself')).map((line) => line.slice(0, 40));
+  const others = lines
+    .filter((line) => peers > 0 && !line.includes('myself'))
+    .map((line) => line.slice(0, 40));
   expect((await links()).map(({ direction, node }) => `${node} ${direction}`).sort()).toEqual(
     others.sort().flatMap((id) => [`${id} from`, `${id} to`]),
   );

@@ -63,7 +63,7 @@ describe('under Raft', () => {
 
   beforeAll(async () => {
     // An election would spoil a trace. With a longer timeout, the test without a quorum would take longer.
-    cluster = await Cluster.upForAll({ nodes: 3, flags: ['--election-timeout', '1000'] });
+    cluster = await Cluster.upForAll({ nodes: 3, flags: ['--election-timeout', '1000', '--no-lease-reads'] });
   });
   beforeEach(async () => {
     leader = (await cluster.leader()).id;

@@ -146,10 +146,13 @@ test('the line that repeats a run keeps --sync', () => {
   expect(clusterWords({ cluster: { ...cluster, sync: false }, faults: [] })).not.toContain('--sync');
 });
 
-test('a temporary cluster that does not ask otherwise syncs, as those of torture, compare and demo', async () => {
+test('a temporary cluster syncs if it asks for that, as those of torture, compare and demo do', async () => {
   const { home } = newConclave();
   await new LocalClusters(home).withTemporary('torture', async (start) => {
-    await start({ nodes: 1, engine: 'raft', tempo: 'normal', wait: false }, new AbortController().signal);
+    await start(
+      { nodes: 1, engine: 'raft', tempo: 'normal', sync: true, wait: false },
+      new AbortController().signal,
+    );
     expect(readFileSync(home.nodeConfigurationFile('torture', 'n1'), 'utf8')).not.toContain('skipsSync');
   });
 });

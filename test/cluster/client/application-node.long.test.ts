@@ -13,7 +13,15 @@ let status: Required<ClusterStatus>;
 beforeAll(async () => {
   const file = join(cluster.home.folder, 'password');
   writeFileSync(file, 'secret', { mode: 0o600 });
-  status = await cluster.json('up', '--standalone', '--election-timeout', '1000', '--password-file', file);
+  status = await cluster.json(
+    'up',
+    '--standalone',
+    '--no-keep-connections',
+    '--election-timeout',
+    '1000',
+    '--password-file',
+    file,
+  );
 });
 afterAll(() => cluster.remove());
 

@@ -8,7 +8,7 @@ import { startRedis } from '../../process/redis-comparison/comparison.js';
 import { IS_CAMPAIGN, TEST_SEED } from '../../seed.js';
 import { TestClient } from '../../server/redis/harness.js';
 import { freePort } from '../local/free-ports.js';
-import { EndpointCluster } from './endpoint-cluster.js';
+import { EndpointCluster, WITHOUT_PROXY } from './endpoint-cluster.js';
 
 const ROLES = ['idle', 'subscriber', 'pattern', 'blocked', 'monitor', 'invalidated'] as const;
 type Role = (typeof ROLES)[number];
@@ -117,7 +117,16 @@ test.skipIf(!hasProgram('redis-server')).for(IS_CAMPAIGN ? ['raft', 'etcd'] : ['
     onTestFinished(await startRedis(redisPort));
     const cluster = new EndpointCluster();
     // With this timing, a busy machine does not make the endpoint give up a node.
-    const { port } = await cluster.up('--standalone', '--engine', engine, '--election-timeout', '1000');
+    const { port } = await cluster.up(
+      ...WITHOUT_PROXY,
+      '--standalone',
+      // A leader that has just been cut off would pass the endpoint's check with its lease.
+      '--no-lease-reads',
+      '--engine',
+      engine,
+      '--election-timeout',
+      '1000',
+    );
     const [ours, theirs] = [new Clients(port), new Clients(redisPort)];
     let count = 0;
     const add = async (roles: readonly Role[]): Promise<void> => {
@@ -166,12 +175,12 @@ test.skipIf(!hasProgram('redis-server')).for(IS_CAMPAIGN ? ['raft', 'etcd'] : ['
 
 test.for([
   '--standalone --engine paxos',
-  '--endpoint --shards 2',
+  '--shards 2',
   ...(IS_CAMPAIGN ? ['--standalone --engine etcd'] : []),
 ])('with %s, a node that comes back gets no clients while another one has some', async (flags, { skip }) => {
   skip(flags.includes('etcd') && !hasProgram('etcd'), 'needs etcd');
   const cluster = new EndpointCluster();
-  const { port } = await cluster.up(...flags.split(' '), '--election-timeout', '1000');
+  const { port } = await cluster.up(...WITHOUT_PROXY, ...flags.split(' '), '--election-timeout', '1000');
   const { nodes }: ClusterStatus = await cluster.json('status');
   const lost = String(await (await open(port)).call('CLIENT ID'));
   const first = nodes.find((node) => lost.endsWith(String(node.port)))!.id;
@@ -186,7 +195,7 @@ test.for([
 
 test('a node keeps its clients through a short pause and while it refuses new ones, and the leader gets the next first client', async () => {
   const cluster = new EndpointCluster();
-  const { port } = await cluster.up('--standalone', '--election-timeout', '3000');
+  const { port } = await cluster.up(...WITHOUT_PROXY, '--standalone', '--election-timeout', '3000');
   const { nodes }: ClusterStatus = await cluster.json('status');
   const nodeOf = async (client: TestClient): Promise<string | undefined> => {
     const id = String(await client.call('CLIENT ID'));

@@ -8,7 +8,7 @@ import { eventually } from '../../eventually.js';
 import { TEST_SEED } from '../../seed.js';
 import { EndpointCluster } from './endpoint-cluster.js';
 
-const FLAGS = ['--nodes', '1', '--standalone'];
+const FLAGS = ['--nodes', '1', '--standalone', '--no-keep-connections'];
 const IDLE = [process.execPath, '-e', 'console.log("ready"); setInterval(() => {}, 1000)'];
 
 /** Each sequence ends with a working cluster. A step is a command, or a signal from outside. */

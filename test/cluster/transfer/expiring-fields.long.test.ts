@@ -10,6 +10,7 @@ import { runImport } from '../../../src/cluster/transfer/data/run-import.js';
 import { runMove } from '../../../src/cluster/transfer/move/run-move.js';
 import { collectionTable } from '../../../src/ui/cli/keys/collection-table.js';
 import { collectionToJson, readCollection } from '../../../src/ui/cli/keys/shown-collection.js';
+import { Cluster } from '../../process/cluster.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 import { ClusterInProcess } from '../api/in-process/cluster.js';
 
@@ -17,7 +18,11 @@ const OPTIONS = { cluster: 'b', timeoutMs: 20_000, signal: new AbortController()
 const LATER = 4_000_000_000_000;
 
 async function start(name: string, engine: 'raft' | 'paxos' = 'raft') {
-  const cluster = await ClusterInProcess.start(name, engine, 1);
+  // A backup of Paxos copies the registers of real acceptors.
+  const cluster =
+    engine === 'paxos' && name === 'a'
+      ? (await Cluster.up({ nodes: 1, flags: ['--engine', engine] })).backend
+      : await ClusterInProcess.start(name, engine, 1);
   const keys = await cluster.keys({ nodes: null, consistency: 'linearizable', timeoutMs: OPTIONS.timeoutMs });
   onTestFinished(() => keys.close());
   return { cluster, keys, run: (text: string) => keys.send(text.split(' ')) };
