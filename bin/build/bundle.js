@@ -83,7 +83,8 @@ const INPUT = {
 const SMALLER = {
   // V8 parses ASCII faster.
   charset: 'ascii',
-  comments: { jsdoc: false },
+  // Annotations only help a bundler, and none reads these files again.
+  comments: { jsdoc: false, annotation: false },
   minify: {
     mangle: { keepNames: true },
     compress: { keepNames: { function: true, class: true } },
@@ -258,7 +259,10 @@ const formatByExtension = (input) => ({
   entryFileNames: '[name]',
   strict: true,
   // This one is mostly a parser. The others stay readable, because they appear in the stack traces of users' tests.
-  ...('overlap-instrument.cjs' in input && SMALLER),
+  ...('overlap-instrument.cjs' in input && {
+    ...SMALLER,
+    minify: { ...SMALLER.minify, codegen: { removeWhitespace: true } },
+  }),
 });
 
 const libraries = Object.entries(LIBRARIES).map(([name, source]) => ({ [name]: source }));
