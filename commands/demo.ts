@@ -93,7 +93,7 @@ In a pipe or with --text, prints the same story with real events and measured ti
   private async guide(first: TourPlan, tempo: DemoPlan['tempo'], isReadonly: boolean): Promise<undefined> {
     const after = await import('../src/ui/learn/demo/after-tour.js');
     const seen: TourName[] = [];
-    for (let plan = first; ; ) {
+    for (let plan = first; ;) {
       const endedBy = await this.context.interruptible((signal) => this.openTour(plan, isReadonly, signal));
       if (endedBy !== null) return void this.context.setExitCode(128 + constants.signals[endedBy]);
       if (plan !== null) this.print('The demo cluster was deleted.\n');

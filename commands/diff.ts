@@ -99,7 +99,7 @@ async function* pagesOf(
   keysMax: number,
   elementsMax: number,
 ): AsyncIterable<readonly KeyDifference[]> {
-  for (let left = keysMax; left > 0; ) {
+  for (let left = keysMax; left > 0;) {
     const page = await past.differences(left, elementsMax);
     if (page.length === 0) return;
     left -= page.length;

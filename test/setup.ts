@@ -1,5 +1,5 @@
 /** Runs before each test file. Gives it the seed, and its own ports, because files run in parallel. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { takePortBlock } from './cluster/local/free-ports.js';
 import { TEST_SEED } from './seed.js';
 

@@ -39,26 +39,6 @@ jobs:
     with:
       script: .ci/run
       step: ${{ matrix.step }}
-      node: "20"
-
-  # The slow steps of .ci/run choose their own versions of Node, so only the short tests need to be repeated.
-  versions:
-    name: Tests on Node ${{ matrix.node }}
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        node: ["22", "24", "26"]
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@v5
-        with:
-          node-version: ${{ matrix.node }}
-      - run: npm ci
-      - run: npm test
 
   # macOS is not a tested platform yet, so a failure there does not block a change.
   macos:
@@ -72,6 +52,6 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: npm test

@@ -9,9 +9,6 @@ on:
       step:
         type: string
         default: ""
-      node:
-        type: string
-        default: "20"
       seed:
         type: string
         default: ""
@@ -24,7 +21,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     container:
-      image: node:${{ inputs.node }}-bookworm
+      image: node:26-bookworm
       # Some tests mount file systems. Nodes outlive their parents, so an init process has to reap them.
       options: --privileged --init
     steps:

@@ -224,7 +224,6 @@ const adapters = [
   'vitest-runner.mjs',
   'overlap-instrument.cjs',
   'overlap-node-hooks.cjs',
-  'overlap-node-loader.mjs',
   'overlap-jest-setup.cjs',
   'overlap-jest-transformer.cjs',
   'overlap-vitest-config.mjs',
@@ -289,7 +288,7 @@ const modules = [
     [launchers, copying(dirname(LUA), [basename(LUA)])],
   )),
   ...(await bundle('library', libraries, BOTH_FORMATS)),
-  // `#string-width` is loaded on demand with `require`, which takes only CommonJS before Node.js 20.19.
+  // `#string-width` is loaded on demand with `require`, which in some test runners takes only CommonJS.
   ...(await bundle('string-width', [{ index: 'string-width' }], {
     format: 'cjs',
     entryFileNames: '[name].cjs',

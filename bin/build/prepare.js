@@ -4,9 +4,9 @@
  */
 import { execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
-import { requireNode, TO_BUILD } from '../node-version.js';
+import { requireNode } from '../node-version.js';
 
-requireNode(process, TO_BUILD);
+requireNode(process);
 try {
   for (const tool of ['rolldown', 'typescript'])
     createRequire(import.meta.url).resolve(`${tool}/package.json`);

@@ -7,7 +7,7 @@ import { execa } from 'execa';
 
 export const PROJECT = fileURLToPath(new URL('../..', import.meta.url));
 /** A release borrows the packages of the project or of one of these releases if it can, because installing takes longer than building. */
-const LENDING_RELEASES = ['7c832f9b', '925ddaf8'];
+const LENDING_RELEASES = ['268bf2bdf', '7c832f9b', '925ddaf8'];
 /**
  * These packages build, check or test a release, so their versions may differ. A release also loads ioredis to move keys to or
  * from Redis, but no test has an earlier release do that.

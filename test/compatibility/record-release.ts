@@ -296,7 +296,7 @@ async function recordRewind(home: string): Promise<void> {
     reject: false,
   });
   await withClient(home, async (client) => {
-    while (rewind.exitCode === null && (await client.xlen('jobs')) < 2) await sleep(1);
+    while (rewind.nodeChildProcess.exitCode === null && (await client.xlen('jobs')) < 2) await sleep(1);
     rewind.kill('SIGKILL');
     await rewind;
     const [first] = await client.xrange('jobs', '-', '+', 'COUNT', 1);

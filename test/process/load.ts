@@ -60,7 +60,7 @@ export class Load {
         response: await connection.call(['GET', key], CALL_MS_MAX),
       });
     };
-    for (const keys = [...this.keys]; keys.length > 0; )
+    for (const keys = [...this.keys]; keys.length > 0;)
       await Promise.all(keys.splice(0, KEYS_PER_READ).map(read));
     const errors = [...this.log.operations, ...reads.operations].filter(
       ({ outcome, response }) => outcome === 'acknowledged' && response instanceof ErrorReply,

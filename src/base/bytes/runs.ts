@@ -30,7 +30,7 @@ export function countItems(bytes: Uint8Array, start: number, end: number): numbe
 /** Views of the data of all items. `run` must end with a whole item. */
 export function itemsOf(run: Uint8Array): readonly Uint8Array[] {
   const items: Uint8Array[] = [];
-  for (let at = 0; at < run.length; ) {
+  for (let at = 0; at < run.length;) {
     const start = at + ITEM_LENGTH_BYTES;
     at = start + readItemLength(run, at);
     items.push(run.subarray(start, at));

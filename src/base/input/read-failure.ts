@@ -22,7 +22,7 @@ export function readBounded(file: string, code: string): Buffer {
   try {
     const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
     const chunks: Buffer[] = [];
-    for (let bytes = 0; bytes <= FILE_BYTES_MAX; ) {
+    for (let bytes = 0; bytes <= FILE_BYTES_MAX;) {
       const count = readSync(descriptor, chunk);
       if (count === 0) return Buffer.concat(chunks);
       chunks.push(Buffer.from(chunk.subarray(0, count)));

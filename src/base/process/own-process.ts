@@ -1,11 +1,12 @@
 /** Starts conclave's own processes: nodes, endpoints and helpers. execa takes long to load, so import this only where one starts. */
-import { execa, type Options, type Subprocess } from 'execa';
+import type { ChildProcess } from 'node:child_process';
+import { execa, type Options } from 'execa';
 import { LEAKED_VARIABLE, leakedDescriptors } from './inherited-descriptors.js';
 import { ownEnvironment } from './own-environment.js';
 import { identityOfChild, type ProcessIdentity } from './process-identity.js';
 
 export interface OwnProcess {
-  readonly child: Subprocess;
+  readonly child: ChildProcess;
   /** Null if it did not start, or ended before it could be identified. */
   readonly identity: ProcessIdentity | null;
   /** Resolves with its signal, its exit code or why it did not start, in words. It never rejects. */
@@ -26,7 +27,7 @@ export function startOwnProcess(
   words: readonly string[],
   options: OwnOptions = {},
 ): OwnProcess {
-  const child = execa(program, words, {
+  const subprocess = execa(program, words, {
     detached: true,
     cwd: '/',
     stdio: 'ignore',
@@ -37,9 +38,10 @@ export function startOwnProcess(
     cleanup: false,
     reject: false,
   });
-  const ending = child.then(
+  const ending = subprocess.then(
     ({ exitCode, originalMessage = '', signal }) =>
       signal ?? (exitCode === undefined ? originalMessage : `exit code ${exitCode}`),
   );
+  const child = subprocess.nodeChildProcess;
   return { child, identity: identityOfChild(child), ending };
 }

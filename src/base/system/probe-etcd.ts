@@ -51,7 +51,7 @@ export function probeEtcd(
     socket.setTimeout(timeoutMs, () => end('it does not answer'));
     socket.once('error', (error) => end(reasonOf(error)));
     socket.once('close', () => end(closedBy(endpoint)));
-    socket.once('data', (bytes) => end(problemWith(bytes)));
+    socket.once('data', (bytes: Buffer) => end(problemWith(bytes)));
     socket.write(PREFACE);
   });
 }

@@ -2,7 +2,7 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** macOS has 104 bytes for such a path, with its terminator. Node.js 20 cuts a longer one without an error. */
+/** macOS has 104 bytes for such a path, with its terminator. */
 const SOCKET_PATH_BYTES_MAX = 103;
 
 export function fitsSocketAddress(path: string): boolean {

@@ -141,7 +141,7 @@ export class ClusterClient {
   /** Sends the command to one node after another, until it has an answer or must not be sent again. */
   private async tryNodes(request: Request, call: Call, joined: NodeConnection | null): Promise<Reply> {
     const { attempt, lane } = request;
-    for (let turn = this.awaitTurn(lane.order, call, attempt); ; ) {
+    for (let turn = this.awaitTurn(lane.order, call, attempt); ;) {
       await turn;
       this.clearSettingsFor(request);
       const isJoined = joined !== null && joined === lane.connections.usable(attempt);

@@ -35,7 +35,7 @@ export class ClusterThread {
       env,
     });
     this.worker.on('message', (text: string) => this.settle(JSON.parse(text)));
-    this.worker.on('error', (error) => this.end({ message: String(error.stack) }));
+    this.worker.on('error', (error: Error) => this.end({ message: String(error.stack) }));
     this.worker.on('exit', () => this.end(afterEnd));
   }
 

@@ -53,7 +53,7 @@ class PartReader {
   }
 
   private *readList(): Reading {
-    for (let start = 0; ; ) {
+    for (let start = 0; ;) {
       const range = (size: number): BinaryString[] => [String(start), String(start + size - 1)];
       const { items, isFull } = yield* this.page((size) => ['LRANGE', this.head.key, ...range(size)]);
       yield* this.addPage(items.map((item) => [String(item)]));
@@ -148,7 +148,7 @@ class PartReader {
     command: (start: BinaryString, size: BinaryString) => BinaryString[],
     elementsOf: (item: readonly Reply[]) => readonly Element[],
   ): Reading {
-    for (let start = '-'; ; ) {
+    for (let start = '-'; ;) {
       const { items, isFull } = yield* this.page((size) => command(start, String(size)));
       yield* this.addPage(items.map(itemsOf).flatMap(elementsOf));
       const [id] = itemsOf(items.at(-1));

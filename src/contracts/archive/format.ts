@@ -63,7 +63,7 @@ export function isBeginning(bytes: Buffer): boolean {
 
 /** Whether the start of a backup reaches its last part, and that counts no keys. Nothing else in it is checked. */
 export function isWithoutKeys(start: Buffer): boolean {
-  for (let at = BEGINNING_BYTES; at + PART_HEADER_BYTES <= start.length; ) {
+  for (let at = BEGINNING_BYTES; at + PART_HEADER_BYTES <= start.length;) {
     const contentAt = at + PART_HEADER_BYTES;
     if (start[at + KIND_AT] === PartKind.End) return /"keys":0\b/.test(start.toString('latin1', contentAt));
     at = contentAt + start.readUInt32LE(at + LENGTH_AT);

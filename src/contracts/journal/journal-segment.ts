@@ -76,7 +76,7 @@ export class JournalSegment {
   read(writer: string | null = null): boolean | null {
     if (this.number > 0 && this.summaryBytes === 0) this.readSummary();
     let own: boolean | null = null;
-    for (let isFull = true; isFull && !this.isSealed; ) {
+    for (let isFull = true; isFull && !this.isSealed;) {
       const length = readSync(this.descriptor, chunk, 0, chunk.length, this.summaryBytes + this.recordBytes);
       isFull = length === chunk.length;
       const end = chunk.subarray(0, length).lastIndexOf(LINE_FEED) + 1;

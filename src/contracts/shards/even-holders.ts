@@ -101,7 +101,7 @@ function cheapestPath(shards: readonly Shard[], bounds: ReadonlyMap<NodeId, Boun
   const pathTo = (node: NodeId): Path => paths.get(node) as Path;
   const handovers = nodes.flatMap((from) => cheapestHandovers(shards, from));
   // This is the Bellman-Ford algorithm: a handover to a nearer node has a negative cost, but no cycle of handovers has.
-  for (let isShorter = true; isShorter; ) {
+  for (let isShorter = true; isShorter;) {
     isShorter = false;
     for (const handover of handovers) {
       const before = pathTo(handover.from);

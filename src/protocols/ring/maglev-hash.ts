@@ -66,7 +66,7 @@ function fillTable(nodes: readonly WeightedNode[]): Uint32Array {
   const places = Float64Array.from(nodes, ({ name }) => murmur3(name, OFFSET_SEED) % size);
   const skips = Float64Array.from(nodes, ({ name }) => (murmur3(name, SKIP_SEED) % (size - 1)) + 1);
   const credits = new Float64Array(nodes.length);
-  for (let filled = 0; nodes.length > 0 && filled < size; ) {
+  for (let filled = 0; nodes.length > 0 && filled < size;) {
     for (let rank = 0; rank < nodes.length && filled < size; rank += 1) {
       const credit = (credits[rank] ?? 0) + (nodes[rank]?.weight ?? 0) / heaviest;
       credits[rank] = credit >= 1 ? credit - 1 : credit;

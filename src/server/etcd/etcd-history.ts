@@ -122,7 +122,7 @@ export class EtcdHistory implements ChangeHistory {
     const { database } = scope;
     const nowMs = Math.min(clock.nowMs(), clock.agreedMs);
     let range = rangeOf(names.nameOf(database, scope.text), scope.isPrefix);
-    for (let hasMore = true; hasMore; ) {
+    for (let hasMore = true; hasMore;) {
       const page = await pages.read(range, { consistency, revision, keysOnly: true });
       for (const piece of piecesOf(page.keyValues)) {
         const { keyValues } = await pages.read(piece, { consistency, revision });

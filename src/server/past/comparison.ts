@@ -76,7 +76,7 @@ export class KeyComparison {
       .sort((one, other) => one.database - other.database || (one.key < other.key ? -1 : 1))
       .values();
     const page: KeyDifference[] = [];
-    for (let bytes = 0; page.length < Math.min(keysMax, MESSAGE_KEYS) && bytes < MESSAGE_BYTES; ) {
+    for (let bytes = 0; page.length < Math.min(keysMax, MESSAGE_KEYS) && bytes < MESSAGE_BYTES;) {
       const next = this.unlisted.next();
       if (next.done === true) break;
       const difference = this.describe(next.value, elementsMax);

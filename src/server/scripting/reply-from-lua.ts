@@ -117,7 +117,7 @@ export class ReplyReader {
 
   private readMap(depth: number): Reply {
     const entries: [Reply, Reply][] = [];
-    for (this.lua.pushNil(); this.lua.nextPair(); ) {
+    for (this.lua.pushNil(); this.lua.nextPair();) {
       const value = this.pop(depth);
       entries.push([this.read(depth), value]);
     }
@@ -126,7 +126,7 @@ export class ReplyReader {
 
   private readSet(depth: number): Reply {
     const items: Reply[] = [];
-    for (this.lua.pushNil(); this.lua.nextPair(); ) {
+    for (this.lua.pushNil(); this.lua.nextPair();) {
       this.lua.pop();
       items.push(this.read(depth));
     }

@@ -4,7 +4,7 @@
  */
 
 import { readFileSync } from 'node:fs';
-import module from 'node:module';
+import { enableCompileCache } from 'node:module';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { builtFile } from '../../base/system/built-file.js';
@@ -21,8 +21,8 @@ export function launch(): Promise<void> {
   let isInkLoaded = false;
   const bundle: CachedBundle = new CachedBundle(folder, process.argv[2], (file) => {
     if (isInkLoaded || !needsInk.some((name) => file.endsWith(name))) return undefined;
-    // Node.js has a cache for ES modules since 22.8.
-    (module as { enableCompileCache?(): void }).enableCompileCache?.();
+    // The cache of Node.js takes ES modules too.
+    enableCompileCache();
     // Such a file is only ever loaded by `import()`, whose result may be a promise.
     return import(pathToFileURL(builtFile('cli', 'ink.js')).href).then(({ packages }) => {
       isInkLoaded = true;

@@ -4,7 +4,7 @@ import { attempt } from '../../base/errors/user-error.js';
 import type { BinaryString } from '../../base/resp/reply.js';
 import { sizeText } from '../../base/text/figures.js';
 import { jsonText } from '../../base/text/json-lines.js';
-import { COMPRESSIONS, HAS_ZSTD } from './compression.js';
+import { COMPRESSIONS } from './compression.js';
 import { type Item, literal } from './item.js';
 import { readMarshal } from './marshal.js';
 import { isBeyondChance, readMessagePack } from './message-pack.js';
@@ -36,7 +36,7 @@ const RAILS_PREFIX = /^(?:\0\x04\x08\[|\x01x)/;
 const ONLY_NAMED = [
   { name: 'Java serialization, not decoded', start: /^\xac\xed\0\x05[\x70-\x7e]/ },
   { name: 'LZ4, not unpacked', start: /^\x04"M\x18[\x40-\x7f]/ },
-  { name: `zstd, not unpacked${HAS_ZSTD ? '' : ' by this Node.js'}`, start: /^\(\xb5\/\xfd/ },
+  { name: 'zstd, not unpacked', start: /^\(\xb5\/\xfd/ },
   // The signature is merely the number 2, so the start of an array, an object or a string must follow, or a whole number.
   {
     name: 'igbinary, not decoded',

@@ -30,7 +30,7 @@ export function readOneValue(bytes: Buffer, readExtension: ReadExtension): Item 
 }
 
 function readValues(bytes: Buffer, readExtension: ReadExtension, outerDepth: number): Item[] {
-  for (let at = 0; at < bytes.length; ) at = endOfValue(bytes, at);
+  for (let at = 0; at < bytes.length;) at = endOfValue(bytes, at);
   // The library makes an object of a map. With numbers in their place, keys keep their type and order.
   const keys: unknown[] = [];
   const decoded = decodeMulti(bytes, {

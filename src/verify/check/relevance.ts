@@ -18,7 +18,7 @@ export function relevantKeys(
   const relevant = new Set(target.keys);
   let rest = [...group.unknownOfSeveralKeys];
   for (const open of [updates, owed, overwrites]) addOfSeveralKeys(rest, group, open);
-  for (let grew = true; grew; ) {
+  for (let grew = true; grew;) {
     grew = false;
     const apart: GroupOperation[] = [];
     for (const operation of rest) {

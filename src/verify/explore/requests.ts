@@ -130,19 +130,12 @@ export function describeRequest({ commands, isTransaction }: Request, shaper: Sh
   return `${isTransaction ? 'MULTI ' : ''}${[...new Set(texts)].join(', ')}`;
 }
 
-/** `Map.groupBy`, which Node 20 lacks. */
+/** `Map.groupBy`, with a type that says that no group is empty. */
 export function groupBy<Value, Key>(
   values: Iterable<Value>,
   nameOf: (value: Value) => Key,
 ): Map<Key, [Value, ...Value[]]> {
-  const groups = new Map<Key, [Value, ...Value[]]>();
-  for (const value of values) {
-    const name = nameOf(value);
-    const group = groups.get(name);
-    if (group === undefined) groups.set(name, [value]);
-    else group.push(value);
-  }
-  return groups;
+  return Map.groupBy(values, (value) => nameOf(value)) as Map<Key, [Value, ...Value[]]>;
 }
 
 /**

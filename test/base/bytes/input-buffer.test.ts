@@ -1,13 +1,13 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { InputBuffer } from '../../../src/base/bytes/input-buffer.js';
 
 /** Pushes chunks and takes bytes in turn, and compares the result with plain concatenation. */
-it('holds every byte pushed but not taken, and never writes to a chunk', () => {
+it('holds every byte pushed but not taken, and never writes to a chunk', async () => {
   const steps = fc.array(fc.record({ chunk: fc.uint8Array({ maxLength: 200 }), take: fc.nat(250) }), {
     maxLength: 40,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (sequence) => {
       const input = new InputBuffer();
       let expected = Buffer.alloc(0);

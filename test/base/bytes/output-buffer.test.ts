@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { OutputBuffer } from '../../../src/base/bytes/output-buffer.js';
 
 type Step = { write: Uint8Array; lasting: boolean } | { dropped: Uint8Array; lasting: boolean } | 'take';
 
 describe('the output buffer', () => {
-  it('returns everything written and not dropped, and never overwrites it', () => {
+  it('returns everything written and not dropped, and never overwrites it', async () => {
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 100 }),
       fc.integer({ min: 0, max: 200_000 }).map((length) => new Uint8Array(length).fill(length % 251)),
@@ -15,7 +15,7 @@ describe('the output buffer', () => {
       fc.record({ dropped: bytes, lasting: fc.boolean() }),
       fc.constant('take' as const),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const output = new OutputBuffer();
         const taken: Buffer[] = [];

@@ -91,7 +91,7 @@ class BusyEngine extends LocalEngine {
     if (this.inTurn === 0) setImmediate(() => (this.inTurn = 0));
     this.inTurn += 1;
     this.mostInTurn = Math.max(this.mostInTurn, this.inTurn);
-    for (const sinceMs = performance.now(); performance.now() - sinceMs < 10; );
+    for (const sinceMs = performance.now(); performance.now() - sinceMs < 10;);
     super.write(command, answer);
   }
 }

@@ -1,6 +1,6 @@
 /** However a text is saved and however it arrives, every reader gets the same from it. A failure prints its seed. */
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { parseJson } from '../../../src/base/input/json-file.js';
 import { lineText, splitLines } from '../../../src/base/input/lines.js';
@@ -42,7 +42,7 @@ const editor = fc
 
 test('encodings, line ends and chunks do not change the lines', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(word, { minLength: 1 }),
       editor,
       fc.integer({ min: 1, max: 40 }),
@@ -58,7 +58,7 @@ test('encodings, line ends and chunks do not change the lines', () =>
 
 test('blank lines and surrounding space change no key and no JSON, and blank lines no password', () =>
   fc.assert(
-    fc.asyncProperty(word, editor, fc.constantFrom('', ' ', '\t', '\u00a0'), async (text, save, space) => {
+    fc.property(word, editor, fc.constantFrom('', ' ', '\t', '\u00a0'), async (text, save, space) => {
       expect(await keysIn(save(`\n${space}${text}${space}\n${space}\n`))).toEqual([toBinary(text)]);
       expect(parsePassword(save(`\n${text}\n${space}\n`), 'it')).toBe(text);
       expect(parseJson(decodeText(save(`\n${space}"${text}"${space}\n`), 'it'), SOURCE)).toBe(text);
@@ -68,20 +68,17 @@ test('blank lines and surrounding space change no key and no JSON, and blank lin
 
 test('any bytes give a result or a usage error', () =>
   fc.assert(
-    fc.asyncProperty(
-      fc.array(fc.constantFrom(0, 10, 13, 34, 91, 92, 0xc3, 0xd8, 0xfe, 0xff)),
-      async (numbers) => {
-        const bytes = Buffer.from(numbers);
-        const readers = [
-          () => linesOf(chunksOf(bytes, 3)),
-          () => parsePassword(bytes, 'it'),
-          () => parseJson(decodeText(bytes, 'it'), SOURCE),
-        ];
-        for (const read of readers) {
-          await (async () => read())().catch((error) => expect(error).toMatchObject({ kind: 'usage' }));
-        }
-      },
-    ),
+    fc.property(fc.array(fc.constantFrom(0, 10, 13, 34, 91, 92, 0xc3, 0xd8, 0xfe, 0xff)), async (numbers) => {
+      const bytes = Buffer.from(numbers);
+      const readers = [
+        () => linesOf(chunksOf(bytes, 3)),
+        () => parsePassword(bytes, 'it'),
+        () => parseJson(decodeText(bytes, 'it'), SOURCE),
+      ];
+      for (const read of readers) {
+        await (async () => read())().catch((error) => expect(error).toMatchObject({ kind: 'usage' }));
+      }
+    }),
     RUNS,
   ));
 

@@ -1,5 +1,5 @@
 /** Durations, numbers, sizes, lists and schedules as people type them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { longSleep } from '../../../src/base/system/long-sleep.js';
 import { durationOf, formatUptime, parseDuration } from '../../../src/base/text/duration.js';
@@ -24,8 +24,8 @@ test.each([
   expect(texts.map((text) => read(text))).toEqual(texts.map(() => value));
 });
 
-test('a duration that conclave prints can be typed again', () => {
-  fc.assert(
+test('a duration that conclave prints can be typed again', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 3599 }),
       (seconds) => parseDuration(formatUptime(seconds * 1000)) === seconds * 1000,
@@ -34,8 +34,8 @@ test('a duration that conclave prints can be typed again', () => {
   );
 });
 
-test('a whole number is exact or refused', () => {
-  fc.assert(
+test('a whole number is exact or refused', async () => {
+  await fc.assert(
     fc.property(fc.bigInt(0n, 2n ** 54n), (number) => {
       expect(String(wholeOf(number.toLocaleString('en')))).toBe(number < 2n ** 53n ? String(number) : 'NaN');
     }),

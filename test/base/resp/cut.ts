@@ -1,5 +1,5 @@
 /** Ways to split a stream into chunks. Decoders must give the same result for all of them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export function latin1(text: string): Buffer {
   return Buffer.from(text, 'latin1');

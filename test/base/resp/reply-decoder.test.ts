@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ProtocolError } from '../../../src/base/resp/protocol-error.js';
 import {
@@ -36,10 +36,10 @@ function decode(chunks: readonly Buffer[], limits = LIMITS): { replies: Reply[];
   return { replies, error: null };
 }
 
-function decodeHoweverCut(text: string, limits = LIMITS): ReturnType<typeof decode> {
+async function decodeHoweverCut(text: string, limits = LIMITS): Promise<ReturnType<typeof decode>> {
   const whole = decode([latin1(text)], limits);
   if (text.length < 2000) expect(decode(byteByByte(text), limits)).toEqual(whole);
-  fc.assert(
+  await fc.assert(
     fc.property(pieceSizes, (sizes) => {
       expect(decode(inPieces(text, sizes), limits)).toEqual(whole);
     }),
@@ -79,8 +79,8 @@ describe('replies', () => {
     ['>2\r\n+events\r\n$2\r\n{}\r\n:1\r\n', [new PushReply([new SimpleString('events'), '{}']), 1]],
     ['|1\r\n+ttl\r\n:3600\r\n:1\r\n', [1]],
     ['*2\r\n|1\r\n+ttl\r\n:3600\r\n:1\r\n|0\r\n:2\r\n', [[1, 2]]],
-  ])('%j', (text, replies) => {
-    expect(decodeHoweverCut(text)).toEqual({ replies, error: null });
+  ])('%j', async (text, replies) => {
+    expect(await decodeHoweverCut(text)).toEqual({ replies, error: null });
   });
 
   it.each([
@@ -92,11 +92,11 @@ describe('replies', () => {
     '*2\r\n:1\r\n',
     '|1\r\n+a\r\n:1\r\n',
     '*1\r\n*1\r\n',
-  ])('%j is incomplete', (text) => {
-    expect(decodeHoweverCut(text)).toEqual({ replies: [], error: null });
+  ])('%j is incomplete', async (text) => {
+    expect(await decodeHoweverCut(text)).toEqual({ replies: [], error: null });
   });
 
-  it('decode to what ReplyWriter encoded in RESP3', () => {
+  it('decode to what ReplyWriter encoded in RESP3', async () => {
     const leaf = fc.oneof(
       binaryString(60),
       fc.integer(),
@@ -117,7 +117,7 @@ describe('replies', () => {
         fc.array(fc.tuple(tie('reply'), tie('reply')), { maxLength: 3 }).map((pairs) => new MapReply(pairs)),
       ),
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(reply, { maxLength: 5 }), pieceSizes, (replies, sizes) => {
         const writer = new ReplyWriter();
         for (const one of replies) writer.write(one, 3);
@@ -150,23 +150,27 @@ describe('invalid replies', () => {
     ['$1\r\nabc', 'a bulk string is longer than its header says'],
     ['+a\rb\r\n', 'a reply line holds a lone carriage return'],
     ['x'.repeat(65_537), 'a reply line is too long'],
-  ])('%.40j', (text, detail) => {
-    expect(decodeHoweverCut(text)).toEqual({ replies: [], error: detail });
+  ])('%.40j', async (text, detail) => {
+    expect(await decodeHoweverCut(text)).toEqual({ replies: [], error: detail });
   });
 
-  it('rejects a reply above the size limit as soon as its header arrives', () => {
+  it('rejects a reply above the size limit as soon as its header arrives', async () => {
     const limits = { replyBytesMax: 100, depthMax: 3 };
     const error = 'a reply may have at most 100 bytes';
-    expect(decodeHoweverCut('$101\r\n', limits).error).toBe(error);
-    expect(decodeHoweverCut('*34\r\n', limits).error).toBe(error);
-    expect(decodeHoweverCut('*2\r\n$80\r\n', limits).error).toBeNull();
-    expect(decodeHoweverCut(`*2\r\n$60\r\n${'x'.repeat(60)}\r\n$60\r\n`, limits).error).toBe(error);
-    expect(decodeHoweverCut(`$80\r\n${'x'.repeat(80)}\r\n`.repeat(3), limits).replies).toHaveLength(3);
+    expect((await decodeHoweverCut('$101\r\n', limits)).error).toBe(error);
+    expect((await decodeHoweverCut('*34\r\n', limits)).error).toBe(error);
+    expect((await decodeHoweverCut('*2\r\n$80\r\n', limits)).error).toBeNull();
+    expect((await decodeHoweverCut(`*2\r\n$60\r\n${'x'.repeat(60)}\r\n$60\r\n`, limits)).error).toBe(error);
+    expect((await decodeHoweverCut(`$80\r\n${'x'.repeat(80)}\r\n`.repeat(3), limits)).replies).toHaveLength(
+      3,
+    );
   });
 
-  it('rejects a reply nested deeper than the limit', () => {
+  it('rejects a reply nested deeper than the limit', async () => {
     const limits = { replyBytesMax: 1000, depthMax: 3 };
-    expect(decodeHoweverCut('*1\r\n*1\r\n*1\r\n:1\r\n', limits).replies).toEqual([[[[1]]]]);
-    expect(decodeHoweverCut('*1\r\n*1\r\n*1\r\n*1\r\n', limits).error).toBe('a reply is nested too deeply');
+    expect((await decodeHoweverCut('*1\r\n*1\r\n*1\r\n:1\r\n', limits)).replies).toEqual([[[[1]]]]);
+    expect((await decodeHoweverCut('*1\r\n*1\r\n*1\r\n*1\r\n', limits)).error).toBe(
+      'a reply is nested too deeply',
+    );
   });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeRequest } from '../../../src/base/resp/encode-request.js';
 import { STRING_TOO_LONG, VALUE_BYTES_MAX } from '../../../src/base/resp/limits.js';
@@ -38,11 +38,11 @@ function decode(
 }
 
 /** Decodes `text` whole, byte by byte and split at random; the results must be equal. */
-function decodeHoweverCut(text: string, options: Parameters<typeof decode>[1] = {}): Decoded {
+async function decodeHoweverCut(text: string, options: Parameters<typeof decode>[1] = {}): Promise<Decoded> {
   const whole = decode([latin1(text)], options);
   if (text.length < 2000) {
     expect(decode(byteByByte(text), options)).toEqual(whole);
-    fc.assert(
+    await fc.assert(
       fc.property(pieceSizes, (sizes) => {
         expect(decode(inPieces(text, sizes), options)).toEqual(whole);
       }),
@@ -81,13 +81,13 @@ describe('requests', () => {
     ['a high byte typed by hand', 'ECHO \xa0\x85\xff\r\n', [['ECHO', '\xa0\x85\xff']]],
     ['a line of the maximum length', `${'x'.repeat(65_536)}\n`, [['x'.repeat(65_536)]]],
   ];
-  it.each(cases)('%s', (_, text, requests) => {
-    expect(decodeHoweverCut(text)).toEqual({ requests, error: null, isHalfRequestPending: false });
+  it.each(cases)('%s', async (_, text, requests) => {
+    expect(await decodeHoweverCut(text)).toEqual({ requests, error: null, isHalfRequestPending: false });
   });
 
-  it('decode to what encodeRequest encoded, however they are split', () => {
+  it('decode to what encodeRequest encoded, however they are split', async () => {
     const request = fc.array(binaryString(50), { minLength: 1, maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(request, { maxLength: 8 }), pieceSizes, (requests, sizes) => {
         const text = requests.map((one) => encodeRequest(one).toString('latin1')).join('');
         expect(decode(inPieces(text, sizes))).toEqual({ requests, error: null, isHalfRequestPending: false });
@@ -106,10 +106,10 @@ describe('requests', () => {
   });
 });
 
-it('tells a name from a similar one in the request before it', () => {
+it('tells a name from a similar one in the request before it', async () => {
   const requests = ['GET', 'GET', 'SET', 'SEt', 'SETEX', 'SET', '', 'SE\xd4'].map((name) => [name, 'k']);
   const text = requests.map((words) => encodeRequest(words).toString('latin1')).join('');
-  expect(decodeHoweverCut(text).requests).toEqual(requests);
+  expect((await decodeHoweverCut(text)).requests).toEqual(requests);
 });
 
 it('does not search a long line from its start for each new byte', () => {
@@ -140,8 +140,8 @@ describe('incomplete requests', () => {
     'PING',
     '"',
   ];
-  it.each(halves)('%j waits for the rest', (text) => {
-    expect(decodeHoweverCut(text)).toEqual({ requests: [], error: null, isHalfRequestPending: true });
+  it.each(halves)('%j waits for the rest', async (text) => {
+    expect(await decodeHoweverCut(text)).toEqual({ requests: [], error: null, isHalfRequestPending: true });
   });
 
   it('allocate memory only for received bytes', () => {
@@ -188,16 +188,16 @@ describe('protocol errors, with the texts of Redis', () => {
     [`*${'1'.repeat(70_000)}\r\n`, 'too big mbulk count string'],
     [`*1\r\n$${'1'.repeat(65_536)}`, 'too big bulk count string'],
   ];
-  it.each(cases)('%.40j', (text, detail) => {
-    expect(decodeHoweverCut(text)).toEqual({
+  it.each(cases)('%.40j', async (text, detail) => {
+    expect(await decodeHoweverCut(text)).toEqual({
       requests: [],
       error: `ERR Protocol error: ${detail}`,
       isHalfRequestPending: false,
     });
   });
 
-  it('come after the requests before them, and nothing is decoded after them', () => {
-    expect(decodeHoweverCut('PING\r\n*x\r\nPING\r\n')).toEqual({
+  it('come after the requests before them, and nothing is decoded after them', async () => {
+    expect(await decodeHoweverCut('PING\r\n*x\r\nPING\r\n')).toEqual({
       requests: [['PING']],
       error: 'ERR Protocol error: invalid multibulk length',
       isHalfRequestPending: false,
@@ -216,8 +216,8 @@ describe('before AUTH', () => {
   it.each([
     ['*11\r\n', 'unauthenticated multibulk length'],
     ['*1\r\n$16385\r\n', 'unauthenticated bulk length'],
-  ])('%j exceeds the limit', (text, detail) => {
-    expect(decodeHoweverCut(text, few).error).toBe(`ERR Protocol error: ${detail}`);
+  ])('%j exceeds the limit', async (text, detail) => {
+    expect((await decodeHoweverCut(text, few)).error).toBe(`ERR Protocol error: ${detail}`);
   });
 
   it('ten arguments of 16384 bytes are accepted', () => {
@@ -239,25 +239,25 @@ describe('the request size limit', () => {
   const limits = { requestBytesMax: 100 };
   const tooLarge = 'ERR Protocol error: a request may have at most 100 bytes';
 
-  it('allows a request of exactly that size', () => {
+  it('allows a request of exactly that size', async () => {
     const request = ['SET', 'key', 'x'.repeat(100 - '*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$68\r\n\r\n'.length)];
     const text = encodeRequest(request).toString('latin1');
     expect(text).toHaveLength(100);
-    expect(decodeHoweverCut(text + text, limits).requests).toEqual([request, request]);
+    expect((await decodeHoweverCut(text + text, limits)).requests).toEqual([request, request]);
   });
 
-  it('does not count empty arrays', () => {
-    expect(decodeHoweverCut(`${'*0\r\n'.repeat(40)}*1\r\n$4\r\nPING\r\n`, limits).requests).toEqual([
+  it('does not count empty arrays', async () => {
+    expect((await decodeHoweverCut(`${'*0\r\n'.repeat(40)}*1\r\n$4\r\nPING\r\n`, limits)).requests).toEqual([
       ['PING'],
     ]);
   });
 
-  it('rejects an argument that is too large as soon as its header arrives', () => {
-    expect(decodeHoweverCut('*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$95\r\n', limits).error).toBe(tooLarge);
+  it('rejects an argument that is too large as soon as its header arrives', async () => {
+    expect((await decodeHoweverCut('*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$95\r\n', limits)).error).toBe(tooLarge);
   });
 
-  it('rejects more arguments than can fit as soon as the count arrives', () => {
-    expect(decodeHoweverCut('*17\r\n', limits).error).toBe(tooLarge);
+  it('rejects more arguments than can fit as soon as the count arrives', async () => {
+    expect((await decodeHoweverCut('*17\r\n', limits)).error).toBe(tooLarge);
   });
 });
 
@@ -268,8 +268,8 @@ describe('data of other protocols', () => {
     'post /\r\n',
     'Host: localhost\r\nSET key value\r\n',
     'OPTIONS * HTTP/1.0\r\n\r\n',
-  ])('HTTP is rejected before any of it runs: %j', (text) => {
-    expect(decodeHoweverCut(text)).toEqual({
+  ])('HTTP is rejected before any of it runs: %j', async (text) => {
+    expect(await decodeHoweverCut(text)).toEqual({
       requests: [],
       error: 'ERR Protocol error: this port speaks RESP, not HTTP',
       isHalfRequestPending: false,
@@ -283,25 +283,25 @@ describe('data of other protocols', () => {
     },
   );
 
-  it('a TLS handshake is rejected', () => {
-    expect(decodeHoweverCut('\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03').error).toBe(
+  it('a TLS handshake is rejected', async () => {
+    expect((await decodeHoweverCut('\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03')).error).toBe(
       'ERR Protocol error: this port does not speak TLS',
     );
   });
 
   it.each(['\x00', 'PI\x00NG\r\n', '\x00\x00\x00\x10garbage'])(
     'a zero byte in a line is rejected: %j',
-    (text) => {
-      expect(decodeHoweverCut(text).error).toBe('ERR Protocol error: zero byte in inline request');
+    async (text) => {
+      expect((await decodeHoweverCut(text)).error).toBe('ERR Protocol error: zero byte in inline request');
     },
   );
 
-  it('garbage causes only protocol errors, the same ones however it is split', () => {
+  it('garbage causes only protocol errors, the same ones however it is split', async () => {
     const piece = fc.oneof(
       binaryString(20),
       fc.constantFrom('*', '$', '\r\n', '*1\r\n', '$3\r\n', '1', '"', '-1'),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 12 }), pieceSizes, (pieces, sizes) => {
         const text = pieces.join('');
         expect(decode(inPieces(text, sizes))).toEqual(decode([latin1(text)]));

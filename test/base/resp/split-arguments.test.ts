@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { splitArguments } from '../../../src/base/resp/split-arguments.js';
 
@@ -30,10 +30,10 @@ it.each<[string, string[] | null]>([
   expect(splitArguments(line)).toEqual(expected);
 });
 
-it('returns any bytes that were quoted with escapes', () => {
+it('returns any bytes that were quoted with escapes', async () => {
   const quote = (bytes: Uint8Array): string =>
     `"${Array.from(bytes, (byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('')}"`;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 6 }), (items) => {
       const expected = items.map((bytes) => Buffer.from(bytes).toString('latin1'));
       expect(splitArguments(items.map(quote).join(' '))).toEqual(expected);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { toBinary } from '../../../src/base/text/binary-text.js';
 import { jsonLines } from '../../../src/base/text/json-lines.js';
@@ -9,10 +9,10 @@ const pretty = (json: string, levelsMax?: number): string =>
     .map((line) => line.map(({ text }) => text).join(''))
     .join('\n');
 
-test('indents as JSON.stringify does', () => {
+test('indents as JSON.stringify does', async () => {
   const isAlike = (value: unknown): boolean =>
     pretty(JSON.stringify(value)) === visible(JSON.stringify(value, null, 2));
-  fc.assert(fc.property(fc.array(fc.jsonValue({ maxDepth: 5 })), isAlike), { seed: 1 });
+  await fc.assert(fc.property(fc.array(fc.jsonValue({ maxDepth: 5 })), isAlike), { seed: 1 });
 });
 
 test('keeps digits, escapes, repeated fields and their order', () => {

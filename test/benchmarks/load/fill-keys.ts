@@ -36,7 +36,7 @@ export async function fillKeys(member: MemberAddress, keys: number, valueBytes: 
       answered += 1;
       if (answered === keys) resolve();
     });
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       scanner.push(bytes, bytes.length);
       send();
     });

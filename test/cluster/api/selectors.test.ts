@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkSelector, resolveSelector, type SelectorContext } from '../../../src/cluster/api/selectors.js';
 
@@ -83,8 +83,8 @@ test('a minority and a majority consist of voters', () => {
   expect(resolveSelector('majority', scene({ voters, random: () => 0.99 }))).toEqual(['n2', 'n3']);
 });
 
-test('for every cluster size, a quorum is left without a minority, but not without a majority', () => {
-  fc.assert(
+test('for every cluster size, a quorum is left without a minority, but not without a majority', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 9 }),
       fc.array(fc.double({ min: 0, max: 0.999 }), { minLength: 9, maxLength: 9 }),

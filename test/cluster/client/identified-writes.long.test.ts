@@ -32,8 +32,8 @@ async function relayTo(nodePort: number) {
     sockets.push(client, node);
     for (const socket of [client, node]) socket.on('error', () => socket.destroy());
     let pass = (reply: Buffer): unknown => client.write(reply);
-    node.on('data', (reply) => pass(reply));
-    client.on('data', (request) => {
+    node.on('data', (reply: Buffer) => pass(reply));
+    client.on('data', (request: Buffer) => {
       const [word, loss] = relay.loses ?? [];
       if (relay.held !== null) return;
       if (word === undefined || !request.includes(word)) return void node.write(request);

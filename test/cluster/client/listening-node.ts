@@ -55,7 +55,7 @@ export class ListeningNode {
     socket.on('error', () => socket.destroy());
     const decoder = new RequestDecoder({ requestBytesMax: 1e9 }, { authenticated: true });
     let answered = Promise.resolve();
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       decoder.push(chunk);
       for (let request = decoder.next(); request !== null; request = decoder.next()) {
         const current = request;

@@ -1,7 +1,7 @@
 /** Backups: what is written is read again, and no damage gets through. */
 
 import { crc32 } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { OutputBuffer } from '../../../src/base/bytes/output-buffer.js';
 import { ArchiveError } from '../../../src/contracts/archive/archive-error.js';
@@ -63,7 +63,7 @@ it('returns exactly what was written', async () => {
   const expiresAtMs = fc.option(fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }));
   const key = fc.record({ database: fc.nat(15), key: binary, value: binary, expiresAtMs });
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.array(key)), async (parts) => {
+    fc.property(fc.array(fc.array(key)), async (parts) => {
       expect(await read(archiveOf(parts))).toEqual({ description: DESCRIPTION, keys: parts.flat() });
     }),
   );

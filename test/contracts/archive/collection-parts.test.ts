@@ -7,7 +7,7 @@ import { type CollectionType, unpackElements } from '../../../src/contracts/arch
 function read(type: CollectionType, answer: (command: readonly string[]) => Reply): readonly string[] {
   const reading = readParts({ database: 0, key: 'key', expiresAtMs: null }, type, () => 0);
   let packed = '';
-  for (let step = reading.next(null); !step.done; ) {
+  for (let step = reading.next(null); !step.done;) {
     if ('record' in step.value) packed += step.value.record.value;
     step = reading.next('command' in step.value ? answer(step.value.command) : null);
   }

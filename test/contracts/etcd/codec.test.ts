@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { codecOf, type MessageName } from '../../../src/contracts/etcd/codec.js';
 import { METHODS, MOD_REVISION } from '../../../src/contracts/etcd/messages.js';
@@ -25,9 +25,9 @@ function messagesOf(name: MessageName, depth: number): fc.Arbitrary<object> {
 }
 
 describe('messages of etcd', () => {
-  it.each(Object.keys(SCHEMA) as MessageName[])('are decoded as they were encoded: %s', (name) => {
+  it.each(Object.keys(SCHEMA) as MessageName[])('are decoded as they were encoded: %s', async (name) => {
     const { decode, encode } = codecOf(name);
-    fc.assert(
+    await fc.assert(
       fc.property(messagesOf(name, 3), (message) => {
         expect(decode(encode(message))).toEqual(message);
       }),

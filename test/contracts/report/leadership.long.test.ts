@@ -1,9 +1,9 @@
 /** Who leads, from random reports. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { agreedFigures, CRASHED, HIDDEN, IDS, REFUSING } from './agreed-figures.js';
 
-test('status and the dashboard agree on leader, term and quorum, whatever the nodes report', () => {
+test('status and the dashboard agree on leader, term and quorum, whatever the nodes report', async () => {
   const id = fc.constantFrom(...IDS);
   const claim = fc.record(
     {
@@ -21,7 +21,7 @@ test('status and the dashboard agree on leader, term and quorum, whatever the no
     fc.constantFrom(null, REFUSING, CRASHED, HIDDEN, { report: null }),
   );
   const changes = fc.tuple(...IDS.map(() => fc.record({ claim, silence })));
-  fc.assert(
+  await fc.assert(
     fc.property(changes, fc.array(fc.tuple(id, id)), (drawn, cut) => void agreedFigures(drawn, cut)),
     { seed: 1, numRuns: 100 },
   );

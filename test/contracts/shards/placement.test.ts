@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { fairBounds } from '../../../src/contracts/shards/even-holders.js';
 import { movesBetween, replicasMoved } from '../../../src/contracts/shards/moves.js';
@@ -103,7 +103,7 @@ it.each([
 
 it.each([1, 2])(
   `algorithm %i gives each shard distinct nodes, whatever their weights and order`,
-  (algorithm) => {
+  async (algorithm) => {
     const weights = fc.array(fc.constantFrom(0.1, 0.3, 0.5, 1, 2, 10), { minLength: 1, maxLength: 9 });
     const property = fc.property(
       weights,
@@ -121,6 +121,6 @@ it.each([1, 2])(
         expect(outside).toEqual([]);
       },
     );
-    fc.assert(property, { numRuns: 25 });
+    await fc.assert(property, { numRuns: 25 });
   },
 );

@@ -62,7 +62,7 @@ export async function playAtOnce(
     await connection.ask(encodeRequest(['FLUSHALL']));
     const separator = encodeRequest(['ECHO', SEPARATOR]);
     let received = '';
-    for (let from = 0; from < script.lines.length; ) {
+    for (let from = 0; from < script.lines.length;) {
       const pause = script.lines.findIndex(({ source }, at) => at >= from && source === PAUSE);
       const lines = script.lines.slice(from, pause === -1 ? undefined : pause + 1);
       const count = lines.reduce((sum, { replies }) => sum + replies + 1, 0);
@@ -88,7 +88,7 @@ class Connection {
   private notify: (isLate: boolean) => void = () => {};
 
   private constructor(private readonly socket: Socket) {
-    socket.on('data', (chunk) => this.receive(chunk));
+    socket.on('data', (chunk: Buffer) => this.receive(chunk));
     socket.on('error', () => socket.destroy());
     for (const event of ['end', 'close']) {
       socket.on(event, () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EntryList } from '../../../src/protocols/consensus/entry-list.js';
 import { EntryKind, LogEntry } from '../../../src/protocols/consensus/types.js';
@@ -33,8 +33,8 @@ const steps = fc.array(
 );
 
 describe('a list of entries', () => {
-  it('contains the entries that were pushed and not removed, however long it is', () => {
-    fc.assert(
+  it('contains the entries that were pushed and not removed, however long it is', async () => {
+    await fc.assert(
       fc.property(steps, (all) => {
         const list = new EntryList();
         let model: LogEntry[] = [];

@@ -1,5 +1,5 @@
 /** Changes of configurations, for any members. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { newConfiguration } from '../../../src/protocols/consensus/configuration.js';
 import {
@@ -57,8 +57,8 @@ function canDisagree(before: Configuration, after: Configuration): boolean {
 }
 
 describe('a change of the members', () => {
-  it('never lets two configurations in a row decide without each other', () => {
-    fc.assert(
+  it('never lets two configurations in a row decide without each other', async () => {
+    await fc.assert(
       fc.property(possibleChange, ({ configuration, change }) => {
         const entered = enterChange(configuration, change);
         expect(canDisagree(configuration, entered)).toBe(false);
@@ -67,8 +67,8 @@ describe('a change of the members', () => {
     );
   });
 
-  it('ends with exactly the members that it asked for, and remembers who left', () => {
-    fc.assert(
+  it('ends with exactly the members that it asked for, and remembers who left', async () => {
+    await fc.assert(
       fc.property(possibleChange, ({ configuration, change }) => {
         const entered = enterChange(configuration, change);
         const final = isJoint(entered) ? leaveJoint(entered) : entered;

@@ -1,5 +1,5 @@
 /** Quorums are counted over all voters, including the node itself. Two quorums always overlap. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   isQuorum,
@@ -58,8 +58,8 @@ describe('majorities', () => {
     expect(majorityValue(names(4), (id) => values[id] ?? 0)).toBe(3);
   });
 
-  it('it is the largest value that a majority has reached', () => {
-    fc.assert(
+  it('it is the largest value that a majority has reached', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(20), { minLength: 1, maxLength: 9 }), (values) => {
         const reached = majorityValue(names(values.length), (id) => values[Number(id.slice(1)) - 1] ?? 0);
         const atLeast = (value: number) => values.filter((each) => each >= value).length;

@@ -2,6 +2,6 @@
 import { it } from 'vitest';
 import { expectSoundChanges } from './member-chaos.js';
 
-it('random runs with changes of the members are linearizable, and every change is completed', () => {
-  expectSoundChanges(1_000);
+it('random runs with changes of the members are linearizable, and every change is completed', async () => {
+  await expectSoundChanges(1_000);
 });

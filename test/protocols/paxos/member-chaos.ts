@@ -2,7 +2,7 @@
  * Random runs as in `chaos.ts`, in which the members change, too: nodes join, leave and replace others, while messages
  * are lost and nodes crash, some of them for good. In the end, every remaining node reads every key.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { isJoint } from '../../../src/protocols/consensus/member-change.js';
 import { isQuorum } from '../../../src/protocols/consensus/quorum.js';
@@ -159,9 +159,9 @@ class MemberChaos extends Chaos {
 }
 
 /** Random runs are linearizable, and complete every change. */
-export function expectSoundChanges(runs: number): void {
+export async function expectSoundChanges(runs: number): Promise<void> {
   let changes = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 2 ** 31 - 1 }), (seed) => {
       const chaos = new MemberChaos(seed);
       expectLinearizable(chaos.run());

@@ -1,5 +1,5 @@
 /** Random rings for the property tests. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HASH_NAMES, type Ring, type RingOptions } from '../../../src/protocols/ring/index.js';
 
 export interface NamedNode {

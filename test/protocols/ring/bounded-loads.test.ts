@@ -1,5 +1,5 @@
 /** Bounded loads: no node exceeds its capacity, and keys leave their owner only if it is full. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BoundedLoads, Ring } from '../../../src/protocols/ring/index.js';
 import { keys, nodes, options } from './arbitraries.js';
@@ -14,8 +14,8 @@ function exactCap(hundredths: number, total: number, weight: number, weights: re
   return Number((above + below - 1n) / below);
 }
 
-test('no node exceeds its capacity, and no key skips a node that has room', () => {
-  fc.assert(
+test('no node exceeds its capacity, and no key skips a node that has room', async () => {
+  await fc.assert(
     fc.property(nodes, options, excess, keys, (start, ringOptions, above, some) => {
       const ring = Ring.of(start, ringOptions);
       const able = ring.nodes.filter((_, rank) => ring.tokenCounts[rank] !== 0);

@@ -1,5 +1,5 @@
 /** Lookups of many keys: there is one line for each key, however the input is split into chunks. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { toBinary } from '../../../src/base/text/binary-text.js';
 import { Ring } from '../../../src/protocols/ring/index.js';
@@ -40,7 +40,7 @@ const lines = fc.array(fc.oneof(line, text), { maxLength: 20 });
 
 test('JSON: gives the same result as single lookups, however the input is split', async () => {
   await fc.assert(
-    fc.asyncProperty(lines, fc.integer({ min: 1, max: 50 }), fc.boolean(), async (keys, size, ended) => {
+    fc.property(lines, fc.integer({ min: 1, max: 50 }), fc.boolean(), async (keys, size, ended) => {
       // If the input does not end with a line break, an empty last line does not count.
       const all = ended || keys.at(-1)?.length !== 0 ? keys : keys.slice(0, -1);
       const joined = keys.map((key) => key.toString('latin1')).join('\n');

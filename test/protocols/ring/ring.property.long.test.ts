@@ -1,5 +1,5 @@
 /** Properties that hold for every ring, regardless of its nodes and its history. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { balanceOf, movementBetween, RING_SIZE, Ring } from '../../../src/protocols/ring/index.js';
 import {
@@ -15,9 +15,9 @@ import {
 } from './arbitraries.js';
 
 describe('history', () => {
-  test('the order of additions and removals does not matter', () => {
+  test('the order of additions and removals does not matter', async () => {
     const step = fc.record({ node, together: fc.array(node, { maxLength: 2 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(nodes, options, fc.array(step, { maxLength: 12 }), (start, ringOptions, steps) => {
         let ring = Ring.of(start, ringOptions);
         const expected = new Map(start.map((each) => [each.name, each]));
@@ -36,8 +36,8 @@ describe('history', () => {
     );
   });
 
-  test('adding and removing nodes does not change the original ring', () => {
-    fc.assert(
+  test('adding and removing nodes does not change the original ring', async () => {
+    await fc.assert(
       fc.property(nodes, options, node, (start, ringOptions, extra) => {
         const ring = Ring.of(start, ringOptions);
         const before = structuredClone(contents(ring));
@@ -48,8 +48,8 @@ describe('history', () => {
     );
   });
 
-  test('a ring can be restored from its JSON', () => {
-    fc.assert(
+  test('a ring can be restored from its JSON', async () => {
+    await fc.assert(
       fc.property(nodes, options, (start, ringOptions) => {
         const ring = Ring.of(start, ringOptions);
         expect(contents(Ring.fromJSON(JSON.parse(JSON.stringify(ring))))).toEqual(contents(ring));
@@ -59,8 +59,8 @@ describe('history', () => {
 });
 
 describe('lookup', () => {
-  test('finds the first token at or after the hash, and wraps around to the lowest', () => {
-    fc.assert(
+  test('finds the first token at or after the hash, and wraps around to the lowest', async () => {
+    await fc.assert(
       fc.property(nodes, options, keys, (start, ringOptions, some) => {
         const ring = Ring.of(start, ringOptions);
         const { tokens } = ring.table;
@@ -82,8 +82,8 @@ describe('lookup', () => {
     return tokens.some((each, at) => each === token && ring.nodes[owners[at] ?? -1]?.name === claimant);
   }
 
-  test('a string and its UTF-8 bytes are the same key', () => {
-    fc.assert(
+  test('a string and its UTF-8 bytes are the same key', async () => {
+    await fc.assert(
       fc.property(nodes, options, fc.string({ unit: 'binary' }), (start, ringOptions, text) => {
         const ring = Ring.of(start, ringOptions);
         expect(ring.locate(text)).toEqual(ring.locate(new TextEncoder().encode(text)));
@@ -93,8 +93,8 @@ describe('lookup', () => {
 });
 
 describe('movement', () => {
-  test('adding a node only moves keys to it, and removing it only moves its own', () => {
-    fc.assert(
+  test('adding a node only moves keys to it, and removing it only moves its own', async () => {
+    await fc.assert(
       fc.property(nodes, node, steadyOptions, keys, (start, extra, ringOptions, some) => {
         fc.pre(!start.some((each) => each.name === extra.name));
         const before = Ring.of(start, ringOptions);
@@ -112,8 +112,8 @@ describe('movement', () => {
     );
   });
 
-  test('the moves add up to the difference between the shares, and match the keys', () => {
-    fc.assert(
+  test('the moves add up to the difference between the shares, and match the keys', async () => {
+    await fc.assert(
       fc.property(nodes, nodes, options, keys, (start, end, ringOptions, some) => {
         const [before, after] = [Ring.of(start, ringOptions), Ring.of(end, ringOptions)];
         const { moves, moved, minimum } = movementBetween(before, after);
@@ -140,8 +140,8 @@ describe('movement', () => {
 });
 
 describe('preference lists', () => {
-  test('have no duplicates, start with the owner, and only get longer with a higher count', () => {
-    fc.assert(
+  test('have no duplicates, start with the owner, and only get longer with a higher count', async () => {
+    await fc.assert(
       fc.property(nodes, options, key, (start, ringOptions, each) => {
         const ring = Ring.of(start, ringOptions);
         const able = ring.nodes.filter((_, rank) => ring.tokenCounts[rank] !== 0);
@@ -155,8 +155,8 @@ describe('preference lists', () => {
     );
   });
 
-  test('list the nodes that take over when the previous ones are removed', () => {
-    fc.assert(
+  test('list the nodes that take over when the previous ones are removed', async () => {
+    await fc.assert(
       fc.property(nodes, steadyOptions, key, (start, ringOptions, each) => {
         let ring = Ring.of(start, ringOptions);
         for (const owner of ring.preferenceList(each, start.length)) {
@@ -170,8 +170,8 @@ describe('preference lists', () => {
 });
 
 describe('arcs and shares', () => {
-  test('the arcs cover the whole ring without gaps, and the shares are their sums', () => {
-    fc.assert(
+  test('the arcs cover the whole ring without gaps, and the shares are their sums', async () => {
+    await fc.assert(
       fc.property(nodes, options, (start, ringOptions) => {
         const ring = Ring.of(start, ringOptions);
         const arcs = [...ring.arcs()];
@@ -188,9 +188,9 @@ describe('arcs and shares', () => {
     );
   });
 
-  test('weights are respected within bounds', () => {
+  test('weights are respected within bounds', async () => {
     const weights = fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 2, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         weights,
         name,

@@ -1,5 +1,5 @@
 /** Token collisions, on a tiny ring where most tokens collide and on a real one. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { sortByToken } from '../../../src/protocols/ring/sort-tokens.js';
 import {
@@ -37,16 +37,16 @@ function claimsIn(table: TokenTable): Claim[] {
 const build = (tokensOf: ReadonlyArray<readonly number[]>): TokenTable =>
   buildTable(tokensOf.map((tokens) => Uint32Array.from(tokens)));
 
-test('equal tokens are sorted by owner, and no claim is lost', () => {
-  fc.assert(
+test('equal tokens are sorted by owner, and no claim is lost', async () => {
+  await fc.assert(
     fc.property(owners, (some) => {
       expect(claimsIn(build(some))).toEqual(claimsOf(some));
     }),
   );
 });
 
-test('merging an owner gives the same table as building it with that owner', () => {
-  fc.assert(
+test('merging an owner gives the same table as building it with that owner', async () => {
+  await fc.assert(
     fc.property(owners, fc.nat(4), (some, choice) => {
       const rank = choice % some.length;
       const others = build(some.filter((_, owner) => owner !== rank));
@@ -57,8 +57,8 @@ test('merging an owner gives the same table as building it with that owner', () 
   );
 });
 
-test('dropping an owner gives the same table as building it without that owner', () => {
-  fc.assert(
+test('dropping an owner gives the same table as building it without that owner', async () => {
+  await fc.assert(
     fc.property(owners, fc.nat(4), (some, choice) => {
       const gone = choice % some.length;
       const renumbered = Uint32Array.from(some.keys(), (owner) => (owner > gone ? owner - 1 : owner));
@@ -69,8 +69,8 @@ test('dropping an owner gives the same table as building it without that owner',
   );
 });
 
-test('a search finds the first token at or after the hash', () => {
-  fc.assert(
+test('a search finds the first token at or after the hash', async () => {
+  await fc.assert(
     fc.property(owners, fc.array(token, { minLength: 1 }), (some, hashes) => {
       const table = build(some);
       for (const hash of hashes) {
@@ -91,8 +91,8 @@ test('a search works if all tokens are in one bucket', () => {
   }
 });
 
-test('the sort keeps the order of equal tokens', () => {
-  fc.assert(
+test('the sort keeps the order of equal tokens', async () => {
+  await fc.assert(
     fc.property(fc.array(token, { maxLength: 200 }), (tokens) => {
       const sorted = sortByToken(Uint32Array.from(tokens), Uint32Array.from(tokens.keys()));
       const expected = [...tokens.entries()].sort(([, one], [, other]) => one - other);

@@ -216,7 +216,7 @@ test('searches that keep only the earliest leases find each once', () =>
     for (const [tag, timeMs] of times.entries()) plant(world, taggedLease(timeMs, tag)!);
     await world.sleep(100);
     const searches: number[][] = [];
-    for (let fromMs = 0; fromMs < Number.POSITIVE_INFINITY; ) {
+    for (let fromMs = 0; fromMs < Number.POSITIVE_INFINITY;) {
       const found = await findDueLeases(sources, fromMs, 3);
       searches.push(found.leases.map(({ expiresAtMs }) => expiresAtMs - 2 ** 41).reverse());
       fromMs = found.untilMs;

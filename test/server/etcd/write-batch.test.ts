@@ -127,7 +127,7 @@ describe('a batch of writes', () => {
     expect(
       add(several, `MSET ${Array.from({ length: 100 }, (_, number) => `m:${number} x`).join(' ')}`),
     ).not.toBe(false);
-    for (count = 0; add(several, `SET key:${count} x`) !== false; ) count += 1;
+    for (count = 0; add(several, `SET key:${count} x`) !== false;) count += 1;
     expect(count).toBe(21);
   });
 

@@ -11,7 +11,7 @@ test('a key that had expired at the point gets no spare, although no entry had r
   await past.planRewind();
   await past.addSpares(Array.from({ length: RANGE_COUNT }, (_, range) => range));
   const steps: [StepKind, string][] = [];
-  for (const step = new StepReader(Buffer.from((await past.nextPart())!, 'latin1')); step.next(); )
+  for (const step = new StepReader(Buffer.from((await past.nextPart())!, 'latin1')); step.next();)
     steps.push([step.kind, step.key]);
   expect(steps).toEqual([[StepKind.Spare, 'lasting']]);
 });

@@ -206,7 +206,7 @@ export class TestClient {
   private taken = 0;
 
   private constructor(readonly socket: Socket) {
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       if (this.received.length < 1 << 20) this.received += chunk.toString('latin1');
       this.decoder.push(chunk);
       for (let reply = this.decoder.next(); reply !== undefined; reply = this.decoder.next()) {

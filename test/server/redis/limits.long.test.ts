@@ -18,7 +18,7 @@ describe('connections', () => {
     expect(await third.next(1)).toEqual(['-ERR max number of clients reached']);
     await until(() => third.ended);
     one.destroy();
-    for (let reply: unknown; reply !== 'PONG'; ) {
+    for (let reply: unknown; reply !== 'PONG';) {
       const next = await host.connect();
       reply = await next.call('PING').catch(() => null);
     }

@@ -1,7 +1,7 @@
 /** The language and its libraries beside those of Redis 8 and Valkey 9. */
 
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ErrorReply, SimpleString } from '../../../src/base/resp/reply.js';
@@ -34,7 +34,7 @@ async function compare(text: string, values: readonly string[] = []): Promise<[u
 }
 
 async function holdsFor(text: string, inputs: fc.Arbitrary<string[]>): Promise<void> {
-  const property = fc.asyncProperty(inputs, async (values) => {
+  const property = fc.property(inputs, async (values) => {
     const [actual, expected] = await compare(text, values);
     expect(actual).toEqual(expected);
   });

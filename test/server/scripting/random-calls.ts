@@ -1,5 +1,5 @@
 /** Random calls of the functions that match patterns and sort, and the scripts that make many of them and show their results. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const joined = (piece: fc.Arbitrary<string>, maxLength: number): fc.Arbitrary<string> =>
   fc.array(piece, { maxLength, size: 'max' }).map((pieces) => pieces.join(''));

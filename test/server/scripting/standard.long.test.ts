@@ -1,5 +1,5 @@
 /** Patterns and sorts beside Redis 8. Cases run in two ways: as work that is too long for the interpreter, and as they come. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ErrorReply } from '../../../src/base/resp/reply.js';
@@ -39,7 +39,11 @@ function inBothWays(text: string, values: readonly string[] = []): unknown[] {
 
 /** Expects the results of Redis, and returns them. */
 async function compare(text: string, arbitrary: fc.Arbitrary<string[]>, count: number): Promise<string[]> {
-  const cases = fc.sample(arbitrary, { seed: TEST_SEED, numRuns: count, unbiased: true });
+  const cases = await fc.sample<string[]>(arbitrary, {
+    seed: TEST_SEED,
+    numRuns: count,
+    plugins: [fc.unbiased()],
+  });
   const results: string[] = [];
   for (let start = 0; start < count; start += CASES_PER_SCRIPT) {
     const batch = cases.slice(start, start + CASES_PER_SCRIPT);

@@ -1,5 +1,5 @@
 /** Replicas agree, and the machine behaves like a simple model. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { digestOf, Machine, replayed, restored, snapshotOf } from './machine.js';
 
@@ -36,8 +36,8 @@ function run(machine: Machine, steps: readonly Step[]): void {
 const steps = fc.array(step, { maxLength: 150 });
 
 describe('replicas', () => {
-  it('are equal after the same log', () => {
-    fc.assert(
+  it('are equal after the same log', async () => {
+    await fc.assert(
       fc.property(steps, (sequence) => {
         const machine = new Machine();
         run(machine, sequence);
@@ -46,8 +46,8 @@ describe('replicas', () => {
     );
   });
 
-  it('are equal after a snapshot in the middle and the rest of the log', () => {
-    fc.assert(
+  it('are equal after a snapshot in the middle and the rest of the log', async () => {
+    await fc.assert(
       fc.property(steps, fc.nat(150), (sequence, at) => {
         const machine = new Machine();
         run(machine, sequence.slice(0, at));
@@ -89,8 +89,8 @@ const modelStep = fc.record({
   waitMs: fc.nat(20),
 });
 
-it('answers SET, GET, DEL and PEXPIRE as the model does', () => {
-  fc.assert(
+it('answers SET, GET, DEL and PEXPIRE as the model does', async () => {
+  await fc.assert(
     fc.property(fc.array(modelStep, { maxLength: 400 }), (sequence) => {
       const machine = new Machine();
       const model = new Model();

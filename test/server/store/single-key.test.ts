@@ -1,5 +1,5 @@
 /** Single-key commands applied to the state of one key get the same replies as from the whole machine. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
 import { commandTable } from '../../../src/server/store/commands/command-table.js';
@@ -116,8 +116,8 @@ const command = fc.oneof(
   fc.constant(['OBJECT', 'ENCODING', 'k']),
 );
 
-it('any sequence of commands gets the same replies as from the whole machine', () => {
-  fc.assert(
+it('any sequence of commands gets the same replies as from the whole machine', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(command, fc.integer({ min: 0, max: 20 })), { maxLength: 30 }), (steps) => {
       const store = new Store();
       const key = new OneKey();

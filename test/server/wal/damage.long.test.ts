@@ -3,7 +3,7 @@
  * or the node knows that it may have lost the last batch.
  */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { EntryKind, LogEntry } from '../../../src/protocols/consensus/types.js';
 import { DamagedLogError } from '../../../src/server/wal/errors.js';
@@ -228,7 +228,7 @@ describe('an acknowledged log', () => {
       maxLength: 20,
     });
     await fc.assert(
-      fc.asyncProperty(steps, places, async (script, damages) => {
+      fc.property(steps, places, async (script, damages) => {
         const written = await writeLog(script);
         for (const [file, place, mask] of damages) {
           const [path, bytes] = [...written.files][file % written.files.size]!;

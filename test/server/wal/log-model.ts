@@ -1,6 +1,6 @@
 /** A model of the log after each append, and random histories of appends to check the log against it. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { EntryKind, type HardState, LogEntry } from '../../../src/protocols/consensus/types.js';
 import type { DiskFailureError } from '../../../src/server/wal/errors.js';
 import type { LogPosition } from '../../../src/server/wal/log/log-checks.js';

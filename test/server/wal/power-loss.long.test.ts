@@ -1,5 +1,5 @@
 /** Acknowledged data is recovered after a power loss, no matter which unsynced writes survive. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { LogPosition } from '../../../src/server/wal/log/log-checks.js';
 import { forgetLoss } from '../../../src/server/wal/loss.js';
@@ -90,7 +90,7 @@ const FRESH = { candidates: [EMPTY_STATE], snapshot: null, mayReportLoss: false 
 
 test('every acknowledged append survives any number of crashes, and nothing else appears', async () => {
   await fc.assert(
-    fc.asyncProperty(lives, async (all) => {
+    fc.property(lives, async (all) => {
       let survivor: Survivor = { disk: new SimulatedDisk(), ...FRESH };
       for (const life of all) survivor = await live(survivor, life, 20 + 12 * life.steps.length);
       const { recovered } = await openOn(survivor.disk, survivor.snapshot);

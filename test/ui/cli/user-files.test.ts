@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { LocalClusters } from '../../../src/cluster/local/local-clusters.js';
 import { Ring } from '../../../src/protocols/ring/index.js';
@@ -62,8 +62,8 @@ test.each(['180000000000000000', '1800000000.00000000'])(
   },
 );
 
-test('times of any size keep their order', () => {
-  fc.assert(
+test('times of any size keep their order', async () => {
+  await fc.assert(
     fc.property(
       fc.bigInt(-(2n ** 64n), 2n ** 64n),
       fc.array(fc.constantFrom(0n, 1n, 300n, 5000n)),

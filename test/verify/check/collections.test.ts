@@ -1,5 +1,5 @@
 /** Histories of collections and scripts. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ErrorReply, type Reply } from '../../../src/base/resp/reply.js';
 import { checkHistory } from '../../../src/verify/check/check-history.js';
@@ -87,7 +87,7 @@ describe('an SPOP whose outcome is unknown', () => {
     for (const left of 'abc') expect(verdictOf(...history, known('SMEMBERS s', 3, 4, [left]))).toBe('Ok');
   });
 
-  it('is judged as by brute force', () => {
+  it('is judged as by brute force', async () => {
     const answered = fc.constantFrom<readonly [string, Reply]>(
       ['SADD s a b', 2],
       ['SADD s a b', 1],
@@ -104,7 +104,7 @@ describe('an SPOP whose outcome is unknown', () => {
       .map(([[text, response], start, length]) =>
         length === null ? unknown(text, start) : known(text, start, start + length, response),
       );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { minLength: 3, maxLength: 6 }), (history) => {
         expect(verdictOf(...history)).toBe(isLinearizable(history) ? 'Ok' : 'Illegal');
       }),

@@ -1,6 +1,6 @@
 /** The model answers like the store, although they share no code. */
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Reply } from '../../../src/base/resp/reply.js';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
@@ -125,7 +125,7 @@ class RealStore {
 }
 
 describe('the model', () => {
-  it.each(Object.entries(WORDS_BY_TYPE))('answers like the store for %s', (type, ofType) => {
+  it.each(Object.entries(WORDS_BY_TYPE))('answers like the store for %s', async (type, ofType) => {
     const isOfStrings = type === 'strings';
     const anyType = fc.oneof(...Object.values<fc.Arbitrary<string[]>>(WORDS_BY_TYPE));
     const words = isOfStrings ? ofType : fc.oneof({ arbitrary: ofType, weight: 6 }, anyType, stringWords);
@@ -133,7 +133,7 @@ describe('the model', () => {
       fc.record({ commands: fc.array(words, { minLength: 1, maxLength: 3 }), isTransaction: fc.boolean() }),
       { maxLength: isOfStrings ? 10 : 30, size: 'max' },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(sequence, (requests) => {
         const store = new RealStore();
         const model = new KeyValueModel(new Map(KEYS.map((name, number) => [name, number])));

@@ -1,5 +1,5 @@
 /** The checker agrees with a brute-force search on small histories, legal and illegal. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ErrorReply, type Reply } from '../../../src/base/resp/reply.js';
 import { formatReply } from '../../../src/base/text/reply-text.js';
@@ -175,8 +175,8 @@ function expectSoundViolation({ placed, unplaced, prefix }: Violation): void {
 const RUNS = IS_CAMPAIGN ? 3000 : 900;
 
 describe.each(Object.entries(KINDS))('%s', (_, texts) => {
-  it('a sequential history is Ok', () => {
-    fc.assert(
+  it('a sequential history is Ok', async () => {
+    await fc.assert(
       fc.property(fc.array(draft(texts), { maxLength: 12 }), (drafts) => {
         expect(checkHistory(perform(drafts)).verdict).toBe('Ok');
       }),
@@ -184,9 +184,9 @@ describe.each(Object.entries(KINDS))('%s', (_, texts) => {
     );
   });
 
-  it('the verdict agrees with a brute-force search', () => {
+  it('the verdict agrees with a brute-force search', async () => {
     const counts = { Ok: 0, Illegal: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(scenario(texts), ({ drafts, mutations }) => {
         const history = mutate(perform(drafts), mutations);
         const expected = isLinearizable(history) ? 'Ok' : 'Illegal';
@@ -200,8 +200,8 @@ describe.each(Object.entries(KINDS))('%s', (_, texts) => {
     expect(Math.min(counts.Ok, counts.Illegal)).toBeGreaterThan(RUNS / 20);
   });
 
-  it('the reported prefix is the shortest illegal one of its key group', () => {
-    fc.assert(
+  it('the reported prefix is the shortest illegal one of its key group', async () => {
+    await fc.assert(
       fc.property(scenario(texts), ({ drafts, mutations }) => {
         const history = mutate(perform(drafts), mutations);
         const result = checkHistory(history);
@@ -216,9 +216,9 @@ describe.each(Object.entries(KINDS))('%s', (_, texts) => {
     );
   });
 
-  it('the last operation of the prefix should have had one of the responses that a brute-force search finds', () => {
+  it('the last operation of the prefix should have had one of the responses that a brute-force search finds', async () => {
     let explained = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(scenario(texts), ({ drafts, mutations }) => {
         const result = checkHistory(mutate(perform(drafts), mutations));
         const last = result.verdict === 'Illegal' ? possibleStates(result.violation) : null;

@@ -60,7 +60,7 @@ export function missingOptions(words: readonly string[]): readonly string[] {
   const options = MISSING_OPTIONS.get(command);
   if (options === undefined) return [];
   const found = new Set<string>();
-  for (let at = options.startOf(words); at < words.length; ) {
+  for (let at = options.startOf(words); at < words.length;) {
     const option = upperCase(words[at] ?? '');
     const values = options.values[option];
     for (const missing of options.missing)

@@ -46,7 +46,7 @@ export const sortCommands = inGroup(SORTING, [
 /** Each option of a command, in upper case, with its values. The last one may lack some. */
 export function sortOptionsIn(words: readonly string[]): readonly (readonly [string, ...string[]])[] {
   const options: [string, ...string[]][] = [];
-  for (let at = 2; at < words.length; ) {
+  for (let at = 2; at < words.length;) {
     const option = upperCase(words[at] ?? '');
     const end = at + 1 + (VALUE_COUNTS.get(option) ?? 0);
     options.push([option, ...words.slice(at + 1, end)]);

@@ -37,7 +37,7 @@ export async function findDaemons(
 
 /** Resolves once the daemons have ended or have had no connection for a while, or the user has taken over with `up` or `down`. */
 export async function awaitDaemons(home: Home, name: string, family: ProcessFamily): Promise<void> {
-  for (let neededMs = performance.now(); performance.now() - neededMs < DAEMON_CONNECT_MS; ) {
+  for (let neededMs = performance.now(); performance.now() - neededMs < DAEMON_CONNECT_MS;) {
     const record = readClusterRecord(home, name);
     if (!record?.dev?.stopsAfterLast) return;
     const daemons = await findDaemons(home, record, family).catch(() => null);

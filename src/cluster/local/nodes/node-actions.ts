@@ -34,8 +34,6 @@ import { observeNodes } from '../state/status.js';
 import { type NodeContext, restart, start } from './start-actions.js';
 import { awaitWholeShards } from './whole-shards.js';
 
-export type { NodeAction, NodeActionResult } from '../../api/control.js';
-
 const SIGNAL_MS_MAX = 2000;
 const STARTING: readonly NodeAction[] = ['start', 'restart'];
 /** The other actions would cost the clients of the proxy their connections, so they need its name. */

@@ -29,7 +29,7 @@ export async function restartInTurn(
   listener: RollingListener,
 ): Promise<readonly NodeActionResult[]> {
   const done: NodeActionResult[] = [];
-  for (let left = ids; left.length > 0; ) {
+  for (let left = ids; left.length > 0;) {
     const turn = await awaitTurn(left);
     cluster.patience.signal?.throwIfAborted();
     listener.onStep?.(`${turn.step}.`);

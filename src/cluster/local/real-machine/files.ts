@@ -96,7 +96,7 @@ function withOpen<T>(path: string, use: (descriptor: number) => T): T {
   }
 }
 
-/** `rmSync` would do, but since Node 24 its errors may lack a code. */
+/** `rmSync` would do, but its errors may lack a code. */
 function remove(path: string): void {
   try {
     if (lstatSync(path).isDirectory()) {

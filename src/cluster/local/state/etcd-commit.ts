@@ -23,7 +23,7 @@ export function readEtcdCommit(home: Home, etcdFolder: string): LogPosition | nu
   if (newest === undefined) return null;
   const file = home.machine.readBytes(join(folder, newest)) ?? Buffer.alloc(0);
   let commit: LogPosition | null = null;
-  for (let at = 0; at + FRAME_HEADER_BYTES <= file.length; ) {
+  for (let at = 0; at + FRAME_HEADER_BYTES <= file.length;) {
     const [length, padding] = [file.readUInt32LE(at), file.readUInt8(at + 7) & 7];
     if (length === 0) break;
     at += FRAME_HEADER_BYTES;

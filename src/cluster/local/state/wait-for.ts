@@ -22,7 +22,7 @@ import { type ShardGroup, shardGroups, withDigests } from './shard-status.js';
 import { type ObservedNode, observeNodes, settledAmong, summarize } from './status.js';
 import { describeProblem, diagnose, diagnoseShards, groupTroubles } from './trouble.js';
 
-export { leadershipOf, type Requirement, requirementOf };
+export { leadershipOf, requirementOf };
 
 /** The last comparison may begin just before the deadline. */
 const DIGEST_MS_MIN = 500;

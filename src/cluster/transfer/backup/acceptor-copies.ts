@@ -88,7 +88,7 @@ export async function* newestValues(acceptors: readonly Acceptor[]): AsyncGenera
       if (known === undefined || known.rank < register.rank) newest.set(register.name, register);
     }
   };
-  for (let complete = 0; complete < Number.POSITIVE_INFINITY; ) {
+  for (let complete = 0; complete < Number.POSITIVE_INFINITY;) {
     for (const [acceptor, place] of reached) {
       if (place > complete) continue;
       await advance(acceptor).catch((error: unknown) => {

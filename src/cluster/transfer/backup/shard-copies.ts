@@ -194,7 +194,7 @@ async function take(
   bytesMax: number,
 ): Promise<readonly ArchivedPiece[]> {
   const taken: ArchivedPiece[] = [];
-  for (let bytes = 0; bytes < bytesMax; ) {
+  for (let bytes = 0; bytes < bytesMax;) {
     const next = await pieces.next();
     if (next.done) break;
     taken.push(next.value);

@@ -82,7 +82,7 @@ export class DataInput {
   }
 
   private async *storedChunks(): AsyncGenerator<Buffer> {
-    for (let position = 0; ; ) {
+    for (let position = 0; ;) {
       const { buffer, bytesRead } = await this.file.read(Buffer.allocUnsafe(CHUNK_BYTES), { position });
       position += bytesRead;
       if (bytesRead > 0) yield buffer.subarray(0, bytesRead);

@@ -55,7 +55,7 @@ export async function* readTextCommands(
 /** Gives the same words as `parseLine` for a simple line, in much less time. */
 function simpleWords(text: BinaryString): readonly BinaryString[] {
   const words: BinaryString[] = [];
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const quotes = text[at] === '"' ? 1 : 0;
     const found = text.indexOf(quotes === 1 ? '"' : ' ', at + 1);
     const end = found < 0 ? text.length : found;

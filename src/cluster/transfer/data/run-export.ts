@@ -184,7 +184,7 @@ class KeySorter {
     for (const { database, end, start } of this.places) {
       if (database !== selected) pending.push(Buffer.from(`SELECT ${database}\n`));
       selected = database;
-      for (let at = start; at < end; ) {
+      for (let at = start; at < end;) {
         const buffer = Buffer.allocUnsafe(Math.min(end - at, PIECE_BYTES));
         // Most keys are short, and an asynchronous read would cost many times as much.
         const count = readSync(this.scratch.fd, buffer, { position: at });

@@ -65,7 +65,7 @@ export class StagedRewind {
     const { growthBytes, header, isOfOneDatabase } = await past.planRewind();
     await this.send(keys, isOfOneDatabase ? 'BEGINDB' : 'BEGIN', String(growthBytes), header);
     for (let count = 0, attempt = 1; ; attempt += 1) {
-      for (let part = await past.nextPart(); part !== null; ) {
+      for (let part = await past.nextPart(); part !== null;) {
         count += 1;
         [part] = await Promise.all([past.nextPart(), this.send(keys, 'PART', String(count), ...cut(part))]);
       }

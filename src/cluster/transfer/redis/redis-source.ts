@@ -187,7 +187,7 @@ export class RedisSource implements KeySource {
     key: BinaryString,
     losses: Set<Loss>,
   ): Promise<SourceRecord | null> {
-    for (let step = reading.next(null); !step.done; ) {
+    for (let step = reading.next(null); !step.done;) {
       if ('record' in step.value) {
         const { record } = step.value;
         return losses.size > 0 && endsKey(record) ? { ...record, losses: [...losses] } : record;

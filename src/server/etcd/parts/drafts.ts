@@ -101,7 +101,7 @@ function* inChunks(pieces: readonly Uint8Array[], chunkBytes: number): Iterable<
   const chunk = Buffer.allocUnsafe(chunkBytes);
   let filled = 0;
   for (const piece of pieces) {
-    for (let start = 0; start < piece.length; ) {
+    for (let start = 0; start < piece.length;) {
       const some = piece.subarray(start, start + chunkBytes - filled);
       chunk.set(some, filled);
       start += some.length;

@@ -98,7 +98,7 @@ async function* leasesOfKeys(
   range: NameRange,
 ): AsyncGenerator<readonly bigint[]> {
   try {
-    for (let { key } = range; ; ) {
+    for (let { key } = range; ;) {
       const { keyValues, more } = await pages.readNames({ ...range, key }, { consistency: 'linearizable' });
       yield keyValues.map(({ lease }) => lease);
       if (!more) return;

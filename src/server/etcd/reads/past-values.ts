@@ -30,7 +30,7 @@ export async function readPastValues(
   const revision = answer.header?.revision ?? 0;
   const values: KeyValue[] = [];
   const result = (isComplete: boolean): PastValues => ({ revision, values: values.reverse(), isComplete });
-  for (let bytes = 0; values.length < VALUES_MAX && bytes < STREAMED_BYTES_MAX; ) {
+  for (let bytes = 0; values.length < VALUES_MAX && bytes < STREAMED_BYTES_MAX;) {
     const found: KeyValue | undefined = answer.keyValues[0];
     if (found === undefined || found.modRevision <= after()) return result(true);
     values.push(found);

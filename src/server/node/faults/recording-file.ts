@@ -74,7 +74,7 @@ export class RecordingFile implements Recording {
     const line = Buffer.from(`${JSON.stringify(note)}\n`);
     try {
       // A disk that fills up takes a part of the line, and fails only at the next write.
-      for (let done = 0; done < line.length; )
+      for (let done = 0; done < line.length;)
         done += writeSync(this.descriptor, line, done, line.length - done, this.bytes + done);
       this.bytes += line.length;
     } catch (error) {

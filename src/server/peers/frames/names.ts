@@ -20,7 +20,7 @@ export function encodeName(name: string): Buffer {
 /** The names that fill `bytes` from `offset` on; null if one is empty, too long, cut short or not UTF-8. */
 export function decodeNames(bytes: Buffer, offset: number): readonly string[] | null {
   const names: string[] = [];
-  for (let at = offset; at < bytes.length; ) {
+  for (let at = offset; at < bytes.length;) {
     const length = bytes.readUInt8(at);
     const name = bytes.subarray(at + 1, at + 1 + length);
     if (length === 0 || length > NAME_BYTES_MAX || name.length < length || !isUtf8(name)) return null;

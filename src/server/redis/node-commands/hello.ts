@@ -48,7 +48,7 @@ export const hello: NodeBehaviour<Caller> = {
 function takeOptions(client: Caller, options: readonly BinaryString[]): ErrorReply | null {
   let login: readonly [user: BinaryString, password: BinaryString] | null = null;
   const names: BinaryString[] = [];
-  for (let at = 0; at < options.length; ) {
+  for (let at = 0; at < options.length;) {
     const option = upperCase(options[at] ?? '');
     const [first, second] = options.slice(at + 1, at + 3);
     if (option === 'AUTH' && first !== undefined && second !== undefined) {

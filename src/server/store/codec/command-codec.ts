@@ -206,7 +206,7 @@ export function commandBeginning(payload: Uint8Array, wordsMax: number): Command
   if (kind === 'transaction') readWatched(reader);
   const count = kind === 'transaction' ? reader.readCount() : Number(kind === 'single');
   const commands: (readonly string[])[] = [];
-  for (let left = wordsMax; left > 0 && commands.length < count; ) {
+  for (let left = wordsMax; left > 0 && commands.length < count;) {
     const words = readSingle(reader, left).arguments;
     commands.push(words);
     left -= words.length;

@@ -58,7 +58,7 @@ export class Branch {
   search(key: BinaryString, prefix: number = prefixOf(key)): number {
     const { prefixes, sizes } = this;
     let low = 0;
-    for (let high = sizes.length - 1; low < high; ) {
+    for (let high = sizes.length - 1; low < high;) {
       const middle = (low + high + 1) >> 1;
       const known = prefixes[middle] as number;
       if (known === prefix ? compareKey(this.child(middle).first.bytes, 0, key) <= 0 : known < prefix)
@@ -142,7 +142,7 @@ export class Branch {
 
   remove(owner: Owner, start: number, end: number): Branch {
     const branch = this.ownedBy(owner);
-    for (let left = end - start; left > 0; ) {
+    for (let left = end - start; left > 0;) {
       const { index, rest } = branch.locate(start);
       const child = branch.detach(index);
       const count = Math.min(left, child.size - rest);

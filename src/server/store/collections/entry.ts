@@ -72,7 +72,7 @@ export function readKey(bytes: Buffer, offset: number): BinaryString {
 /** The values of whole entries, without a copy. */
 export function* valuesIn(entries: Uint8Array): Iterable<Buffer> {
   const bytes = asBuffer(entries);
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const { end, valueStart } = locate(bytes, at);
     at = end;
     yield bytes.subarray(valueStart, end);

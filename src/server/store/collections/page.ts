@@ -102,7 +102,7 @@ export class Page {
     if (landmarks === null) return this.searchBetween(key, 0, this.size, 0);
     const wanted = prefix ?? prefixOf(key);
     let next = 0;
-    for (let end = landmarks.length >> 1; next < end; ) {
+    for (let end = landmarks.length >> 1; next < end;) {
       const middle = (next + end) >> 1;
       const known = landmarks[2 * middle + 1] as number;
       const offset = (landmarks[2 * middle] as number) & OFFSET_MASK;
@@ -130,7 +130,7 @@ export class Page {
         lowOffset = skipEntries(bytes, bookmark & OFFSET_MASK, 1);
       }
     } else this.mark(low, lowOffset);
-    for (let next = position; low < high; ) {
+    for (let next = position; low < high;) {
       const step = Math.min((high - low) >> 1, SEARCH_STEP_MAX);
       const middle = low + step;
       const offset = skipEntries(bytes, lowOffset, step);

@@ -102,7 +102,7 @@ class Difference {
   }
 
   private compareEntries(olds: Buffer, news: Buffer): void {
-    for (let from = 0, to = 0; from < olds.length || to < news.length; ) {
+    for (let from = 0, to = 0; from < olds.length || to < news.length;) {
       const equalEnd = to + equalLength(olds, from, news, to);
       while (to < equalEnd) {
         const next = skipEntries(news, to, 1);

@@ -121,7 +121,7 @@ function parseSetOptions(commandArguments: readonly BinaryString[], first: numbe
     timeUnit: null,
     time: '',
   };
-  for (let at = first; at < commandArguments.length; ) {
+  for (let at = first; at < commandArguments.length;) {
     const taken = takeSetOption(options, commandArguments, at);
     if (taken === 0) return null;
     at += taken;

@@ -91,7 +91,7 @@ export class HashIndex {
    * replica, regardless of the index's history. The index must not change during the iteration.
    */
   *inOrder(fromHash: number): Generator<Address, void, undefined> {
-    for (let hash = fromHash; hash < HASH_LIMIT; ) {
+    for (let hash = fromHash; hash < HASH_LIMIT;) {
       const buckets = this.bucketsFor(hash);
       const toHash = Math.min(buckets.firstHash(buckets.of(hash) + ORDERED_BUCKETS), this.endOf(buckets));
       const addresses = this.orderedIn(buckets, hash, toHash);

@@ -181,7 +181,7 @@ export class StepReader {
 
 /** Throws `MalformedBytesError` unless the part can be read. Like Redis's RESTORE, it trusts that entries fit the type of their key. */
 export function checkPart(part: BinaryString): void {
-  for (const step = new StepReader(Buffer.from(part, 'latin1')); step.next(); ) {
+  for (const step = new StepReader(Buffer.from(part, 'latin1')); step.next();) {
     const hasValue = step.kind !== StepKind.Delete && step.kind !== StepKind.Expire;
     if (step.kind !== StepKind.Entries && !(hasValue && isCollection(step.encoding))) continue;
     const reader = new PayloadReader(step.entries);

@@ -57,7 +57,7 @@ class NodeFile implements DiskFile {
   }
 
   writeSync(data: Uint8Array, position: number): void {
-    for (let written = 0; written < data.length; ) {
+    for (let written = 0; written < data.length;) {
       const bytes = writeSync(this.descriptor, data, written, data.length - written, position + written);
       if (bytes === 0) throw new Error('no bytes were written');
       written += bytes;

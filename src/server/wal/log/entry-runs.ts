@@ -103,7 +103,7 @@ export function encodeRuns(target: Uint8Array, start: number, entries: readonly 
 /** The entries of the runs that fill `bytes` from `start` to `end`. They refer to `bytes`. Throws DamagedRecordError. */
 export function decodeRuns(bytes: Buffer, start: number, end: number): LogEntry[] {
   const entries: LogEntry[] = [];
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     if (at + HEADER_BYTES > end) throw new DamagedRecordError(at, 'it is truncated');
     const index = readInteger(bytes, at);
     const term = readInteger(bytes, at + 8);

@@ -53,7 +53,7 @@ export function decodeRecords(
   isVerified: boolean,
 ): LogEntry[] {
   const entries: LogEntry[] = [];
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     if (at + HEADER_BYTES > end) throw new DamagedRecordError(at, 'it is truncated');
     const length = bytes.readUInt32LE(at + 4);
     const next = at + length;

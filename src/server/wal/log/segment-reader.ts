@@ -88,7 +88,7 @@ function entriesOf(segment: ReadableSegment): EntryList {
   const bytes = contentOf(segment);
   const kept = new WholeEntries();
   const { groupId, salt, version } = segment;
-  for (let position = BATCHES_START; position < segment.end; ) {
+  for (let position = BATCHES_START; position < segment.end;) {
     const decoded = decodeBatch(bytes, { version, groupId, salt, position }, false);
     if ('damage' in decoded) throw new DamagedLogError(segment.path, position, decoded.damage);
     const { entries, reset } = decoded.batch;

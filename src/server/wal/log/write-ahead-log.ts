@@ -24,7 +24,7 @@ const MERGED_BYTES_MAX = 4_194_304;
 const ROOM_RETRY_MS = 500;
 const STAGING_BYTES_MAX = MERGED_BYTES_MAX + 4096;
 
-export type { RecoveredLog, WriteAheadLogOptions } from './open-log.js';
+export type { WriteAheadLogOptions } from './open-log.js';
 
 function rethrow(error: DiskFailureError): void {
   throw error;

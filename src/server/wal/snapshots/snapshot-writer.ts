@@ -32,7 +32,7 @@ export class SnapshotWriter {
   async add(content: Uint8Array): Promise<void> {
     this.checksum = crc32(content, this.checksum);
     this.contentBytes += content.length;
-    for (let at = 0; at < content.length; ) {
+    for (let at = 0; at < content.length;) {
       const room = this.gathered.length - TRAILER_BYTES - this.gatheredBytes;
       const part = content.subarray(at, at + room);
       this.gather(part);

@@ -43,7 +43,7 @@ export async function readCollection(
   const send: Send = (command) => keys.send(command);
   const bytesMax = isReadByPerson ? SHOWN_BYTES_MAX : Number.POSITIVE_INFINITY;
   let bytes = 0;
-  for (let next: BinaryString | null = '0'; next !== null && elements.length < limit && bytes < bytesMax; ) {
+  for (let next: BinaryString | null = '0'; next !== null && elements.length < limit && bytes < bytesMax;) {
     const page = await readElements(send, key, type, next, Math.min(PAGE_SIZE, limit - elements.length));
     elements.push(...page.elements);
     if (type === 'hash')

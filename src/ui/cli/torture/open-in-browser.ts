@@ -26,6 +26,8 @@ export async function openInBrowser(file: string): Promise<boolean> {
     reject: false,
   });
   closeSync(nothing);
-  const stays = setTimeout(FAILURE_MS_MAX, undefined, { ref: false }).then(() => opener.unref());
+  const stays = setTimeout(FAILURE_MS_MAX, undefined, { ref: false }).then(() =>
+    opener.nodeChildProcess.unref(),
+  );
   return !(await Promise.race([opener, stays]))?.failed;
 }

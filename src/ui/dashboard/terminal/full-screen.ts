@@ -31,8 +31,14 @@ export class FullScreen {
 
   /** Resolves with the signal that ended the component, or with null after `leave`. */
   async show(component: ReactElement, signal: AbortSignal): Promise<NodeJS.Signals | null> {
-    // With `debug`, Ink writes every frame in full, even with `CI` in the environment, and the screen finds the lines that changed.
-    const options = { stdout: this.screen.frames, debug: true, exitOnCtrlC: false, patchConsole: false };
+    // With `debug`, Ink writes every frame in full, and the screen finds the lines that changed. `interactive` overrules `CI` in the environment.
+    const options = {
+      stdout: this.screen.frames,
+      debug: true,
+      interactive: true,
+      exitOnCtrlC: false,
+      patchConsole: false,
+    };
     this.component = component;
     this.app = render(component, options);
     signal.addEventListener('abort', this.leave, { once: true });

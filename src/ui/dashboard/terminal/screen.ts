@@ -1,8 +1,8 @@
 /**
  * Paints the frames that Ink renders, writing only the lines that changed.
  *
- * Ink 6.8, the newest version for Node.js 20, cannot do that itself. Its `incrementalRendering` puts lines one row too low (fixed
- * in Ink 7), whole frames flicker without synchronized output, and it clears the scrollback when the window shrinks.
+ * Ink's own `incrementalRendering` moves the cursor relative to the frame, and clears the terminal when a frame no longer fits.
+ * A dashboard fills the whole screen, so this addresses each row by its number.
  */
 import { visibleWidth } from '../../../base/text/paint.js';
 import { CURSOR_MARK } from '../../../base/text/span.js';

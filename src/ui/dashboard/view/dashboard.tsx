@@ -1,6 +1,6 @@
 /** The whole screen: header, banner, one view, the prompt, and the bottom line. */
 
-import { Box } from 'ink';
+import { Box, useWindowSize } from 'ink';
 import { type ReactElement, useSyncExternalStore } from 'react';
 import { BLANK, type Line } from '../../../base/text/span.js';
 import { activeBindings, isReadOnly } from '../control/bindings.js';
@@ -27,7 +27,6 @@ import { GROUP_NOTE, REPLAY_NOTE } from './shards/shard-sentences.js';
 import { useTheme } from './theme.js';
 import { useKeys } from './use-keys.js';
 import { usePromptLines } from './use-prompt-lines.js';
-import { useTerminalSize } from './use-terminal-size.js';
 import { DRAWINGS, type Drawing } from './view-table.js';
 import { Details } from './views.js';
 
@@ -52,7 +51,7 @@ export function Dashboard(props: DashboardProps): ReactElement {
 
 function ClusterScreen({ store, controller, caption }: DashboardProps): ReactElement {
   const theme = useTheme();
-  const { columns, rows } = useTerminalSize();
+  const { columns, rows } = useWindowSize();
   const captionText = useSyncExternalStore(caption.subscribe, caption.current);
   const ui = useSyncExternalStore(controller.subscribe, controller.current);
   const showsApplication = store.source.observesUsage === true && captionText.length === 0;

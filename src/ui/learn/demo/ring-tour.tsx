@@ -1,5 +1,6 @@
 /** The guided tour of the ring. It needs no cluster, and at every step the viewer can change the picture. */
 
+import { useWindowSize } from 'ink';
 import { type ReactElement, useReducer } from 'react';
 import { BLANK, type Line, spread } from '../../../base/text/span.js';
 import { wrapWords } from '../../../base/text/text-width.js';
@@ -11,7 +12,6 @@ import { Lines } from '../../dashboard/view/lines.js';
 import { editedLine } from '../../dashboard/view/panels/console-lines.js';
 import { useTheme } from '../../dashboard/view/theme.js';
 import { useKeys } from '../../dashboard/view/use-keys.js';
-import { useTerminalSize } from '../../dashboard/view/use-terminal-size.js';
 import { hintsOf, sceneLines, WHAT_IF_HINTS } from '../../ring/scene-lines.js';
 import { sceneOf, WHAT_IF_KEYS, type WhatIf, whatIfAfter } from '../../ring/what-if.js';
 import { pastedBy } from '../../terminal/key-input.js';
@@ -54,7 +54,7 @@ function afterKey(state: TourState, key: string): TourState {
 
 export function RingTour({ leave, suspend }: Pick<FullScreen, 'leave' | 'suspend'>): ReactElement {
   const { glyphs } = useTheme();
-  const { columns, rows } = useTerminalSize();
+  const { columns, rows } = useWindowSize();
   const [{ isTyping, line, step, whatIf }, press] = useReducer(afterKey, START);
   useKeys((names) => {
     // A paste can open the line and type into it at once.

@@ -1,5 +1,6 @@
 /** Shows `conclave play` on the whole terminal. */
 
+import { useWindowSize } from 'ink';
 import { type ReactElement, useReducer, useRef } from 'react';
 import { withTextJoined } from '../../dashboard/control/key-names.js';
 import { openScreen } from '../../dashboard/open-screen.js';
@@ -7,7 +8,6 @@ import type { FullScreen } from '../../dashboard/terminal/full-screen.js';
 import { Lines } from '../../dashboard/view/lines.js';
 import { useTheme } from '../../dashboard/view/theme.js';
 import { useKeys } from '../../dashboard/view/use-keys.js';
-import { useTerminalSize } from '../../dashboard/view/use-terminal-size.js';
 import { PlayKeys } from './play-keys.js';
 import type { PlaySession } from './play-session.js';
 import { screenLines } from './screen-lines.js';
@@ -27,7 +27,7 @@ function PlayScreen({
   readonly screen: FullScreen;
 }): ReactElement {
   const theme = useTheme();
-  const { columns, rows } = useTerminalSize();
+  const { columns, rows } = useWindowSize();
   const [, redraw] = useReducer((count: number) => count + 1, 0);
   // A step is played asynchronously, and a paste brings many keys at once.
   const pressing = useRef(Promise.resolve());

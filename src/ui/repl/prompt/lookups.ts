@@ -38,7 +38,7 @@ async function* fieldPages(
   prefix: BinaryString,
 ): AsyncIterable<readonly BinaryString[]> {
   if (replyText(await keys.send(['TYPE', hash])) !== 'hash') return;
-  for (let next: BinaryString | null = '0'; next !== null; ) {
+  for (let next: BinaryString | null = '0'; next !== null;) {
     const page = await readElements((command) => keys.send(command), hash, 'hash', next, FIELDS_AT_ONCE);
     yield page.elements.map(([field = '']) => field).filter((field) => field.startsWith(prefix));
     next = page.next;

@@ -14,7 +14,7 @@ export function redisAnswerer(valueBytes: number, write: Write): Answerer {
   let received = 0;
   return (chunk) => {
     const answers: Buffer[] = [];
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (received === 1) request = chunk[at] === THREE ? put : get;
       const taken = received === 0 ? 1 : Math.min(request.bytes - received, chunk.length - at);
       received += taken;

@@ -12,7 +12,7 @@ const OUTPUT_CHARACTERS_MAX = 2000;
 export class ServerProcess {
   /** The end of what it printed, for error messages. */
   output = '';
-  private readonly child: Subprocess;
+  private readonly child: Pick<Subprocess, 'kill' | 'nodeChildProcess' | 'pid'>;
   private readonly ended: Promise<unknown>;
 
   /** It stays in the process group of this command, so that Ctrl-C reaches it, too. */
@@ -41,7 +41,8 @@ export class ServerProcess {
   }
 
   get isRunning(): boolean {
-    return this.child.pid !== undefined && this.child.exitCode === null && this.child.signalCode === null;
+    const { exitCode, pid, signalCode } = this.child.nodeChildProcess;
+    return pid !== undefined && exitCode === null && signalCode === null;
   }
 
   /** Null if the system does not have /proc, or if the process has ended. */

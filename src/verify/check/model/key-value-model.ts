@@ -70,7 +70,7 @@ export class KeyValueModel {
 
   /** All that an action without a recorded response may do: SPOP may have removed any member. */
   *possibleSteps(state: KeyState, action: Action): Generator<Step> {
-    for (let choices: readonly number[] | null = []; choices !== null; ) {
+    for (let choices: readonly number[] | null = []; choices !== null;) {
       const step = this.step(state, action, choices);
       choices = nextChoices(choices, this.values.options);
       yield step;

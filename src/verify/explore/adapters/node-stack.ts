@@ -16,10 +16,9 @@ const ADAPTERS = dirname(fileURLToPath(import.meta.url));
 /** By the position in the code that runs. Null stands for one outside the project. */
 const frames = new Map<string, SourceFrame | null>();
 
-/** Has Node.js keep the source maps of what it loads from now on. Newer versions can leave out those of installed packages. */
+/** Has Node.js keep the source maps of what it loads from now on. It leaves out those of installed packages. */
 export function keepSourceMaps(): void {
-  if (!process.sourceMapsEnabled)
-    (Reflect.get(Module, 'setSourceMapsSupport') ?? process.setSourceMapsEnabled)?.(true);
+  if (!process.sourceMapsEnabled) Module.setSourceMapsSupport?.(true);
 }
 
 export function takeStack(): Stack {

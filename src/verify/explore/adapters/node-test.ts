@@ -7,7 +7,6 @@ import Module from 'node:module';
 import real, { type TestContext, type TestOptions } from 'node:test';
 import { Connection } from './connection.js';
 import { creatorOf } from './errors.js';
-import { usesSyncHooks } from './overlap/node-entry.js';
 import type { TestId } from './protocol.js';
 import { Selection } from './selection.js';
 
@@ -18,8 +17,6 @@ type Define = (name: string, options: Options, body: Body) => unknown;
 
 /** How long the last hooks of a file may take after a failure, which often leaves a client open that keeps the process alive. */
 const EXIT_AFTER_MS = 3000;
-/** The value of `--test-timeout`, if preload.ts has taken that flag from Node.js. */
-const TIMEOUT_MS = Number(process.env.CONCLAVE_EXPLORE_TIMEOUT);
 
 // A test may replace these.
 const { setTimeout, clearTimeout } = globalThis;
@@ -36,27 +33,12 @@ let current: { id: TestId; contexts: Context[] } | undefined;
 let hasHooks = false;
 let hasFailed = false;
 let exitTimer: NodeJS.Timeout | undefined;
-let timeoutTimer: NodeJS.Timeout | undefined;
-
-/** Each test gets the whole limit, so that it does not pay for the faults of earlier tests. */
-function restartTimeout(): void {
-  if (!TIMEOUT_MS) return;
-  clearTimeout(timeoutTimer);
-  timeoutTimer = setTimeout(() => {
-    const message = `test timed out after ${TIMEOUT_MS}ms`;
-    if (current?.contexts[0]?.signal.aborted === false) explorer.fail(message, true);
-    end();
-    console.error(message);
-    process.exit(1);
-  }, TIMEOUT_MS).unref();
-}
 
 function begin(id: TestId, context: Context): void {
   end();
   clearTimeout(exitTimer);
   current = { id, contexts: [context] };
   explorer.setup(id, definitions.get(id));
-  restartTimeout();
   for (const method of ['skip', 'todo'] as const) {
     const own = context[method].bind(context);
     context[method] = (message) => {
@@ -181,33 +163,18 @@ function substitute(exported: object): void {
   } as typeof load;
 
   Reflect.set(globalThis, Symbol.for('conclave.test'), exported);
-  const moduleOf = (source: string): string => `data:text/javascript,${encodeURIComponent(source)}`;
-  const url = moduleOf(
-    `const all = globalThis[Symbol.for('conclave.test')]; export default all; export const { ${Object.keys(exported)} } = all;`,
-  );
-  if (usesSyncHooks()) {
-    const resolve = (
-      name: string,
-      context: object,
-      next: (name: string, context: object) => object,
-    ): object => (name === 'node:test' ? { url, shortCircuit: true } : next(name, context));
-    Reflect.get(Module, 'registerHooks')({ resolve });
-    return;
-  }
-  const found = JSON.stringify({ url, shortCircuit: true });
-  Module.register(
-    moduleOf(
-      `export const resolve = (name, context, next) => name === 'node:test' ? ${found} : next(name, context);`,
-    ),
-  );
+  const source = `const all = globalThis[Symbol.for('conclave.test')]; export default all; export const { ${Object.keys(exported)} } = all;`;
+  const url = `data:text/javascript,${encodeURIComponent(source)}`;
+  Module.registerHooks({
+    resolve: (name, context, next) =>
+      name === 'node:test' ? { url, shortCircuit: true } : next(name, context),
+  });
 }
 
 // Under `node --test`, this process runs one file, which waits for its turn before it loads.
 if (process.env.NODE_TEST_CONTEXT) {
   if (!selection.hasFile(file)) process.exit(0);
   explorer = new Connection('node:test');
-  // The limit does not count the time that this adapter takes to load.
-  setImmediate(restartTimeout);
 }
 const [test, describe] = [wrapped(real, defineTest), wrapped(real.describe, defineSuite)];
 const beforeEach: typeof real.beforeEach = (...args) => {

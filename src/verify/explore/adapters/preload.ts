@@ -1,12 +1,11 @@
 /** Node.js loads this before every program of the explored command. If that is a test runner, it gets its adapter. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import Module, { createRequire } from 'node:module';
+import { createRequire } from 'node:module';
 import { delimiter, join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
 import { CommandLine } from '../../../base/text/command-line.js';
 import { Connection, commandDigest, gateExit } from './connection.js';
-import { EMPTY_IMPORT, needsEmptyImport } from './overlap/node-entry.js';
 import { OVERLAP_VARIABLE } from './overlap/protocol.js';
 import { GATE_VARIABLE, PLACES_VARIABLE, SOCKET_VARIABLE } from './protocol.js';
 import { RUNNERS, type Runner } from './runner-flags.js';
@@ -14,6 +13,7 @@ import { isInstalled, isOlder, isRerun, realPath, Selection } from './selection.
 import { adaptWrapper } from './wrappers.js';
 
 const { argv, env, execArgv } = process;
+const load = createRequire(import.meta.url);
 
 /** Returns whether the runner is to be adapted, unless it has nothing to do. */
 function admit(runner: string, misfit: string | undefined): boolean {
@@ -54,8 +54,9 @@ function importsNodeTest(program: string): boolean {
 }
 
 function misfitOfNode(lines: CommandLine[]): string | undefined {
-  if (!Module.register)
-    return `Node.js ${process.versions.node} is too old for the adapter. Upgrade to Node.js 20.6 or later.`;
+  // A version manager may give the project another Node.js than conclave.
+  if (isOlder(process.versions.node, '26'))
+    return `Node.js ${process.versions.node} is too old for the adapter. Upgrade to Node.js 26 or later.`;
   if (
     execArgv.includes('--test') &&
     lines.some((line) => line.get('(experimental)?testisolation') === 'none')
@@ -71,22 +72,12 @@ function admitNodeTest(): boolean {
   if (!admit('node:test', misfitOfNode([flags, options]))) return false;
   const count = (): number => flags.words.length + options.words.length;
   const before = count();
-  const timeout = flags.get('testtimeout');
-  // These versions count the time in which a file waits for its turn, and then end it without a word. The adapter takes over.
-  if (timeout && execArgv.includes('--test') && isOlder(process.versions.node, '24')) {
-    env.CONCLAVE_EXPLORE_TIMEOUT = timeout;
-    flags.remove('testtimeout', 'value');
-  }
   for (const line of isRerun() ? [flags, options] : []) {
     line.remove('testupdatesnapshots|experimentaltestcoverage', 'switch');
     line.remove('testreporter(destination)?|testrerunfailures|testcoverage.*', 'value');
   }
-  const hasLostFlags = count() !== before;
-  const addsImport = needsEmptyImport(options.words);
-  if (addsImport) options.add(EMPTY_IMPORT);
-  if (hasLostFlags || addsImport) env.NODE_OPTIONS = options.words.join(' ');
-  // With `--test`, only the processes for the files need the import.
-  if (!hasLostFlags && (!addsImport || execArgv.includes('--test'))) return true;
+  if (count() === before) return true;
+  env.NODE_OPTIONS = options.words.join(' ');
   return process.exit(
     spawnSync(process.execPath, [...flags.words, ...argv.slice(1)], { stdio: 'inherit' }).status ?? 1,
   );
@@ -100,7 +91,6 @@ function adapt(program: string): void {
     // The variable of the gate is still set if a tool without an adapter has started this file through `run()`.
     if (env.NODE_TEST_CONTEXT) gateExit('node:test');
     if (!env.NODE_TEST_CONTEXT && !admitNodeTest()) return;
-    const load = createRequire(import.meta.url);
     load('./node-test.cjs');
     if (env[OVERLAP_VARIABLE]) load('./overlap-node-hooks.cjs').hookNodeTest();
   } else {
@@ -110,5 +100,5 @@ function adapt(program: string): void {
   }
 }
 
-if (env[PLACES_VARIABLE]) createRequire(import.meta.url)('./node-places.cjs');
+if (env[PLACES_VARIABLE]) load('./node-places.cjs');
 if (env[SOCKET_VARIABLE] && isMainThread) adapt(realPath(argv[1] ?? ''));

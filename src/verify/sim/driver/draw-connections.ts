@@ -152,7 +152,7 @@ function drawGentleFaults(random: Random, { durationMs, engine, nodes }: Plan): 
 
 function drawSingleFailures(random: Random, { durationMs, engine, nodes }: Plan): readonly PlannedFault[] {
   const faults: PlannedFault[] = [];
-  for (let atMs = RECOVERY_MS + random.between(0, CALM_MS); atMs < durationMs; ) {
+  for (let atMs = RECOVERY_MS + random.between(0, CALM_MS); atMs < durationMs;) {
     const untilMs = Math.min(durationMs, atMs + random.pick(HARSH_MS.slice(0, 3)));
     const target = engine === 'raft' && random.chance(0.5) ? 'leader' : [random.pick(nodes)];
     faults.push({ name: random.pick(['crash', 'pause']), atMs, untilMs, target, amount: 0 });
@@ -167,7 +167,7 @@ function drawHarshFaults(random: Random, { durationMs, engine, nodes }: Plan): r
     random.integer(1, 4),
   );
   const faults: PlannedFault[] = [];
-  for (let atMs = CALM_MS + random.between(0, CALM_MS); atMs < durationMs; ) {
+  for (let atMs = CALM_MS + random.between(0, CALM_MS); atMs < durationMs;) {
     const name = random.pick(kinds);
     const forMs = random.pick(HARSH_MS);
     const { amount, target } = VARIANTS[name]?.draw(random, nodes) ?? { amount: 0, target: 'leader' };

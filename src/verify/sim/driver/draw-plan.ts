@@ -127,7 +127,7 @@ function withIdling(plan: Plan, { adaptiveHeartbeat }: PlanChoices): Plan {
   const idleHeartbeatMs = random.pick(IDLE_TIMEOUTS) * plan.electionTimeoutTicks * plan.tickMs;
   const quietTimes: Period[] = [];
   let { faults } = plan;
-  for (let atMs = random.between(500, 3_000); atMs < plan.durationMs; ) {
+  for (let atMs = random.between(500, 3_000); atMs < plan.durationMs;) {
     const quiet = { atMs, untilMs: atMs + random.between(2_000, 8_000) };
     const idleMs = atMs + random.between(0, (quiet.untilMs - atMs) / 2);
     const within = faults.filter((fault) => fault.atMs >= quiet.atMs && fault.atMs < quiet.untilMs);

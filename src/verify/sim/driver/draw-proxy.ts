@@ -65,7 +65,7 @@ function drawSingleFailures(random: Random, { durationMs, engine, nodes }: Plan)
   const { hasLeader } = ENGINES[engine];
   const kinds = KINDS.filter((name) => hasLeader || name !== 'transfer');
   const faults: PlannedFault[] = [];
-  for (let atMs = JOINED_MS + random.between(0, RECOVERY_MS); atMs < durationMs; ) {
+  for (let atMs = JOINED_MS + random.between(0, RECOVERY_MS); atMs < durationMs;) {
     const name = random.pick(kinds);
     const untilMs = Math.min(durationMs, atMs + random.pick(LENGTHS_MS));
     const target = name === 'transfer' || (hasLeader && random.chance(0.7)) ? 'leader' : [random.pick(nodes)];

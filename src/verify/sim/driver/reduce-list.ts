@@ -10,7 +10,7 @@ export async function reduceList<Item>(
   let size = Math.ceil(items.length / 2);
   while (size >= 1) {
     const before = kept;
-    for (let from = 0; from < kept.length; ) {
+    for (let from = 0; from < kept.length;) {
       const candidate = kept.toSpliced(from, size);
       if (await failing(candidate)) kept = candidate;
       else from += size;

@@ -35,7 +35,7 @@ export function withSingleFailures(plan: Plan): Plan {
   const isReplacing = random.chance(REPLACING_RUNS);
   const nodes = numberedNodes(founders + Number(isReplacing));
   const faults: PlannedFault[] = [];
-  for (let atMs = CALM_MS; atMs < plan.durationMs; ) {
+  for (let atMs = CALM_MS; atMs < plan.durationMs;) {
     const name = random.pick(KINDS);
     const untilMs = Math.min(
       plan.durationMs,

@@ -65,7 +65,7 @@ export async function settle(cluster: ScenarioCluster, kinds: readonly MessageKi
   };
   await deliverAll();
   if (kinds === null) await cluster.pass(REPEAT_MS);
-  for (let before = ''; kinds === null && delivered < limit; ) {
+  for (let before = ''; kinds === null && delivered < limit;) {
     const state = fingerprintOf(cluster.nodeViews()) + JSON.stringify(cluster.clients.views);
     if (state === before && !(await retryRejected(cluster))) break;
     await deliverAll();

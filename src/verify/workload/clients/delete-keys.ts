@@ -20,7 +20,7 @@ export async function deleteKeys(
     });
   try {
     // A write that was still on its way may arrive behind the scan, so it is repeated until it finds nothing.
-    for (let [before, deleted] = [-1, 0]; deleted > before; ) {
+    for (let [before, deleted] = [-1, 0]; deleted > before;) {
       before = deleted;
       for await (const page of keys.scanPages({ prefix })) {
         const names = page.filter(isOwn);

@@ -81,7 +81,7 @@ export class Load {
 
   private async run(client: RoamingClient, plan: ClientPlan): Promise<void> {
     const { signal } = this.stopping;
-    for (let hasFailed = false; !signal.aborted; ) {
+    for (let hasFailed = false; !signal.aborted;) {
       const pauseMs = Math.max(plan.pauseMs?.() ?? 0, hasFailed ? RETRY_MS : 0);
       if (pauseMs > 0) await pause(pauseMs, signal);
       const node = await this.connect(client, plan);

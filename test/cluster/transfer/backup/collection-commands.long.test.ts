@@ -29,7 +29,7 @@ function newKey(): Run {
 function partsOf(run: Run): readonly ArchivedKey[] {
   const reading = readParts({ database: 0, key: 's', expiresAtMs: null }, 'stream', () => NOW_MS);
   const parts: ArchivedKey[] = [];
-  for (let step = reading.next(null); !step.done; ) {
+  for (let step = reading.next(null); !step.done;) {
     if ('record' in step.value) parts.push(step.value.record);
     step = reading.next('command' in step.value ? run(step.value.command) : null);
   }

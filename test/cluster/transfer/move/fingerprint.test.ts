@@ -1,5 +1,5 @@
 /** Fingerprints of keys, their digest, and the table that compares them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   type Fingerprint,
@@ -47,7 +47,7 @@ test('a digest depends on the keys, but not on their order', () => {
   expect(digest).toEqual(digestOf(fingerprints.slice(1)));
 });
 
-test('a table returns each fingerprint once, and those that expire when they are due', () => {
+test('a table returns each fingerprint once, and those that expire when they are due', async () => {
   const words = fc.integer({ min: 0, max: 3 });
   const keys = fc.array(
     fc.record({
@@ -60,7 +60,7 @@ test('a table returns each fingerprint once, and those that expire when they are
       size: 'max',
     },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(keys, fc.array(fc.nat(2 ** 32 - 1)), (added, strangers) => {
       const unique = [...new Map(added.map((key) => [`${key.low} ${key.high}`, key])).values()];
       const table = new FingerprintTable();

@@ -1,5 +1,5 @@
 /** Compares the log in memory with a simple, slow list. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { LogEntry } from '../../../../src/protocols/consensus/types.js';
 import { RaftLog } from '../../../../src/protocols/raft/log/log.js';
@@ -26,13 +26,13 @@ function expectSame(log: RaftLog, base: number, baseTerm: number, terms: readonl
 }
 
 describe('RaftLog', () => {
-  it('appends, truncates and drops like a list', () => {
+  it('appends, truncates and drops like a list', async () => {
     const step = fc.oneof(
       fc.record({ kind: fc.constant('append' as const), amount: fc.nat(3) }),
       fc.record({ kind: fc.constant('truncate' as const), amount: fc.nat(20) }),
       fc.record({ kind: fc.constant('drop' as const), amount: fc.nat(20) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const log = new RaftLog(0, 0);
         let base = 0;

@@ -30,7 +30,7 @@ export async function startServer(
     sessions.push(session);
     onTestFinished(() => session.destroy());
   });
-  server.on('stream', (stream, headers) => {
+  server.on('stream', (stream: ServerHttp2Stream, headers) => {
     started.onStream?.(stream);
     const chunks: Buffer[] = [];
     stream.on('error', () => undefined);

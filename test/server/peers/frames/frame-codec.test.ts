@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { OutputBuffer } from '../../../../src/base/bytes/output-buffer.js';
 import { itemsOf } from '../../../../src/base/bytes/runs.js';
@@ -467,8 +467,8 @@ describe('a frame', () => {
     expect(frame.payload.buffer === body.buffer).toBe(true);
   });
 
-  it('is decoded exactly as it was encoded', () => {
-    fc.assert(
+  it('is decoded exactly as it was encoded', async () => {
+    await fc.assert(
       fc.property(frames, (frame) => {
         const body = bodyOf(frame);
         expect(decode(body)).toEqual(frame);
@@ -477,8 +477,8 @@ describe('a frame', () => {
     );
   });
 
-  it('is decoded correctly after others in the same buffer', () => {
-    fc.assert(
+  it('is decoded correctly after others in the same buffer', async () => {
+    await fc.assert(
       fc.property(fc.array(frames, { maxLength: 5 }), (list) => {
         const reader = new FrameReader(1024 * 1024);
         reader.push(Buffer.concat(list.map((frame) => encodedFrame(frame))));
@@ -498,8 +498,8 @@ describe('a frame', () => {
     expect(received?.recordsTo(received)).toEqual(Buffer.from(sent.recordsTo(sent)));
   });
 
-  it('carries the same entries to each peer, whatever its protocol', () => {
-    fc.assert(
+  it('carries the same entries to each peer, whatever its protocol', async () => {
+    await fc.assert(
       fc.property(appendEntries, (message) => {
         const frame: ReplicaMessage = { type: 'raft', message };
         for (const protocol of [3, 4, 4, 2]) expect(decode(bodyOf(frame, protocol))).toEqual(frame);
@@ -522,8 +522,8 @@ describe('a frame', () => {
     expect(() => decode(body)).toThrow(/belongs to group 1, not 2/);
   });
 
-  it('with a forwarded batch or its answers becomes a frame for each write in protocol 3', () => {
-    fc.assert(
+  it('with a forwarded batch or its answers becomes a frame for each write in protocol 3', async () => {
+    await fc.assert(
       fc.property(batches, (frame) => {
         const singles = itemsOf(encodedFrame(frame, 3)).map((body) => decode(Buffer.from(body)));
         const count = frame.type === 'forward' ? frame.count : outcomesIn(frame as ForwardReply).length;
@@ -544,8 +544,8 @@ describe('a frame', () => {
       );
   });
 
-  it('keeps no views of received bytes, except for entries', () => {
-    fc.assert(
+  it('keeps no views of received bytes, except for entries', async () => {
+    await fc.assert(
       fc.property(frames, (frame) => {
         fc.pre(frame.type !== 'raft' || frame.message.type !== 'appendEntries');
         const body = Buffer.from(bodyOf(frame));
@@ -556,8 +556,8 @@ describe('a frame', () => {
     );
   });
 
-  it('is malformed if it is cut off, unless it ends with data of any length', () => {
-    fc.assert(
+  it('is malformed if it is cut off, unless it ends with data of any length', async () => {
+    await fc.assert(
       fc.property(frames, fc.nat(), (frame, at) => {
         fc.pre(frame.type !== 'forward');
         fc.pre(frame.type !== 'raft' || frame.message.type !== 'installSnapshot');
@@ -567,8 +567,8 @@ describe('a frame', () => {
     );
   });
 
-  it('is malformed if bytes follow it, unless it ends with data of any length', () => {
-    fc.assert(
+  it('is malformed if bytes follow it, unless it ends with data of any length', async () => {
+    await fc.assert(
       fc.property(frames, (frame) => {
         fc.pre(frame.type !== 'forward');
         fc.pre(frame.type !== 'raft' || frame.message.type !== 'installSnapshot');
@@ -577,16 +577,16 @@ describe('a frame', () => {
     );
   });
 
-  it('is a frame or malformed, whatever its bytes are', () => {
-    fc.assert(
+  it('is a frame or malformed, whatever its bytes are', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (random) => decodeAnything(Buffer.from(random))),
       { numRuns: 2000 },
     );
   });
 
-  it('is a frame or malformed after any change to a valid one', () => {
+  it('is a frame or malformed after any change to a valid one', async () => {
     const change = fc.record({ at: fc.nat(), byte: fc.integer({ min: 0, max: 255 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(frames, fc.array(change, { minLength: 1, maxLength: 4 }), (frame, changes) => {
         const body = Buffer.from(bodyOf(frame));
         for (const { at, byte } of changes) body[at % body.length] = byte;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FrameReader } from '../../../../src/server/peers/frames/frame-reader.js';
 
@@ -14,8 +14,8 @@ function bufferBytes(): number {
 }
 
 describe('a stream of frames', () => {
-  it('is split at the same places, however the bytes arrive, and no frame changes later', () => {
-    fc.assert(
+  it('is split at the same places, however the bytes arrive, and no frame changes later', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ minLength: 1, maxLength: 50 }), { maxLength: 8 }),
         fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 }),

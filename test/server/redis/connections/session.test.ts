@@ -265,7 +265,7 @@ describe('clients that leave', () => {
     await until(() => host.engine.open === 1);
     leaving.socket.resetAndDestroy();
     const other = await host.connect();
-    for (let list = ''; list.split('\n').length !== 2; ) list = String(await other.call('CLIENT LIST'));
+    for (let list = ''; list.split('\n').length !== 2;) list = String(await other.call('CLIENT LIST'));
     host.engine.release();
     await turns();
     expect(host.engine.asked).toEqual(['write SET k 1']);

@@ -1,14 +1,14 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Queue } from '../../../../src/server/replica/shared/queue.js';
 
 describe('a queue', () => {
-  it('returns values in order, like an array', () => {
+  it('returns values in order, like an array', async () => {
     const steps = fc.array(
       fc.oneof(fc.integer({ min: 1, max: 40 }), fc.constantFrom('shift', 'takeAll', 'clear')),
       { maxLength: 60 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (all) => {
         const queue = new Queue<number>();
         let model: number[] = [];

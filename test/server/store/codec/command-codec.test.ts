@@ -1,5 +1,5 @@
 /** Commands in the log can be decoded, given a time in place, and are rejected if damaged. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { MalformedBytesError } from '../../../../src/base/bytes/payload-reader.js';
 import {
@@ -32,16 +32,16 @@ const command: fc.Arbitrary<WriteCommand> = fc.oneof(
   fc.constant({ kind: 'clock' as const }),
 );
 
-it('decodes what was encoded', () => {
-  fc.assert(
+it('decodes what was encoded', async () => {
+  await fc.assert(
     fc.property(command, fc.maxSafeNat(), (each, timeMs) => {
       expect(decodeCommand(encodeCommand(each, timeMs))).toEqual({ command: each, timeMs });
     }),
   );
 });
 
-it('sets the time in place and changes nothing else', () => {
-  fc.assert(
+it('sets the time in place and changes nothing else', async () => {
+  await fc.assert(
     fc.property(command, fc.maxSafeNat(), (each, timeMs) => {
       const payload = encodeCommand(each, 0);
       setCommandTime(payload, timeMs);
@@ -57,8 +57,8 @@ it('preserves an argument of a megabyte', () => {
   expect(decodeCommand(encodeCommand(each, 1)).command).toEqual(each);
 });
 
-it('rejects every command that is truncated or followed by extra bytes', () => {
-  fc.assert(
+it('rejects every command that is truncated or followed by extra bytes', async () => {
+  await fc.assert(
     fc.property(command, (each) => {
       const payload = encodeCommand(each, 1);
       for (let length = 0; length < payload.length; length += 1) {

@@ -1,5 +1,5 @@
 /** Snapshots are frozen while entries are applied, restore an equal machine, and are rejected if damaged. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { MalformedBytesError } from '../../../../src/base/bytes/payload-reader.js';
 import { Store } from '../../../../src/server/store/store.js';
@@ -108,10 +108,10 @@ it('rejects every truncated snapshot', () => {
   expect(() => restored(Buffer.concat([bytes, Buffer.from([0])]))).toThrow('unexpected bytes after the end');
 });
 
-it('either rejects a damaged snapshot with its own error or restores another machine', () => {
+it('either rejects a damaged snapshot with its own error or restores another machine', async () => {
   const bytes = snapshotOf(example().store);
   const digest = digestOf(restored(bytes));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }), (at, flip) => {
       const damaged = Buffer.from(bytes);
       damaged[at] = (damaged[at] ?? 0) ^ flip;

@@ -1,5 +1,5 @@
 /** The tree behaves as an array of entries does, and its forks as copies of that array. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MalformedBytesError } from '../../../../src/base/bytes/payload-reader.js';
 import { Collection } from '../../../../src/server/store/collections/collection.js';
@@ -33,8 +33,8 @@ const step = fc.record({
   valueLength,
 });
 
-test('changes by rank affect neither other entries nor earlier forks', () => {
-  fc.assert(
+test('changes by rank affect neither other entries nor earlier forks', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 10, maxLength: 25 }), (steps) => {
       const collection = new Collection();
       const model: Entry[] = [];
@@ -72,11 +72,11 @@ test('sorted keys are found with their ranks, also in a tree of three levels', (
   expect(numbers.filter((at) => (collection.get(keyOf(at)) === null) !== (at % 2 === 1))).toEqual([]);
 });
 
-test('searches find their ranks while short keys come and go, also keys that begin alike', () => {
+test('searches find their ranks while short keys come and go, also keys that begin alike', async () => {
   const keyOf = (number: number): string =>
     ['', '\0', 'same prefix', '\xff\xff'][number % 4] + String(number >> 2);
   const steps = fc.array(fc.tuple(fc.nat(5999), fc.nat(19)), { minLength: 1500, maxLength: 1500 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.noShrink(steps), (changes) => {
       const model = Array.from({ length: 2000 }, (_, at) => keyOf(3 * at)).sort();
       const collection = new Collection();

@@ -1,5 +1,5 @@
 /** A scan returns every key that exists throughout it exactly once, regardless of other changes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { KeyBytes } from '../../../../src/server/store/keyspace/key-bytes.js';
 import { Machine, restored, snapshotOf } from '../machine.js';
@@ -44,9 +44,9 @@ it('counts the keys it visits, not those that match', () => {
   expect(scanAll(machine, ' TYPE list')).toEqual([]);
 });
 
-it('finds every key that stays while others are created and deleted and the table is resized', () => {
+it('finds every key that stays while others are created and deleted and the table is resized', async () => {
   const change = fc.tuple(fc.boolean(), fc.nat(400));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.array(change, { maxLength: 120 }), { maxLength: 40 }),
       fc.nat(30),

@@ -1,5 +1,5 @@
 /** The heap returns the earliest time and counts due keys correctly after any changes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { KeyBytes } from '../../../../src/server/store/keyspace/key-bytes.js';
 import { Encoding } from '../../../../src/server/store/keyspace/key-record.js';
@@ -23,8 +23,8 @@ function apply(table: KeyTable, { at, removes, timeMs }: Step): void {
   else if (table.find(key) !== NO_RECORD) table.remove(table.find(key));
 }
 
-it('agrees with a linear search of a list', () => {
-  fc.assert(
+it('agrees with a linear search of a list', async () => {
+  await fc.assert(
     fc.property(change, (steps) => {
       const table = new KeyTable();
       const times = new Map<number, number>();
@@ -43,8 +43,8 @@ it('agrees with a linear search of a list', () => {
   );
 });
 
-it('returns keys that expire at the same time in the same order, whatever was done before', () => {
-  fc.assert(
+it('returns keys that expire at the same time in the same order, whatever was done before', async () => {
+  await fc.assert(
     fc.property(change, fc.array(fc.nat(30), { minLength: 31, maxLength: 31 }), (steps, order) => {
       const [changed, fresh] = [new KeyTable(), new KeyTable()];
       for (const each of steps) apply(changed, each);

@@ -2,7 +2,7 @@
  * The table is resized, emptied of waste and frozen step by step: no single change visits more than a few
  * records, regardless of their number, and the progress is not visible from outside.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { KeyBytes } from '../../../../src/server/store/keyspace/key-bytes.js';
 import { HASH_LIMIT } from '../../../../src/server/store/keyspace/key-hash.js';
@@ -130,9 +130,9 @@ describe('the work of a single step', () => {
   });
 });
 
-it('finds, counts and orders the same keys as a plain map, whatever was done before', () => {
+it('finds, counts and orders the same keys as a plain map, whatever was done before', async () => {
   const run = fc.record({ count: fc.nat(400), kind: fc.constantFrom('creates', 'removes', 'changes') });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(run, { maxLength: 20 }), fc.nat(HASH_LIMIT - 1), (runs, fromHash) => {
       const table = new KeyTable();
       const expected = new Map<string, string>();
@@ -208,13 +208,13 @@ it('scans every key that stays, even if the table is resized during the scan', (
   expect(new Set(found).size).toBe(3000);
 });
 
-it('a frozen table is unaffected by changes made before it is read', () => {
+it('a frozen table is unaffected by changes made before it is read', async () => {
   const change = fc.record({
     kind: fc.constantFrom('SET', 'DEL', 'FLUSHALL', 'SWAPDB', 'EXPIRE', 'RENAME'),
     at: fc.nat(4000),
     weight: fc.nat(20),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(change, { maxLength: 200 }), { maxLength: 12 }), (batches) => {
       const machine = new Machine();
       for (let at = 0; at < 2000; at += 1) machine.call('SET', `key:${at}`, 'v'.repeat(200));

@@ -1,5 +1,5 @@
 /** Runs are decoded to the same entries or rejected, and cost one header however many entries they have. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EntryKind, LogEntry } from '../../../../src/protocols/consensus/types.js';
 import { DamagedRecordError } from '../../../../src/server/wal/errors.js';
@@ -41,8 +41,8 @@ function pieceLengths(entries: readonly LogEntry[]): number[] {
   return lengths;
 }
 
-test('runs are decoded to the same entries at any position', () => {
-  fc.assert(
+test('runs are decoded to the same entries at any position', async () => {
+  await fc.assert(
     fc.property(lists, fc.nat(20), (entries, start) => {
       const expected = shown(entries);
       const runs = encoded(entries);

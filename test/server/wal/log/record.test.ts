@@ -1,5 +1,5 @@
 /** Records of entries are decoded to the same entry or rejected. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { EntryKind, LogEntry } from '../../../../src/protocols/consensus/types.js';
 import { DamagedRecordError } from '../../../../src/server/wal/errors.js';
@@ -23,8 +23,8 @@ function decode(bytes: Uint8Array, start: number): LogEntry[] {
 }
 
 describe('a record', () => {
-  test('is decoded to the same entry at any position', () => {
-    fc.assert(
+  test('is decoded to the same entry at any position', async () => {
+    await fc.assert(
       fc.property(entries, fc.nat(0xffff_ffff), fc.nat(20), (entry, groupId, offset) => {
         const record = recordOf(groupId, entry);
         expect(record.length).toBe(29 + entry.data.length);

@@ -34,7 +34,7 @@ export async function text(snapshots: SnapshotFiles): Promise<string> {
 
 export function pieces(from: SnapshotFiles, index: number, bytesMax: number): Uint8Array[] {
   const all: Uint8Array[] = [];
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const chunk = from.readChunk(index, offset, bytesMax);
     if (chunk === null) throw new Error('no such snapshot');
     all.push(chunk.data);

@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { EventQueue } from '../../../../src/verify/sim/world/event-queue.js';
 
-it('runs actions ordered by time, then by when they were planned', () => {
-  fc.assert(
+it('runs actions ordered by time, then by when they were planned', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(20), { maxLength: 200 }), (delays) => {
       const queue = new EventQueue();
       const ran: { time: number; place: number }[] = [];

@@ -82,7 +82,7 @@ export class SharedMachine {
 
   private *readAlone(read: ExclusiveRead): LongTask<Reply> {
     this.read = read;
-    for (this.continueRead(read); read.reply === undefined; ) {
+    for (this.continueRead(read); read.reply === undefined;) {
       yield;
       if (read.reply === undefined) this.continueRead(read);
     }

@@ -132,7 +132,7 @@ function endOfDigits(format: BinaryString, start: number): number {
 /** A zero byte ends the format. */
 function compile(lua: Stack, format: BinaryString): Layout {
   const layout = new LayoutBuilder();
-  for (let at = 0; at < format.length && format[at] !== '\0'; ) {
+  for (let at = 0; at < format.length && format[at] !== '\0';) {
     countStep();
     const letter = format[at] as string;
     const end = COUNTED_OPTIONS.has(letter) ? endOfDigits(format, at + 1) : at + 1;

@@ -10,7 +10,7 @@ const WINDOW_BYTES = 64 * 1024;
 export function findText(bytes: Buffer, text: Buffer, from: Pointer, end: Pointer): Pointer | null {
   const head = text.subarray(0, HEAD_BYTES);
   const lastStart = end - text.length;
-  for (let at = from; at <= lastStart; ) {
+  for (let at = from; at <= lastStart;) {
     const windowEnd = Math.min(at + WINDOW_BYTES, lastStart);
     const offset = bytes.subarray(at, windowEnd + head.length).indexOf(head);
     const candidate = offset < 0 ? windowEnd : at + offset;

@@ -156,7 +156,7 @@ export class Search {
     let following = index + 1;
     while (items[following]?.kind === Kind.Bound) following += 1;
     const needed = items[following]?.kind === Kind.One ? (items[following] as Item).set : null;
-    for (let at = tried; at !== farthest; ) {
+    for (let at = tried; at !== farthest;) {
       this.count(1);
       if (kind === Kind.Greedy) at -= 1;
       else if (set[bytes[at] as number] === 1) at += 1;

@@ -55,7 +55,7 @@ export function bitfield(execution: Execution, [name, key = '', ...words]: reado
 function parseOperations(words: readonly BinaryString[]): Operation[] {
   const operations: Operation[] = [];
   let overflow = 'WRAP';
-  for (let at = 0; at < words.length; ) {
+  for (let at = 0; at < words.length;) {
     const action = wordArgument(words[at], ['GET', 'INCRBY', 'OVERFLOW', 'SET']);
     const end = at + 1 + ARGUMENT_COUNTS[action];
     if (end > words.length) refuse(SYNTAX_ERROR);

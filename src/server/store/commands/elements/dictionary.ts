@@ -145,7 +145,7 @@ function rankForNew(dictionary: Collection, name: BinaryString): number {
   if (dictionary.layout !== Layout.Integers) return nameCount(dictionary);
   const integer = parseInteger(name) ?? 0;
   let low = 0;
-  for (let high = dictionary.size; low < high; ) {
+  for (let high = dictionary.size; low < high;) {
     const middle = (low + high) >> 1;
     if ((parseInteger(dictionary.keyAt(middle)) ?? 0) < integer) low = middle + 1;
     else high = middle;

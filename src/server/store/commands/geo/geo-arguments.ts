@@ -124,7 +124,7 @@ function takeRadius(query: Query, [name = '', , ...rest]: Words): void {
 }
 
 function takeOptions(query: Query, words: Words, options: Options): void {
-  for (let at = 0; at < words.length; ) {
+  for (let at = 0; at < words.length;) {
     const name = upperCase(words[at] ?? '');
     const { excludes = '', parse, valueCount = 0 } = options[name] ?? refuse(SYNTAX_ERROR);
     const end = at + 1 + valueCount;

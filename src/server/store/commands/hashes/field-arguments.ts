@@ -95,7 +95,7 @@ function fieldsAmongOptions(
   take: (option: string, at: number) => number,
 ): Words {
   let fields: Words | null = null;
-  for (let at = start; at < words.length; ) {
+  for (let at = start; at < words.length;) {
     const word = words[at] ?? '';
     if (upperCase(word) !== 'FIELDS') {
       at += take(upperCase(word), at) || refuse(new ErrorReply(`ERR unknown argument: ${upToZero(word)}`));

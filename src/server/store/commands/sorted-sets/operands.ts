@@ -54,7 +54,7 @@ export function parseCombination(
     return { source, weight: 1 };
   });
   const combination: Combination = { operands, aggregate: 'SUM', withScores: false, limit: 0 };
-  for (let at = keyCount; at < words.length; ) {
+  for (let at = keyCount; at < words.length;) {
     const option = upperCase(words[at++] ?? '') as CombinationOption;
     const valueCount = option === 'WEIGHTS' ? keyCount : Number(option !== 'WITHSCORES');
     if (!allowed.includes(option) || at + valueCount > words.length) refuse(SYNTAX_ERROR);

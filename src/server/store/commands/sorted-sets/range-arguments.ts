@@ -105,7 +105,7 @@ function memberBound(text: BinaryString, isUpper: boolean): Bound {
   const bound = isUpper === text.startsWith('(') ? text.slice(1) : `${text.slice(1)}\0`;
   return (set) => {
     let low = 0;
-    for (let high = memberCount(set); low < high; ) {
+    for (let high = memberCount(set); low < high;) {
       const middle = (low + high) >> 1;
       if (memberAt(set, middle) < bound) low = middle + 1;
       else high = middle;

@@ -127,7 +127,7 @@ export class Group<Owner extends Stream = Stream> {
     start: BinaryString,
     visit: (pending: Pending) => boolean,
   ): LongTask<void> {
-    for (let next: BinaryString | null = start; next !== null; ) {
+    for (let next: BinaryString | null = start; next !== null;) {
       const from: BinaryString = next;
       let left = SLICE_ELEMENTS;
       next = null;

@@ -19,7 +19,7 @@ export function packTexts(texts: readonly BinaryString[]): BinaryString {
 
 export function unpackTexts(packed: BinaryString, offset = 0): BinaryString[] {
   const texts: BinaryString[] = [];
-  for (let at = offset; at < packed.length; ) {
+  for (let at = offset; at < packed.length;) {
     let length = 0;
     for (let scale = 1, byte = 128; byte >= 128; scale *= 128, at += 1) {
       byte = packed.charCodeAt(at);

@@ -61,7 +61,7 @@ function tryParse(source: string, file: string): Node | null {
   try {
     return parse(source, {
       sourceType: 'unambiguous',
-      plugins: [...language, 'decorators-legacy', 'explicitResourceManagement'],
+      plugins: [...language, 'decorators-legacy'],
       allowAwaitOutsideFunction: true,
       allowReturnOutsideFunction: true,
       attachComment: false,

@@ -36,8 +36,7 @@ const cacheFS = new Map<string, string>();
 /** Without a transformer, newer versions of Jest have Node.js strip the types. */
 const NO_TRANSFORMER: Transformer = {
   process(source, file) {
-    const strip = /\.[cm]?ts$/.test(file) ? Reflect.get(Module, 'stripTypeScriptTypes') : undefined;
-    return { code: strip?.(source) ?? source };
+    return { code: /\.[cm]?ts$/.test(file) ? Module.stripTypeScriptTypes(source) : source };
   },
 };
 

@@ -1,39 +1,35 @@
 /** Has Node.js transform the project's files that it loads itself. */
-import Module from 'node:module';
-import { pathToFileURL } from 'node:url';
-import { EMPTY_IMPORT, usesSyncHooks } from './node-entry.js';
-import { initialize, loadSync } from './node-loader.js';
-import { provideFullRequire } from './node-require.js';
-import { overlapBundle } from './project-source.js';
+import { readFileSync } from 'node:fs';
+import Module, { type LoadHookSync } from 'node:module';
+import { fileURLToPath } from 'node:url';
+import { instrumented, isProjectSource, withoutTypeCheck } from './project-source.js';
 import { installOverlapRuntime } from './runtime.js';
 
-const { env, execArgv } = process;
-const flags = [...execArgv, env.NODE_OPTIONS].join(' ');
+/** The flags with which Node.js has started name the project's compiler if it has one. */
+const usesTsNode = [...process.execArgv, process.env.NODE_OPTIONS].join(' ').includes('ts-node');
 
-function registerSyncHook(): void {
-  initialize(flags);
-  Reflect.get(Module, 'registerHooks')?.({ load: loadSync });
-}
+const load: LoadHookSync = (url, context, next) => {
+  const loaded = next(url, context);
+  const file = url.startsWith('file:') ? fileURLToPath(url) : '';
+  if (!isProjectSource(file)) return loaded;
+  const original = readFileSync(file, 'utf8');
+  // A compiler that has come first has moved the lines.
+  if (loaded.source && typeof loaded.source === 'string' && loaded.source !== original) return loaded;
+  const code = instrumented(original, file);
+  return code === null ? loaded : { ...loaded, source: usesTsNode ? withoutTypeCheck(code) : code };
+};
 
 /** Call it before the project's loaders register. Then they are further from the file, and get the transformed source. */
 export function hookNodeTest(): void {
   installOverlapRuntime(globalThis);
-  if (usesSyncHooks()) {
-    registerSyncHook();
-    return;
-  }
-  // The programs that a test starts do not need it.
-  env.NODE_OPTIONS &&= env.NODE_OPTIONS.replace(` ${EMPTY_IMPORT}`, '');
-  provideFullRequire(flags);
-  Module.register(pathToFileURL(overlapBundle('node-loader.mjs')), { data: flags });
+  Module.registerHooks({ load });
 }
 
 /** Vitest leaves `require` to Node.js, so its plugin does not see those files. */
 export function hookVitestWorker(): void {
   installOverlapRuntime(globalThis);
-  if (!usesSyncHooks() && /--(import|(experimental-)?loader)\b/.test(flags)) return;
   try {
-    registerSyncHook();
+    Module.registerHooks({ load });
   } catch {
     // The vm pools have a `require` of their own, and refuse hooks.
   }

@@ -172,7 +172,7 @@ function contentAfterPowerLoss(inode: Inode, random: () => number): Uint8Array {
 }
 
 function* sectorsOf({ position, data }: Write): Iterable<Write> {
-  for (let start = 0; start < data.length; ) {
+  for (let start = 0; start < data.length;) {
     const end = Math.min(data.length, start + SECTOR_BYTES - ((position + start) % SECTOR_BYTES));
     yield { position: position + start, data: data.subarray(start, end) };
     start = end;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { ErrorReply, type Reply } from '../../../../../src/base/resp/reply.js';
 import { majorityOf } from '../../../../../src/protocols/consensus/quorum.js';
@@ -178,17 +178,17 @@ describe('commands on all keys', () => {
     expect(ask(survey, 'SCAN', '0', 'COUNT', '0')).toEqual([new ErrorReply('ERR syntax error')]);
   });
 
-  it('a scan lists each key exactly once, no matter which majority answers each page', () => {
+  it('a scan lists each key exactly once, no matter which majority answers each page', async () => {
     const keys = fc.uniqueArray(fc.string({ maxLength: 6 }), { maxLength: 60 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         keys,
         fc.integer({ min: 1, max: 20 }),
-        fc.infiniteStream(fc.nat(2)),
+        fc.iterator(fc.nat(2), { minLength: Infinity }),
         (names, count, chance) => {
           const acceptors = new Acceptors();
           for (const name of names) {
-            const [away] = chance;
+            const away = chance.next().value;
             const holders = NODES.filter((_, at) => at !== away);
             for (const node of holders) acceptors.accept(node, name, 1, stateOf(name));
           }
@@ -196,7 +196,7 @@ describe('commands on all keys', () => {
           const found: string[] = [];
           let cursor = '0';
           do {
-            const [away] = chance;
+            const away = chance.next().value;
             acceptors.silent.clear();
             acceptors.silent.add(NODES[1 + ((away ?? 0) % 2)] ?? '');
             const [reply] = ask(survey, 'SCAN', cursor, 'COUNT', String(count));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DurableState } from '../../../../../src/protocols/paxos/records.js';
 import { Register } from '../../../../../src/protocols/paxos/register.js';
@@ -66,8 +66,8 @@ function restore(pieces: readonly Uint8Array[]): RegisterTable {
 }
 
 describe('a table of registers', () => {
-  it('holds the same registers as a plain map', () => {
-    fc.assert(
+  it('holds the same registers as a plain map', async () => {
+    await fc.assert(
       fc.property(changes, (list) => {
         const table = new RegisterTable();
         const map = new Map<string, Register>();
@@ -82,8 +82,8 @@ describe('a table of registers', () => {
     );
   });
 
-  it('is restored from a snapshot as it was, whatever changes later and however the bytes are cut', () => {
-    fc.assert(
+  it('is restored from a snapshot as it was, whatever changes later and however the bytes are cut', async () => {
+    await fc.assert(
       fc.property(changes, changes, fc.integer({ min: 1, max: 5000 }), (before, after, pieceBytes) => {
         const table = new RegisterTable();
         const map = new Map<string, Register>();
@@ -165,8 +165,8 @@ describe('the marks of a register', () => {
 });
 
 describe('pages', () => {
-  it('list every accepted register once, in the same order on every node', () => {
-    fc.assert(
+  it('list every accepted register once, in the same order on every node', async () => {
+    await fc.assert(
       fc.property(
         fc.uniqueArray(fc.string({ minLength: 1, maxLength: 2 })),
         fc.integer({ min: 1, max: 5 }),
@@ -177,7 +177,7 @@ describe('pages', () => {
             for (const name of order) table.set(name, registerWith('v'));
             table.promise(registerOf(5, 'promised'), ballot(1));
             const found: string[] = [];
-            for (let next: number | null = 0; next !== null; ) {
+            for (let next: number | null = 0; next !== null;) {
               const page = table.page(next, size);
               for (const { key } of page.registers) {
                 expect(table.placeOf(key)).toBeGreaterThanOrEqual(next);

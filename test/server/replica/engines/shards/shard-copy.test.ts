@@ -17,7 +17,7 @@ async function copyOn(nodes: ShardedNodes, id: string): Promise<KeyCopy | ErrorR
 
 function valuesOf(copy: KeyCopy): string[] {
   const values: string[] = [];
-  for (let isRead = false; !isRead; ) {
+  for (let isRead = false; !isRead;) {
     copy.read((piece) => {
       if (piece instanceof ErrorReply) throw new Error(piece.message);
       if (piece === null) isRead = true;

@@ -1,5 +1,5 @@
 /** Moving and zooming, without a browser. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   between,
@@ -26,8 +26,8 @@ describe('zooming', () => {
     expect(lengthOf(zoomed({ fromMs: 5, untilMs: 6 }, 0.001, 5.5, WHOLE))).toBe(0.5);
   });
 
-  it('never leaves the run', () => {
-    fc.assert(
+  it('never leaves the run', async () => {
+    await fc.assert(
       fc.property(
         range,
         fc.double({ min: 0.01, max: 100, noNaN: true }),
@@ -48,8 +48,8 @@ it('moving stops at both ends of the run', () => {
   expect(moved(from, 1e9, WHOLE)).toEqual({ fromMs: 59_800, untilMs: 60_000 });
 });
 
-it('a motion begins and ends exactly where it should', () => {
-  fc.assert(
+it('a motion begins and ends exactly where it should', async () => {
+  await fc.assert(
     fc.property(range, range, (from, to) => {
       for (const [progress, expected] of [[0, from] as const, [1, to] as const]) {
         const at = between(from, to, progress);
