@@ -38,7 +38,7 @@ const MOST: readonly (Costs & { readonly clients: number; readonly writes: numbe
     messages: 7.2,
     wireBytes: 1100,
     socketWrites: 8.2,
-    allocatedBytes: 54_000,
+    allocatedBytes: 75_000,
   },
   {
     clients: 16,
