@@ -15,9 +15,10 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, dirname, join, parse, resolve } from 'node:path';
+import { basename, dirname, join, parse, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
+import { minifySync } from 'rolldown/utils';
 import { LIBRARIES } from './libraries.js';
 import { licensesOf } from './licenses.js';
 import { HELPERS, SERVERS, SIMULATOR, SOURCES_BY_FOLDER, WORKERS } from './programs.js';
@@ -89,6 +90,25 @@ const SMALLER = {
     mangle: { keepNames: true },
     compress: { keepNames: { function: true, class: true } },
     codegen: { removeWhitespace: false },
+  },
+};
+
+/** The least share of other projects' code in a file that `withoutLayout` takes. */
+const FOREIGN_SHARE_MIN = 0.8;
+/** A plugin that removes the layout of files that are nearly all other projects' code, whose lines tell little in a stack trace. */
+const withoutLayout = {
+  name: 'without-layout',
+  generateBundle(_, chunks) {
+    for (const chunk of Object.values(chunks)) {
+      let [own, foreign] = [0, 0];
+      for (const [file, { renderedLength }] of Object.entries(chunk.modules ?? {})) {
+        if (relative(root, file).includes('node_modules')) foreign += renderedLength;
+        else own += renderedLength;
+      }
+      if (foreign <= FOREIGN_SHARE_MIN * (own + foreign)) continue;
+      const options = { compress: false, mangle: false, codegen: { asciiOnly: true } };
+      chunk.code = minifySync(chunk.fileName, chunk.code, options).code;
+    }
   },
 };
 
@@ -258,10 +278,7 @@ const formatByExtension = (input) => ({
   entryFileNames: '[name]',
   strict: true,
   // This one is mostly a parser. The others stay readable, because they appear in the stack traces of users' tests.
-  ...('overlap-instrument.cjs' in input && {
-    ...SMALLER,
-    minify: { ...SMALLER.minify, codegen: { removeWhitespace: true } },
-  }),
+  ...('overlap-instrument.cjs' in input && SMALLER),
 });
 
 const libraries = Object.entries(LIBRARIES).map(([name, source]) => ({ [name]: source }));
@@ -277,7 +294,7 @@ const modules = [
       ...(input === launch && { ...COMMON_JS, dynamicImportInCjs: true }),
       ...(helpers.includes(input) && COMMON_JS),
     }),
-    (input) => (input === cli ? [withoutInk] : []),
+    (input) => (input === cli ? [withoutInk, withoutLayout] : [withoutLayout]),
   )),
   ...(await bundle(
     'node',
@@ -319,6 +336,7 @@ const modules = [
       'conclave_rspec_options.rb',
       'minitest/conclave_plugin.rb',
     ]),
+    withoutLayout,
     standIns,
     noBytecode,
   ])),
