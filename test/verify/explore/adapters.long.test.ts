@@ -20,6 +20,7 @@ import { adapterEnvironment, type Language } from '../../../src/verify/explore/a
 import {
   type BodyRecord,
   OVERLAP_VARIABLE,
+  RUNTIME_NAME,
   recordsFile,
   transformedFile,
 } from '../../../src/verify/explore/adapters/overlap/protocol.js';
@@ -281,13 +282,15 @@ for (const [runner, { file, command, needs, isInstalled, alone, tests }] of Obje
   });
 }
 
-/** The text of each file, without the times and the folder, which differ from run to run. */
+/** The text of each file, without the times and the folder, which differ from run to run. So do the names in Vitest's cache of modules. */
 function filesOf(project: string): Record<string, string> {
-  const names = readdirSync(project, { recursive: true, encoding: 'utf8' });
+  const names = readdirSync(project, { recursive: true, encoding: 'utf8' }).filter(
+    (name) => !name.includes('.vitest-cache'),
+  );
   const textOf = (name: string): string =>
     readFileSync(join(project, name), 'utf8')
       .replaceAll(project, '')
-      .replace(/ (time|timestamp|file)="[^"]*"|duration\D+[\d.]+/g, '');
+      .replace(/ (time|timestamp|file)="[^"]*"|(duration|lastRun)\D+[\d.]+/g, '');
   return Object.fromEntries(
     names.filter((name) => statSync(join(project, name)).isFile()).map((name) => [name, textOf(name)]),
   );
@@ -465,6 +468,8 @@ for (const [runner, flags, files] of [
       ]);
       expect(record).toMatchObject({ type: 'measured', statements: [{ points }, { points }] });
       expect(filesOf(project)).toMatchObject(before);
+      // No cache in the project keeps transformed code.
+      expect((await execa('grep', ['-rlF', RUNTIME_NAME, project], { reject: false })).stdout).toBe('');
     },
   );
 }

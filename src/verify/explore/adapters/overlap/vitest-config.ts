@@ -21,6 +21,10 @@ type Project = string | Config | Promise<Config> | ((mode: object) => Config | P
 const PLUGIN = {
   name: 'conclave:overlap',
   enforce: 'pre',
+  // Vitest 5 keeps transformed files on disk, and would give those of another version of conclave to this one.
+  configureVitest(context: { defineCacheKeyGenerator?(keyOf: () => false): void }): void {
+    context.defineCacheKeyGenerator?.(() => false);
+  },
   transform(source: string, id: string): { code: string; map: null } | null {
     const code = instrumented(source, id);
     // Lines stay where they are, so no source map is needed.
