@@ -238,7 +238,10 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
     });
     await conclave.output('wait', '--for', 'healthy');
     expect(await tryExpiringField(conclave)).toEqual(['7.0.15', '7.0.15', '7.0.15', 'NOTSUPPORTED']);
-    expect(await conclave.run(['upgrade'])).toMatchObject({ code: 0, stderr: '' });
+    expect(await conclave.run(['upgrade'])).toMatchObject({
+      code: 0,
+      stderr: expect.stringMatching(/^It keeps its mode: .*\nTo get the defaults .*\n$/),
+    });
     expect(await tryExpiringField(conclave)).toEqual(['7.4.0', '7.4.0', '7.4.0', [1]]);
   });
 
