@@ -29,6 +29,7 @@ export function changeRole(state: RaftState, to: Role, reason: string): void {
 
 export function setLeader(state: RaftState, leader: NodeId | null): void {
   state.doubtsLeader = false;
+  if (leader !== null) state.leaderOfTerm = leader;
   if (state.leader === leader) return;
   state.leader = leader;
   state.leaderLostTick = state.nowTick;
@@ -53,6 +54,7 @@ export function advanceTerm(state: RaftState, term: Term, votedFor: NodeId | nul
   state.events.push({ type: 'termAdvanced', term, from: state.currentTerm });
   state.currentTerm = term;
   state.votedFor = votedFor;
+  state.leaderOfTerm = null;
   if (state.leader === null) state.termsWithoutLeader += 1;
   state.diskWaitTicks = 0;
   state.durability.markHardState();

@@ -32,12 +32,15 @@ export function timeoutTicksOf(state: RaftState): number {
  * Random timeouts prevent split votes only if they differ by more than a message takes. So a node that grants a PreVote during its
  * own lets the better of the two go first: the one with the longer log, or else the lower name. It does so once in a term, because
  * the rival may be unable to receive answers. The longer the search for a leader has taken, the longer it waits.
+ *
+ * The leader of this term comes last, whatever its log. It may have stepped down because it receives nothing.
  */
 export function deferToRival(state: RaftState, request: RequestVote): void {
-  const { campaign, log, nowTick, options } = state;
+  const { campaign, leaderOfTerm, log, nowTick, options } = state;
   if (campaign === null || !campaign.preVote || state.deferral?.term === state.currentTerm) return;
   const hasSameLog = request.lastLogTerm === log.lastTerm && request.lastLogIndex === log.lastIndex;
-  if (request.term <= state.currentTerm || (hasSameLog && request.from > state.id)) return;
+  if (request.term <= state.currentTerm || request.from === leaderOfTerm) return;
+  if (hasSameLog && request.from > state.id && state.id !== leaderOfTerm) return;
   const waitTicks = options.electionTimeoutTicksMax + SAFETY_FACTOR * (nowTick - state.leaderLostTick);
   state.deferral = { term: state.currentTerm, untilTick: nowTick + boundedWait(state, waitTicks) };
 }

@@ -81,6 +81,8 @@ export class RaftState {
   firstAnswersDueTick = 0;
   /** How long this node has waited for its disk in this term, while it has no leader. */
   diskWaitTicks = 0;
+  /** The node that is known to have won the current term, even if it leads no more. */
+  leaderOfTerm: NodeId | null = null;
   /** When this node last knew a leader, or was created. */
   leaderLostTick = 0;
   /** How often the term has changed since this node last knew a leader. */

@@ -1,7 +1,7 @@
 /** Handles a message: first its term (Figure 2, "Rules for Servers"), then its content. */
 import type { Term } from '../consensus/types.js';
 import { wake } from './adaptive/idling.js';
-import { awaitTurn, overtakeRival } from './adaptive/lost-leader.js';
+import { adjustTurn, awaitTurn } from './adaptive/lost-leader.js';
 import { handleRequestVote, handleRequestVoteResponse, ignoresForLeader } from './election.js';
 import type { InstallSnapshotResponse, RaftMessage } from './messages.js';
 import { releasePromise, withholdsAnswer } from './reads/lease.js';
@@ -76,7 +76,7 @@ function handle(state: RaftState, message: RaftMessage): void {
   switch (message.type) {
     case 'requestVote':
       handleRequestVote(state, message);
-      overtakeRival(state, message);
+      adjustTurn(state, message);
       return;
     case 'requestVoteResponse':
       handleRequestVoteResponse(state, message);

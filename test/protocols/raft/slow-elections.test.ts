@@ -52,6 +52,22 @@ describe.for([3, 5])('%i nodes', (size) => {
       expect(runUntil(tick, 20 * TIMEOUT_TICKS_MAX, hasCommitted(network)), `seed ${seed}`).toBe(true);
     }
   });
+
+  it('do not wait at all for a leader that has stepped down because it receives nothing', () => {
+    const delay = 12;
+    for (const seed of SEEDS) {
+      const network = new Network({ size, seed, random: 'seeded' });
+      network.elect('n1');
+      const tick = slowDown(network, delay, ({ to }) => to === 'n1');
+      const deaf = network.leader;
+      expect(runUntil(tick, 10 * TIMEOUT_TICKS_MAX, () => deaf?.core.role !== 'leader')).toBe(true);
+      const ticksMax = 2 * TIMEOUT_TICKS_MAX + 4 * 2 * delay;
+      expect(
+        runUntil(tick, ticksMax, () => network.leader !== null),
+        `seed ${seed}`,
+      ).toBe(true);
+    }
+  });
 });
 
 it('a new leader that no one answers steps down, however slow its election was', () => {

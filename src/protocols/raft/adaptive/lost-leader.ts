@@ -32,8 +32,7 @@ function loseLeader(state: RaftState, peer: NodeId, reason: string, successor?: 
     .filter((voter) => voter !== peer)
     .sort((one, other) => Number(other === successor) - Number(one === successor))
     .indexOf(id);
-  const turnTicks = Math.ceil(options.heartbeatTicks / 2);
-  adaptive.lostLeader = { term, waitTicks: Math.max(0, place) * turnTicks, reason };
+  adaptive.lostLeader = { term, waitTicks: Math.max(0, place) * turnTicksOf(state), reason };
   awaitTurn(state);
 }
 
@@ -45,10 +44,20 @@ export function awaitTurn(state: RaftState): void {
   else takeTurn(state);
 }
 
-/** A rival whose log is behind cannot win. Its request shows that it would answer now, which it may not have at this node's turn. */
-export function overtakeRival(state: RaftState, request: RequestVote): void {
-  if (state.adaptive?.lostLeader?.term !== state.currentTerm) return;
-  if (request.preVote && !isUpToDate(state, request)) takeTurn(state);
+/**
+ * A rival whose log is behind cannot win. Its request shows that it would answer now, which it may not have at this node's turn.
+ * Any other rival gets a whole turn from now on, since a starved node may handle its request just before its own turn.
+ */
+export function adjustTurn(state: RaftState, request: RequestVote): void {
+  const lost = state.adaptive?.lostLeader;
+  if (lost?.term !== state.currentTerm || !request.preVote) return;
+  if (!isUpToDate(state, request)) takeTurn(state);
+  else if (lost.waitTicks !== null && request.from !== state.leaderOfTerm)
+    lost.waitTicks = Math.max(lost.waitTicks, turnTicksOf(state));
+}
+
+function turnTicksOf({ options }: RaftState): number {
+  return Math.ceil(options.heartbeatTicks / 2);
 }
 
 function takeTurn(state: RaftState): void {

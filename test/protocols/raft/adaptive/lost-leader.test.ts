@@ -1,5 +1,6 @@
 /** A closed connection from the leader starts a PreVote, and is no more than a hint. */
 import { expect, it } from 'vitest';
+import type { RaftMessage } from '../../../../src/protocols/raft/messages.js';
 import type { Network } from '../network.js';
 import { IDLE_TICKS, idleNetwork, TIMEOUT_TICKS, termsOf, ticksToFailover } from './idle-network.js';
 
@@ -60,6 +61,25 @@ it('a follower that has missed its turn campaigns again if the next one has a sh
   expect(network.leader).toBeNull();
   network.node('n3').core.peerDisconnected('n1');
   expect([ticksToFailover(network), network.leader?.id]).toEqual([1, 'n2']);
+});
+
+it('a follower that answers a rival just before its own turn does not split the vote', () => {
+  const network = idleNetwork({ options: { heartbeatTicks: 4 } });
+  network.node('n1').crash();
+  const [first, second] = [network.node('n2').core, network.node('n3').core];
+  second.leaderSteppedDown();
+  network.tick(1);
+  const held: RaftMessage[] = [];
+  network.loses = (message) => held.push(message) > 0;
+  first.leaderSteppedDown();
+  network.settle();
+  // A starved node handles the request and its tick in one turn.
+  second.step(held.find(({ to }) => to === 'n3')!);
+  second.tick();
+  network.loses = () => false;
+  network.settle();
+  expect(network.node('n3').eventsOf('electionStarted')).toEqual([]);
+  expect([network.leader?.id, network.leader?.core.term]).toEqual(['n2', 2]);
 });
 
 it.each([1, 15, IDLE_TICKS - 1])(
