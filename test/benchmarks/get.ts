@@ -1,5 +1,5 @@
 /**
- * Measures how long short commands take, from their start to their end. Unset NODE_EXTRA_CA_CERTS first: Node.js 20 reads those certificates at every start.
+ * Measures how long short commands take, from their start to their end.
  *
  * `npm run benchmark -- get [--before OTHER/bin/run.js]` compares them with an empty Node.js program, or with the same commands of another build.
  */
