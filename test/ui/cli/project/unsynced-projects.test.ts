@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { PROJECT_FILE } from '../../../../src/cluster/api/settings.js';
@@ -6,7 +6,8 @@ import { findUnsyncedProjects } from '../../../../src/ui/cli/project/unsynced-pr
 import { temporaryFolder } from '../../../temporary-folder.js';
 
 function projectWith(cluster: string, text: string) {
-  const folder = temporaryFolder();
+  // A project is known by the real path of its folder.
+  const folder = realpathSync(temporaryFolder());
   const file = join(folder, PROJECT_FILE);
   writeFileSync(file, text);
   return { cluster, name: cluster, file, folder };
