@@ -231,8 +231,8 @@ async function recordShards(home: string): Promise<void> {
 }
 
 /** The proxy has a snapshot and a log, and has forwarded a write. The endpoint has given it up once, and so has raised a generation. */
-async function recordProxy(home: string): Promise<void> {
-  await run(home, 'up --standalone --keep-connections');
+async function recordProxy(home: string, hasShards: boolean): Promise<void> {
+  await run(home, `up --keep-connections ${hasShards ? '--endpoint --shards 4' : '--standalone'}`);
   await writeSamples(home, 'early');
   for (const line of ['snapshot all', 'snapshot p1']) await run(home, line);
   await writeSamples(home, 'late');
@@ -240,7 +240,7 @@ async function recordProxy(home: string): Promise<void> {
   await client.multi().set('forwarded', 'once').del('forwarded').exec();
   await Promise.all([once(client, 'end'), run(home, 'node pause p1')]);
   for (const line of ['node kill all', 'node kill p1']) await run(home, line);
-  pack(home, `${commit}-proxy`);
+  pack(home, `${commit}-${hasShards ? 'sharded-' : ''}proxy`);
 }
 
 /** The cluster rests after `dev`, and has a key that its file of data lacks. The folder's name is not valid for a cluster. */
@@ -394,7 +394,7 @@ for (const engine of isFirst ? ['raft', 'paxos'] : ['raft', 'paxos', 'etcd']) {
   await inHome((home) => recordCluster(home, engine));
 }
 if (hasStructures) await inHome(recordShards);
-if (hasProxy) await inHome(recordProxy);
+if (hasProxy) for (const hasShards of [false, true]) await inHome((home) => recordProxy(home, hasShards));
 if (commit === '7c832f9b') await inHome(recordHeads);
 if (hasProjects) await inHome(recordProject);
 if (hasPast)
