@@ -6,7 +6,7 @@ import type { BinaryString } from '../resp/reply.js';
 import { toText } from '../text/binary-text.js';
 import { readFailure } from './read-failure.js';
 import { standardInput } from './standard-input.js';
-import { notUtf8, toUtf8 } from './text-encoding.js';
+import { notText, toUtf8 } from './text-encoding.js';
 
 export interface LineSource {
   /** How errors name the input. */
@@ -55,7 +55,7 @@ export async function* splitLines(chunks: AsyncIterable<Buffer>, source: LineSou
   let begun = '';
   let count = 0;
   let isAfterReturn = false;
-  for await (const chunk of isRaw ? chunks : toUtf8(chunks, name, source.code)) {
+  for await (const chunk of isRaw ? chunks : toUtf8(chunks, name)) {
     if (chunk.length === 0) continue;
     const text: string = chunk.toString('latin1', isAfterReturn && chunk[0] === 0x0a ? 1 : 0);
     isAfterReturn = !isRaw && text.endsWith('\r');
@@ -66,6 +66,9 @@ export async function* splitLines(chunks: AsyncIterable<Buffer>, source: LineSou
       const message = `Line ${count + long + 1} of ${name} is longer than ${lineBytesMax / 2 ** 20} MiB.`;
       throw usageError(source.tooLongCode ?? source.code, message, `Put one ${source.item} on each line.`);
     }
+    // Other files than text have a zero byte in or right after their first line. A later one spoils only its line, and is left to the caller.
+    const start = count > 1 ? '' : `${count === 0 ? lines[0] : ''}${lines[1 - count]?.[0] ?? ''}`;
+    if (!isRaw && start.includes('\0')) throw notText(1, name, source.code, source.bytesHint);
     begun = lines.pop() ?? '';
     count += lines.length;
     yield { lines: clean(lines), isWhole: true };
@@ -76,6 +79,6 @@ export async function* splitLines(chunks: AsyncIterable<Buffer>, source: LineSou
 /** Throws a usage error with the `number` of the line if it is not UTF-8. */
 export function lineText(line: BinaryString, number: number, { name, code, bytesHint }: LineSource): string {
   const text = toText(line);
-  if (text === null) throw notUtf8(number, name, code, bytesHint);
+  if (text === null) throw notText(number, name, code, bytesHint);
   return text;
 }

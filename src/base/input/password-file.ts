@@ -26,11 +26,10 @@ export function parsePassword(bytes: Buffer, source: string): string {
   try {
     lines = decodeText(bytes, source).split('\n');
   } catch {
-    throw invalid('it is not UTF-8 or UTF-16');
+    throw invalid('it is not UTF-8 text');
   }
   const [text, second] = lines.filter((line) => line.trim() !== '');
   if (text === undefined) throw invalid('it is empty');
-  if (text.includes('\0')) throw invalid('it contains a zero byte');
   if (second !== undefined) throw invalid('it has more than one line');
   if (Buffer.byteLength(text) > PASSWORD_BYTES_MAX) throw invalid(tooLong);
   return text;

@@ -70,6 +70,7 @@ export async function* keysOf(
     code: 'NOT_TEXT',
     tooLongCode: 'KEY_TOO_LONG',
     item: 'key',
+    bytesHint: 'For keys of any bytes, pass --raw.',
     isRaw,
   };
   for await (const { lines } of splitLines(input, source))
