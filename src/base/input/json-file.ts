@@ -1,4 +1,5 @@
 /** Parses JSON that a person may have edited. `schema.ts` checks the result. */
+import { type ParseError, type ParseOptions, parse, printParseErrorCode } from 'jsonc-parser';
 import { usageError } from '../errors/user-error.js';
 import { exceededJsonLimit } from './json-limits.js';
 import { lineAt } from './text-encoding.js';
@@ -11,33 +12,35 @@ export interface JsonSource {
   readonly hint: string | null;
 }
 
-/** What other languages allow, or word processors do. */
-const SLIPS: readonly (readonly [RegExp, string])[] = [
-  [/(?<!\S)(\/[/*]|#)/, 'a comment'],
-  [/,\s*[\]}]/, 'a comma before a closing bracket'],
-  [/[{[,:]\s*['‘“„]/, 'quotes other than "'],
-  [/\u00a0/, 'a no-break space'],
-  [/^```/m, 'a Markdown fence'],
-  [/\b(NaN|Infinity)\b/, 'NaN or Infinity'],
-];
-
-/** Throws a usage error that names the cause. It never quotes the text, which may contain secrets. */
-export function parseJson(text: string, { name, code, hint }: JsonSource): unknown {
+/** Throws a usage error. Comments are refused, because conclave rewrites some of these files, and would drop them. */
+export function parseJson(text: string, source: JsonSource): unknown {
   const limit = exceededJsonLimit(text);
-  if (limit !== null) throw usageError(code, `${name} ${limit}.`, hint);
-  try {
-    return JSON.parse(text.trim());
-  } catch (error) {
-    throw usageError(code, `${name} is not JSON${causeOf(text, String(error))}.`, hint);
-  }
+  if (limit !== null) throw usageError(source.code, `${source.name} ${limit}.`, source.hint);
+  // Text that is copied from a web page may have no-break spaces around it.
+  const padded = text.trimEnd().replace(/^\s+/, (space) => space.replaceAll(/./g, ' '));
+  return parseWith(parse, padded, source, { disallowComments: true });
 }
 
-function causeOf(text: string, message: string): string {
-  if (text.trim() === '') return ': it is empty';
-  for (const [pattern, slip] of SLIPS) {
-    const at = text.search(pattern);
-    if (at >= 0) return `: line ${lineAt(text, at)} has ${slip}`;
+/** Runs a function of `jsonc-parser`, and throws its first error. That never quotes the text, which may contain secrets. */
+export function parseWith<Value>(
+  parser: (text: string, errors: ParseError[], options: ParseOptions) => Value,
+  text: string,
+  { name, code, hint }: JsonSource,
+  options: ParseOptions,
+): Value {
+  const errors: ParseError[] = [];
+  let value: Value;
+  try {
+    value = parser(text, errors, options);
+  } catch (error) {
+    // The parser is recursive.
+    throw error instanceof RangeError ? usageError(code, `${name} is nested too deeply.`, hint) : error;
   }
-  const position = /at position (\d+)/.exec(message)?.[1];
-  return position === undefined ? '' : `: see line ${lineAt(text, text.search(/\S/) + Number(position))}`;
+  if (errors[0] === undefined) return value;
+  const { error, offset } = errors[0];
+  const problem = printParseErrorCode(error)
+    .replaceAll(/\B[A-Z]/g, ' $&')
+    .toLowerCase();
+  const place = `line ${lineAt(text, offset)}, column ${offset - text.slice(0, offset).lastIndexOf('\n')}`;
+  throw usageError(code, `${name} is not JSON: ${problem} in ${place}.`, hint);
 }

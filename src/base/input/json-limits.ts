@@ -1,10 +1,19 @@
-/** Limits JSON before it is parsed, so that no text overflows the stack or fills the memory with tiny objects. */
+/**
+ * Limits JSON before it is parsed, which no parser offers. `JSON.parse` takes 600 MB for a line with 16 MiB of `{},`, and accepts
+ * a depth that overflows the stack of whatever reads the value.
+ */
+import { tryParseJson } from '../text/json.js';
 
 const DEPTH_MAX = 100;
 const VALUES_MAX = 1_000_000;
-const PLAIN = /[^"\\,[\]{}]*/y;
-/** Skipping plain text pays off only for long stretches, so it is tried once in so many characters. */
-const SKIP_INTERVAL = 1024;
+
+/**
+ * For files that conclave writes itself. Undefined if `text` is damaged. `jsonc-parser` would say where, but it takes five times as
+ * long, and every command would load 16 KB more.
+ */
+export function parseOwnJson(text: string): unknown {
+  return exceededJsonLimit(text) === null ? tryParseJson(text.trim()) : undefined;
+}
 
 /** The limit that `text` exceeds, as the rest of a sentence; null if there is none. */
 export function exceededJsonLimit(text: string): string | null {
@@ -12,11 +21,6 @@ export function exceededJsonLimit(text: string): string | null {
   let values = 0;
   let isInString = false;
   for (let at = 0; at < text.length && depth <= DEPTH_MAX && values <= VALUES_MAX; at += 1) {
-    if (at % SKIP_INTERVAL === SKIP_INTERVAL - 1) {
-      PLAIN.lastIndex = at;
-      PLAIN.test(text);
-      at = PLAIN.lastIndex;
-    }
     const character = text[at];
     if (character === '"') isInString = !isInString;
     else if (character === '\\') at += 1;

@@ -36,7 +36,8 @@ const word = fc.string({ unit: fc.constantFrom(...'a #àü日😀\u2028\u0a0d') 
 const editor = fc
   .tuple(fc.constantFrom('', '\ufeff'), fc.constantFrom('\n', '\r\n', '\r'), fc.constantFrom('8', 'le', 'be'))
   .map(([mark, end, encoding]) => (text: string): Buffer => {
-    const bytes = Buffer.from(mark + text.replaceAll('\n', end), encoding === '8' ? 'utf8' : 'utf16le');
+    const lines = text.replaceAll('\n', end);
+    const bytes = encoding === '8' ? Buffer.from(mark + lines) : Buffer.from(`\ufeff${lines}`, 'utf16le');
     return encoding === 'be' ? bytes.swap16() : bytes;
   });
 
@@ -82,14 +83,27 @@ test('any bytes give a result or a usage error', () =>
     RUNS,
   ));
 
-test.each([
-  ['Line 2 of a.txt is not UTF-8', Buffer.from('PING\nGET \xfc\n', 'latin1')],
+const NOT_TEXT = [
+  ['UTF-16 without a mark', Buffer.from('PING\n', 'utf16le')],
+  ['UTF-16 without a mark that begins with a blank line', Buffer.from('\nPING\n', 'utf16le')],
+  ['big-endian UTF-16 without a mark', Buffer.from('PING\n', 'utf16le').swap16()],
+  ['UTF-16 that is cut short', Buffer.from('fffe610062', 'hex')],
   ['UTF-32', Buffer.from('fffe000061000000', 'hex')],
-  ['compressed', gzipSync('PING')],
-  ['nor valid UTF-16', Buffer.from('fffe610062', 'hex')],
-])('the error names the cause: %s', async (cause, bytes) => {
-  expect(() => decodeText(bytes, 'a.txt')).toThrow(cause);
-  await expect(linesOf(chunksOf(bytes, 1))).rejects.toThrow(cause);
+  ['gzip', gzipSync('PING')],
+  ['a ZIP archive without compression', Buffer.from('PK\x03\x04\n\0\0\0a.txt\nPING\n')],
+] as const;
+
+test.each(NOT_TEXT)('no reader takes %s for text', async (_, bytes) => {
+  expect(() => decodeText(bytes, 'a.txt')).toThrow(/a\.txt is not/);
+  expect(() => parsePassword(bytes, 'a.txt')).toThrow(/a\.txt .* is not/);
+  for (const size of [1, 100]) await expect(linesOf(chunksOf(bytes, size))).rejects.toThrow(/a\.txt is not/);
+  await expect(keysIn(bytes, vi.fn())).rejects.toThrow('standard input is not');
+});
+
+test('the error names the line that is not UTF-8', async () => {
+  const bytes = Buffer.from('PING\rGET \xfc\n', 'latin1');
+  expect(() => decodeText(bytes, 'a.txt')).toThrow('Line 2 of a.txt is not UTF-8');
+  await expect(linesOf(chunksOf(bytes, 1))).rejects.toThrow('Line 2 of a.txt is not UTF-8');
 });
 
 test('keys that are not UTF-8 keep their bytes, with one warning', async () => {
@@ -109,11 +123,18 @@ test('endless input is refused', async () => {
 test.each([
   ['nested more than 100', `${'['.repeat(10_000)}${']'.repeat(10_000)}`],
   ['more than 1000000 values', `[${'0,'.repeat(1e6)}0]`],
-  ['line 2 has a comment', '{\n// none\n}'],
-  ['line 2 has a comma before', '{\n"a": 1,\n}'],
-  ['quotes other than', '{“a”: 1}'],
+  ['nested too deeply', `/* " */${'['.repeat(100_000)}`],
+  ['invalid comment token in line 2, column 1', '{\n// none\n}'],
+  ['property name expected in line 3, column 1', '{\n"a": 1,\n}'],
+  ['value expected in line 1', ''],
 ])('JSON is refused with its cause: %s', (cause, text) => {
   expect(() => parseJson(text, SOURCE)).toThrow(cause);
+});
+
+test('an error about JSON does not quote it', () => {
+  expect(() => parseJson('{"password": sesame}', SOURCE)).toThrow(
+    /^a\.txt is not JSON: invalid symbol in line 1, column 14\.$/,
+  );
 });
 
 test('brackets in a string are not nesting', () => {

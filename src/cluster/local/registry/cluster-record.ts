@@ -6,7 +6,7 @@
 import * as v from 'valibot';
 import { closest } from '../../../base/errors/did-you-mean.js';
 import { attempt, explainReadError, systemErrorCode, UserError } from '../../../base/errors/user-error.js';
-import { parseJson } from '../../../base/input/json-file.js';
+import { parseOwnJson } from '../../../base/input/json-limits.js';
 import { decodeText } from '../../../base/input/text-encoding.js';
 import { isProcessIdentity, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import { isObject } from '../../../base/text/json.js';
@@ -284,14 +284,19 @@ export function listClusterNames(home: Home): readonly string[] {
 
 /** Null if the file does not exist. Throws a `UserError` if it is not JSON. */
 export function parseJsonFile(file: string, read: (code: string) => Buffer): unknown {
-  const source = { name: file, code: 'DAMAGED_FILE', hint: RESTORE };
+  const damaged = (why: string): UserError =>
+    new UserError('DAMAGED_FILE', `${file} is damaged: ${why}`, RESTORE);
+  let parsed: unknown;
   try {
-    return parseJson(decodeText(read(source.code), file), source);
+    parsed = parseOwnJson(decodeText(read('DAMAGED_FILE'), file));
   } catch (error) {
     if (systemErrorCode(error) === 'ENOENT') return null;
-    if (!(error instanceof UserError)) throw explainReadError(error, file);
-    throw new UserError(source.code, `${file} is damaged: ${error.message.replace(file, 'it')}`, RESTORE);
+    throw error instanceof UserError
+      ? damaged(error.message.replace(file, 'it'))
+      : explainReadError(error, file);
   }
+  if (parsed === undefined) throw damaged('it is not JSON.');
+  return parsed;
 }
 
 const texts = v.array(v.string());

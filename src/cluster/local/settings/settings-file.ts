@@ -2,9 +2,9 @@
 
 import { copyFileSync, existsSync } from 'node:fs';
 import type Conf from 'conf';
-import { hasCode, withFileErrors } from '../../../base/errors/user-error.js';
-import { readBounded } from '../../../base/input/read-failure.js';
-import { decodeText } from '../../../base/input/text-encoding.js';
+import { parseTree } from 'jsonc-parser';
+import { attempt, hasCode, withFileErrors } from '../../../base/errors/user-error.js';
+import { readUserFile } from '../../../base/input/user-file.js';
 import { ENDING_SIGNALS } from '../../../base/system/interruption.js';
 import { setUserDefaults } from '../../../base/system/unknown-user.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
@@ -63,9 +63,6 @@ export function repairSettings(home: Home): Promise<void> {
   });
 }
 
-/** A field with its complete value, or a comment, which may contain one. */
-const FIELD_OR_COMMENT =
-  /["'“]?([\w-]{1,30})["'”]?\s*:\s*(?:["'“]([^"”\\\n]*?)["'”]|([\w.]+))(?=[\s,}])|(?:\/\/|#).*|\/\*[\s\S]*?\*\//g;
 const SALVAGED_LENGTH_MAX = 10_000;
 
 /** Also finds the fields of a file that is not JSON, such as one with a comma too many. */
@@ -75,24 +72,17 @@ function salvage(home: Home): StoredSettings {
   } catch (error) {
     if (!hasCode(error, 'DAMAGED_FILE')) throw error;
   }
-  const found = [...damagedText(home.settingsFile).slice(0, SALVAGED_LENGTH_MAX).matchAll(FIELD_OR_COMMENT)];
+  const text =
+    attempt(() => readUserFile(home.settingsFile, 'DAMAGED_FILE').slice(0, SALVAGED_LENGTH_MAX)) ?? '';
+  const fields = attempt(() => parseTree(text)?.children) ?? [];
   return Object.fromEntries(
-    found.flatMap(([all, field, text, word]) =>
-      field === undefined || word === 'null' || all.includes('\ufffd')
+    fields.flatMap(({ children: [name, value] = [], length, offset }) =>
+      // A value at the very end may have been cut short.
+      value === undefined || offset + length >= text.trimEnd().length
         ? []
-        : [[field, text ?? (Number(word) || word)]],
+        : [[name?.value, value.value ?? null]],
     ),
   );
-}
-
-function damagedText(file: string): string {
-  let bytes: Buffer = Buffer.alloc(0);
-  try {
-    bytes = readBounded(file, 'DAMAGED_FILE');
-    return decodeText(bytes, file);
-  } catch {
-    return bytes.toString();
-  }
 }
 
 /** No cluster can have this name. */

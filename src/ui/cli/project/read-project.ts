@@ -2,10 +2,11 @@
 
 import { realpathSync, statSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
-import { type Node, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
+import { type Node, parseTree } from 'jsonc-parser';
 import { suggest } from '../../../base/errors/did-you-mean.js';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { quoted, readFrom, withSource } from '../../../base/errors/wrong-value.js';
+import { parseWith } from '../../../base/input/json-file.js';
 import { readFailure } from '../../../base/input/read-failure.js';
 import { lineAt } from '../../../base/input/text-encoding.js';
 import { readUserFile } from '../../../base/input/user-file.js';
@@ -83,29 +84,9 @@ export function lineOfKey(text: string, file: string, key: string): number {
 }
 
 function propertiesOf(text: string, file: string): readonly Node[] {
-  const errors: ParseError[] = [];
-  let root: Node | undefined;
-  try {
-    root = parseTree(text, errors, { allowTrailingComma: true, allowEmptyContent: true });
-  } catch (error) {
-    // The parser is recursive.
-    throw error instanceof RangeError ? usageError(CODE, `${file} is nested too deeply.`, EXAMPLE) : error;
-  }
-  const [first] = errors;
-  if (first !== undefined) {
-    const problem = printParseErrorCode(first.error)
-      .replaceAll(/\B[A-Z]/g, ' $&')
-      .toLowerCase();
-    const found =
-      first.length === 0
-        ? 'the end'
-        : quoted(text.slice(first.offset, first.offset + first.length).replace(/^"(.*)"$/, '$1'));
-    throw usageError(
-      CODE,
-      `${file}, line ${lineAt(text, first.offset)}: ${problem} at ${found}.`,
-      `Write JSON, with straight double quotes and plain spaces. Comments start with //. ${EXAMPLE}`,
-    );
-  }
+  const hint = `Write JSON, with straight double quotes and plain spaces. Comments start with //. ${EXAMPLE}`;
+  const options = { allowTrailingComma: true, allowEmptyContent: true };
+  const root = parseWith(parseTree, text, { name: file, code: CODE, hint }, options);
   if (root?.type === 'object') return root.children ?? [];
   throw usageError(CODE, `${file} does not contain an object with settings.`, EXAMPLE);
 }

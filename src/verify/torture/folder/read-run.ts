@@ -3,9 +3,10 @@
 import { createReadStream, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { attempt, type UserError, usageError } from '../../../base/errors/user-error.js';
+import { type UserError, usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
 import { parseJson } from '../../../base/input/json-file.js';
+import { parseOwnJson } from '../../../base/input/json-limits.js';
 import { splitLines } from '../../../base/input/lines.js';
 import { readFailure } from '../../../base/input/read-failure.js';
 import { checkShape, fields } from '../../../base/input/schema.js';
@@ -169,7 +170,6 @@ async function* valuesIn(file: string): AsyncIterable<{ readonly value: unknown;
     lineBytesMax: REQUEST_BYTES_MAX,
     code: 'DAMAGED_RUN',
     item: 'event',
-    hint: RUN_AGAIN,
   };
   let line = 0;
   let damage: Error | null = null;
@@ -179,7 +179,7 @@ async function* valuesIn(file: string): AsyncIterable<{ readonly value: unknown;
         line += 1;
         if (bytes.trim() === '') continue;
         if (damage !== null) throw damage;
-        const value = attempt(() => parseJson(toText(bytes) ?? '', source));
+        const value = parseOwnJson(toText(bytes) ?? '');
         if (value === undefined) damage = damaged(file, line);
         else yield { value, line };
       }

@@ -133,7 +133,6 @@ test.each([
   ['"nodes": 12', '"nodes": "12" is not a whole number from 1 to 9'],
   ['"nodes": [3]', 'must be a number'],
   ['"nodes": 1, "nodes": 3', 'set twice'],
-  ['"nodes": 1 "port": 7000', 'comma expected'],
   ['"standalone": "false"', 'true or false'],
   ['"replicas": 2', '"replicas" needs "shards"'],
   ['"shards": 2, "standalone": true', 'cannot be standalone'],
@@ -167,6 +166,14 @@ test.each([
   expect(stderr).toContain(`${checkout.file}, line 2: `);
   expect(stderr).toContain(problem);
   expect(code).toBe(2);
+});
+
+test('a mistake in JSON is refused with its place, and is not quoted', async () => {
+  const checkout = new Checkout('{\n"env": { "A": sesame }\n}');
+  await expect(readProject(checkout)).rejects.toMatchObject({
+    code: 'BAD_PROJECT_FILE',
+    message: `${checkout.file} is not JSON: invalid symbol in line 2, column 15.`,
+  });
 });
 
 test('the file is limited in size and depth, and cannot be a link out of the project', async () => {
