@@ -7,6 +7,10 @@ import { toReadable, visible } from '../../../base/text/printable.js';
 
 export const LISTED_MAX = 20;
 export const EXCERPT_BYTES = 72;
+/** The advice for a file in which no line is valid. */
+export const WHAT_LOADS = `conclave loads its own backups, RESP, and Redis commands with one on each line:
+  HSET user:1 name "Ada Lovelace" born 1815
+Convert other formats, such as JSON or CSV, to such lines.`;
 
 /** Why a line cannot be loaded. It is thrown, but is no `Error`, because a stack for each of a million lines would take long. */
 export class Flaw {

@@ -19,14 +19,13 @@ import { clusterClocks } from '../backup/clocks.js';
 import { KeyLoader, LoadCounts, loadTraitsOf } from '../backup/key-loader.js';
 import { raiseTokens } from '../backup/raise-tokens.js';
 import { WRITE_MS_MIN, withOwnKeys } from '../in-place/own-keys.js';
-import { type BadLines, LISTED_MAX } from './bad-lines.js';
+import { type BadLines, LISTED_MAX, WHAT_LOADS } from './bad-lines.js';
 import { CollectionGrowth } from './collection-growth.js';
 import { CommandChecker } from './command-checker.js';
 import { CommandLoader } from './command-loader.js';
 import { DataInput } from './data-input.js';
 import type { DataTarget } from './engine-limits.js';
 import { type ExistingKeys, findExistingKeys } from './existing-keys.js';
-import { otherFormatError } from './other-formats.js';
 import { type FileCommand, readRespCommands, readTextCommands } from './read-commands.js';
 
 export interface DataOptions {
@@ -175,12 +174,7 @@ async function checkFile(
   const start = await input.start();
   if (RDB_START.test(start)) throw await rdbError(input, options.cluster);
   if (start.length < BEGINNING_BYTES || !isBeginning(Buffer.from(start, 'latin1')))
-    return checkCommands(path, input, RESP_START.test(start) ? 'resp' : 'commands', target, options).catch(
-      (error: unknown) => {
-        const isRefused = error instanceof UserError && error.code === 'BAD_DATA';
-        throw (isRefused && otherFormatError(input.name, start)) || error;
-      },
-    );
+    return checkCommands(path, input, RESP_START.test(start) ? 'resp' : 'commands', target, options);
   const archive = (await input.isPlainFile())
     ? await ArchiveFile.open(path)
     : await ArchiveFile.receive(input.name, input.chunks());
@@ -208,7 +202,7 @@ async function checkCommands(
   const { badLines } = first;
   let total = 0;
   const refusal = (isWhole: boolean): UserError =>
-    badLines.error(isWhole, total === 0 ? [] : skippingAdvice(badLines, file, skipsInvalid));
+    badLines.error(isWhole, total === 0 ? [WHAT_LOADS] : skippingAdvice(badLines, file, skipsInvalid));
   for await (const { length } of checked(first)) {
     total += length;
     // The input may be endless, or no file of commands at all.

@@ -208,7 +208,8 @@ test.each([
   ['quote is not closed', `${'NONSENSE\n'.repeat(30)}SET a 1\nSELECT "1\nSET a 2`],
   ['stated length', ['1', 'café', '2'].map((value) => requestText(['SET', 'a', value])).join('')],
   ['not a Redis command', 'name age\nAda 36'],
-  ['looks like CSV', 'name,age\nAda,36'],
+  ['not a Redis command', 'name,age\nAda,36'],
+  ['not UTF-8 text', 'PK\x03\x04\n\0\0\0a.txt\nSET a 1\n'],
 ])('skipping is refused if it would load wrong data or none: %s', async (problem, content) => {
   await expect(check(content, RAFT, { skipsInvalid: true })).rejects.toThrow(problem);
 });
@@ -285,29 +286,13 @@ test('a long stream is announced as slow only where it is', async () => {
   expect(warnings).toEqual([expect.stringContaining('log will be slow: Paxos rewrites')]);
 });
 
-test.each([
-  ['JSON', '{"user:1":"Ada"}'],
-  ['JSON', '[\r\n  {\r\n    "key": "a"\r\n  }\r\n]\r\n'],
-  ['JSON', '{"key":"a"}\n'.repeat(30)],
-  ['JSON', Buffer.from('\ufeff{\n\t"a": 1\n}', 'utf16le')],
-  ['CSV', 'key,value\na,"two words"\n'],
-  ['CSV', '\ufeff"key";"value"\r\n"a";"1"\r\n'],
-  ['CSV', 'Our users\n\nFirst name\tBorn\nAda\t1815\n'],
-  ['CSV', gzipSync('key,value\na,1\n')],
-])('a file of %s is called that, with what can be loaded instead (%#)', async (format, content) => {
-  await expect(check(content)).rejects.toMatchObject({
-    code: 'BAD_DATA',
-    kind: 'usage',
-    message: expect.stringContaining(
-      `looks like ${format}, which conclave cannot load. Nothing was changed.`,
-    ),
-    hint: expect.stringContaining('Redis commands with one on each line'),
-  });
-});
-
-test.each(['key,value\nSET a 1\n', '{"a":1}\nSET a 1\n', 'SETT a 1,2\n', 'SET\ta\n', '[section]\n'])(
-  '%j is not taken for JSON or CSV',
+test.each(['{"user:1":"Ada"}', '{"key":"a"}\n'.repeat(30), 'key,value\na,"two words"\n'])(
+  'a file without any command is refused with what can be loaded instead (%#)',
   async (content) => {
-    await expect(check(content)).rejects.toThrow('Line 1 of ');
+    await expect(check(content)).rejects.toMatchObject({
+      code: 'BAD_DATA',
+      kind: 'usage',
+      hint: expect.stringContaining('Redis commands with one on each line'),
+    });
   },
 );
