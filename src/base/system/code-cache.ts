@@ -154,5 +154,5 @@ function writeCache(file: string, sourceChecksum: number, parts: readonly Buffer
   const content = Buffer.concat([...parts, Buffer.alloc(CHECKSUM_BYTES)]);
   const end = content.length - CHECKSUM_BYTES;
   content.writeUInt32LE(crc32(content.subarray(0, end), sourceChecksum), end);
-  replaceFile(file, content, { mode: 0o644, flag: 'wx' });
+  replaceFile(file, content, { mode: 0o644 });
 }

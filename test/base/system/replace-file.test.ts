@@ -10,6 +10,7 @@ import fs, {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -49,11 +50,12 @@ it('a failure is thrown, and leaves no draft', () => {
   expect(readdirSync(dirname(file))).toEqual(['file']);
 });
 
-it('an exclusive draft is not written through a link', () => {
+it('a draft is not written through a link', () => {
   const file = oldFile();
-  symlinkSync(file, `${file}.${process.pid}`);
-  expect(() => replaceFile(file, 'new', { mode, flag: 'wx' })).toThrow('EEXIST');
-  expect(readFileSync(file, 'utf8')).toBe('old');
+  writeFileSync(`${file}-victim`, 'intact');
+  symlinkSync(`${file}-victim`, `${file}.${process.pid}`);
+  replaceFile(file, 'new', { mode });
+  expect([file, `${file}-victim`].map((name) => readFileSync(name, 'utf8'))).toEqual(['new', 'intact']);
 });
 
 it.runIf(process.getuid?.() === 0)('root leaves a file with its owner only if asked to', () => {
@@ -69,7 +71,11 @@ it('text is synced before it replaces the old content', () => {
   const file = oldFile();
   const seen: string[] = [];
   const sync = vi.spyOn(fs, 'fsyncSync').mockImplementation(() => void seen.push(readFileSync(file, 'utf8')));
-  onTestFinished(() => sync.mockRestore());
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    sync.mockRestore();
+    syncBuiltinESMExports();
+  });
   replaceFile(file, 'new', { mode, flush: true });
   expect(seen).toEqual(['old']);
 });
