@@ -1,4 +1,5 @@
 /** Finds the word that the user probably meant. */
+import damerauLevenshtein from 'damerau-levenshtein';
 import { usageError } from './user-error.js';
 import { quoted } from './wrong-value.js';
 
@@ -28,21 +29,7 @@ export function suggest(word: string, known: readonly string[], title = 'Known')
 
 /** The number of insertions, deletions, replacements and swaps of adjacent letters between two words. */
 export function editDistance(from: string, to: string): number {
-  let beforeLast: number[] = [];
-  let last = Array.from({ length: to.length + 1 }, (_, column) => column);
-  for (let row = 1; row <= from.length; row += 1) {
-    const current = [row];
-    for (let column = 1; column <= to.length; column += 1) {
-      const same = from[row - 1] === to[column - 1];
-      const swapped = from[row - 1] === to[column - 2] && from[row - 2] === to[column - 1];
-      const replace = (last[column - 1] ?? 0) + (same ? 0 : 1);
-      const swap = swapped ? (beforeLast[column - 2] ?? 0) + 1 : Number.POSITIVE_INFINITY;
-      current.push(Math.min((last[column] ?? 0) + 1, (current[column - 1] ?? 0) + 1, replace, swap));
-    }
-    beforeLast = last;
-    last = current;
-  }
-  return last[to.length] ?? 0;
+  return damerauLevenshtein(from, to).steps;
 }
 
 /** Ignores surrounding space, and case unless there is an exact match. */

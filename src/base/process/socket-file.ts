@@ -6,10 +6,8 @@
 
 import { chmodSync, closeSync, openSync, renameSync, statSync, symlinkSync, unlinkSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import { createRequire } from 'node:module';
 import { createConnection, createServer } from 'node:net';
 import { join } from 'node:path';
-import type * as Threads from 'node:worker_threads';
 import { attempt, systemErrorCode } from '../errors/user-error.js';
 import { randomBytes } from '../system/late-crypto.js';
 import { fitsSocketAddress, temporaryFolderForSocket } from '../system/socket-path.js';
@@ -108,7 +106,7 @@ async function connectTo(folder: string, name: string): Promise<void> {
   });
 }
 
-/** It ends with the pid. Earlier releases accept any hexadecimal digits there. */
+/** It ends with the pid. */
 export function newSocketName(prefix: string): string {
   return `${prefix}-${randomBytes(6).toString('hex')}${process.pid}.socket`;
 }
@@ -136,7 +134,7 @@ export function isListeningSync(folder: string, name: string): boolean {
       const answer = new Int32Array(new SharedArrayBuffer(4));
       const workerData = { address, answer, nobodyListens: NOBODY_LISTENS };
       // Few commands get here, and all of them would pay for loading this module.
-      const { Worker }: typeof Threads = createRequire(import.meta.url)('node:worker_threads');
+      const { Worker } = process.getBuiltinModule('node:worker_threads');
       new Worker(CONNECT_IN_THREAD, { eval: true, env: {}, execArgv: [], workerData })
         .on('error', () => undefined)
         .unref();

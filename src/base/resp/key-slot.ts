@@ -1,4 +1,7 @@
-/** The hash slot of a key, as in Redis Cluster: CRC-16 (XMODEM) of the key or its hash tag. */
+/**
+ * The hash slot of a key, as in Redis Cluster: CRC-16 (XMODEM) of the key or its hash tag. `cluster-key-slot` differs from Redis for
+ * keys such as `a{}{b}`, and takes three times as long, since binary keys need a Buffer.
+ */
 import type { BinaryString } from './reply.js';
 
 export const SLOT_COUNT = 16_384;

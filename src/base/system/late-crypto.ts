@@ -1,13 +1,7 @@
 /** Functions of `node:crypto` for the code that every command loads. That module takes some milliseconds to load, and most commands never call them. */
 import type * as Crypto from 'node:crypto';
-import { createRequire } from 'node:module';
 
-let loaded: typeof Crypto | undefined;
-
-function crypto(): typeof Crypto {
-  loaded ??= createRequire(import.meta.url)('node:crypto') as typeof Crypto;
-  return loaded;
-}
+const crypto = (): typeof Crypto => process.getBuiltinModule('node:crypto');
 
 export const createHash = (algorithm: string): Crypto.Hash => crypto().createHash(algorithm);
 export const createHmac = (algorithm: string, key: string): Crypto.Hmac =>

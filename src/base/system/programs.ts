@@ -1,4 +1,4 @@
-/** Programs that are installed on this machine. */
+/** Programs that are installed on this machine. The package `which` would also look in the working folder if PATH is empty or ends with a colon. */
 import { accessSync, constants } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 

@@ -1,6 +1,7 @@
 /**
  * Measures, cuts and pads text in terminal columns. A visible character may consist of several code points
- * (Unicode Standard Annex 29) and be two columns wide (Annex 11).
+ * (Unicode Standard Annex 29) and be two columns wide (Annex 11). `wrap-ansi` and `cli-truncate` load the tables of
+ * `string-width` at once, and the former changes the text that it wraps to Unicode's form NFC.
  */
 
 import { createRequire } from 'node:module';

@@ -1,4 +1,4 @@
-/** Opens a file in the user's browser. */
+/** Opens a file in the user's browser. The package `open` has no option for the descriptors that the browser inherits. */
 
 import { closeSync, openSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';

@@ -53,6 +53,7 @@ export function isLimitedByGenerator(result: SystemResult): boolean {
   return (mediansOf(result).requestsPerSecond ?? 0) > GENERATOR_SHARE_MAX * result.generatorPerSecond;
 }
 
+/** Unlike a quantile by rank, it is not the higher one of two rounds. */
 function median(numbers: readonly number[]): number | null {
   const sorted = [...numbers].sort((one, other) => one - other);
   const [lower, upper] = [sorted[Math.ceil(sorted.length / 2) - 1], sorted[Math.floor(sorted.length / 2)]];
