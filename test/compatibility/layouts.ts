@@ -168,13 +168,11 @@ function backup(): Buffer {
   beginRecord(record, 3, START_MS);
   record.writeString(key);
   record.writeString('value');
-  const file = Buffer.concat([
+  return Buffer.concat([
     ...writer.begin({ cluster: 'default', engine: 'raft', savedAt: '2026-01-01T00:00:00Z', ...position }),
     ...writer.add({ keyCount: 1, bytes: Buffer.concat(record.take()) }),
     ...writer.end(),
   ]);
-  file.set(writer.finalBeginning());
-  return file;
 }
 
 function expiringField(): Buffer {

@@ -1,19 +1,11 @@
 /** Writes the file of a backup, part by part. */
 import type { ArchiveDescription } from './description.js';
-import {
-  type Checksum,
-  encodeBeginning,
-  encodePartHeader,
-  FORMAT_VERSION,
-  PartKind,
-  VERSION_WITHOUT_FIELD_TIMES,
-} from './format.js';
-import { type ArchivedPiece, containsFieldTimes } from './record.js';
+import { type Checksum, encodeBeginning, encodePartHeader, PartKind } from './format.js';
+import type { ArchivedPiece } from './record.js';
 
 export class ArchiveWriter {
   private parts = 0;
   private keys = 0;
-  private hasFieldTimes = false;
 
   constructor(private readonly checksum: Checksum) {}
 
@@ -29,18 +21,12 @@ export class ArchiveWriter {
 
   add({ bytes, keyCount }: ArchivedPiece): readonly Buffer[] {
     this.keys += keyCount;
-    this.hasFieldTimes ||= containsFieldTimes(bytes);
     return this.part(PartKind.Records, bytes);
   }
 
   /** The last bytes. Without them, the file is incomplete. `highestToken` replaces that of the description. */
   end(highestToken: number | null = null): readonly Buffer[] {
     return this.part(PartKind.End, json({ keys: this.keys, highestToken: highestToken ?? undefined }));
-  }
-
-  /** After the last piece, these bytes may replace the first ones. They name the earliest format that fits, so more releases can read it. */
-  finalBeginning(): Buffer {
-    return encodeBeginning(this.checksum, this.hasFieldTimes ? FORMAT_VERSION : VERSION_WITHOUT_FIELD_TIMES);
   }
 
   private part(kind: PartKind, content: Buffer): readonly Buffer[] {

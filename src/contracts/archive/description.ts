@@ -15,7 +15,7 @@ export interface ArchiveDescription {
   readonly shards?: number;
   /** Present if clients needed a password. The password itself is not saved. */
   readonly hadPassword?: true;
-  /** Present if the keys come from etcd, and were checked for collections that an old gateway has read as strings. */
+  /** Present if the keys come from etcd. It says that no string is the head of a collection: see `migrations/bare-heads.ts` in the backups. */
   readonly hasWholeKeys?: true;
   /** The highest token of any lock, if there was one. The locks themselves are not saved. */
   readonly highestToken?: number;

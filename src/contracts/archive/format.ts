@@ -17,7 +17,7 @@
  * |       | content                                         |
  *
  * The first part describes the backup, the last one counts its keys, both in JSON. The parts between them are
- * records of keys. The beginning of the file is the same in every version, so that an older conclave can say why it
+ * records of keys. The beginning of the file is the same in every version, so that a reader can say why it
  * does not read a newer file.
  */
 import { FORMATS } from '../versions/formats.js';
@@ -26,7 +26,6 @@ import { FORMATS } from '../versions/formats.js';
 export type Checksum = (bytes: Uint8Array) => number;
 
 export const FORMAT_VERSION = FORMATS.backup.version;
-export const VERSION_WITHOUT_FIELD_TIMES = 2;
 export const BEGINNING_BYTES = 16;
 export const PART_HEADER_BYTES = 17;
 const MAGIC = 'CONCBKUP';
@@ -48,10 +47,10 @@ export interface PartHeader {
   readonly contentChecksum: number;
 }
 
-export function encodeBeginning(checksum: Checksum, version: number = FORMAT_VERSION): Buffer {
+export function encodeBeginning(checksum: Checksum): Buffer {
   const bytes = Buffer.alloc(BEGINNING_BYTES);
   bytes.write(MAGIC, 'latin1');
-  bytes.writeUInt32LE(version, VERSION_AT);
+  bytes.writeUInt32LE(FORMAT_VERSION, VERSION_AT);
   bytes.writeUInt32LE(checksum(bytes.subarray(0, BEGINNING_CHECKSUM_AT)), BEGINNING_CHECKSUM_AT);
   return bytes;
 }

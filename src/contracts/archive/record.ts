@@ -3,8 +3,7 @@
  * expiry time if it has one (float64), the key and the value, each after its length.
  *
  * A collection has one or more consecutive records, its parts. The value of each is a byte for the type and the place of the
- * part, then packed elements. Format 1 has only strings; its readers take a part for a key of a database that does not exist.
- * Format 3 adds the flag for fields that expire; earlier readers refuse such a part, because they take it for an unknown type.
+ * part, then packed elements. Each format only adds flags, so one reader reads them all.
  */
 import type { OutputBuffer } from '../../base/bytes/output-buffer.js';
 import { PayloadReader } from '../../base/bytes/payload-reader.js';
@@ -86,20 +85,6 @@ export function readRecords(bytes: Uint8Array): readonly ArchivedKey[] {
     }
   }
   return found;
-}
-
-/** Whether any of the records has a field that expires. It skips their keys and values, so it costs much less than `readRecords`. */
-export function containsFieldTimes(bytes: Uint8Array): boolean {
-  const reader = new PayloadReader(bytes);
-  while (reader.position < bytes.length) {
-    const head = reader.readByte();
-    if (head >= EXPIRES_FLAG) reader.readFloat64();
-    reader.pass(reader.readCount());
-    const valueBytes = reader.readCount();
-    if (head & COLLECTION_FLAG && (bytes[reader.position] ?? 0) & FIELD_TIMES_FLAG) return true;
-    reader.pass(valueBytes);
-  }
-  return false;
 }
 
 /** A filter for consecutive records that keeps or drops all parts of a key, as `isWanted` decides at the first. */

@@ -220,7 +220,7 @@ export class GroupWatch {
 
 const HINT = 'see `conclave status`';
 
-/** Whether the same node would answer the same again. Another may have a longer history, or a newer version. */
+/** Whether the same node would answer the same again. Another may have a longer history. */
 function isFinal(failure: Failure | undefined): boolean {
   return failure instanceof UserError || failure?.code === 'NOT_SUPPORTED';
 }
@@ -231,11 +231,8 @@ function failureOf(reply: ErrorReply, address: NodeAddress): Failure {
     const hint = 'Changes may have been missed. Start again with the initial keys.';
     return new UserError('COMPACTED', `COMPACTED: ${detail}.`, hint);
   }
-  const hint = detail.startsWith('unknown command')
-    ? 'Its nodes run an earlier version of conclave. See: conclave upgrade --help'
-    : null;
   return (
     clusterError(reply, address) ??
-    new UserError('REFUSED', sentence(`the cluster rejected the watch: ${detail}`), hint)
+    new UserError('REFUSED', sentence(`the cluster rejected the watch: ${detail}`))
   );
 }

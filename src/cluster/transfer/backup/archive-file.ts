@@ -14,7 +14,7 @@ import type { ArchiveDescription } from '../../../contracts/archive/description.
 import { isBeginning } from '../../../contracts/archive/format.js';
 import type { ArchivedKey } from '../../../contracts/archive/record.js';
 import { DataInput } from '../data/data-input.js';
-import { isBareHead } from './bare-heads.js';
+import { isBareHead } from './migrations/bare-heads.js';
 import type { KeyName } from './refused-keys.js';
 
 /** What a file that passed the check contains. */
@@ -62,7 +62,7 @@ export class ArchiveFile {
     return ArchiveFile.uncompressed(name, await temporaryCopy(stream));
   }
 
-  /** The content decides, and not the name, because earlier releases wrote FILE.gz without compressing it. */
+  /** The content decides, and not the name, because a pipe has none, and FILE.gz may be plain. */
   private static async uncompressed(
     name: string,
     file: FileHandle,

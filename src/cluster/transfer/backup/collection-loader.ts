@@ -160,7 +160,7 @@ function explainFieldTimes(error: unknown): UserError | null {
     return new UserError(
       'NOT_SUPPORTED',
       'The target cannot hold a hash with fields that expire.',
-      `Upgrade the target (to Redis 7.4, to Valkey 9, or with conclave upgrade), or ${persist}`,
+      `Upgrade the target to Redis 7.4 or Valkey 9, or ${persist}`,
     );
   // Valkey allows later times than Redis and conclave do.
   if (!(error instanceof UserError && error.message.includes('invalid expire time'))) return null;

@@ -1,8 +1,7 @@
 /** A backup that is compressed while it is written. Each write is a member of its own, and gzip reads them as one stream. */
 
-import { constants, gzipSync } from 'node:zlib';
+import { gzipSync } from 'node:zlib';
 import type { NewFile } from '../../../base/output/new-file.js';
-import { BEGINNING_BYTES } from '../../../contracts/archive/format.js';
 import type { BackupSink } from './save-keys.js';
 
 export class CompressedFile implements BackupSink {
@@ -14,14 +13,7 @@ export class CompressedFile implements BackupSink {
   }
 
   write(pieces: readonly Buffer[]): Promise<void> {
-    const bytes = Buffer.concat(pieces);
-    if (this.length > 0) return this.file.write([gzipSync(bytes)]);
-    const [beginning, rest] = [bytes.subarray(0, BEGINNING_BYTES), bytes.subarray(BEGINNING_BYTES)];
-    return this.file.write([storedMember(beginning), gzipSync(rest)]);
-  }
-
-  replaceBeginning(bytes: Buffer): Promise<void> {
-    return this.file.replaceBeginning(storedMember(bytes));
+    return this.file.write([gzipSync(Buffer.concat(pieces))]);
   }
 
   finish(): Promise<void> {
@@ -31,9 +23,4 @@ export class CompressedFile implements BackupSink {
   discard(): Promise<void> {
     return this.file.discard();
   }
-}
-
-/** Without compression, a member's length does not depend on its content, so the beginning can be replaced in place. */
-function storedMember(bytes: Buffer): Buffer {
-  return gzipSync(bytes, { level: constants.Z_NO_COMPRESSION });
 }

@@ -6,7 +6,6 @@ import { formatNumber } from '../../../base/text/count.js';
 import type { Backend } from '../../api/backend.js';
 import { requireRestored } from '../../api/operation.js';
 import { withOwnKeys } from '../in-place/own-keys.js';
-import { copyCheck } from './bare-heads.js';
 import { clusterClocks } from './clocks.js';
 import { momentCopiesOf } from './cluster-copies.js';
 import { CompressedFile } from './compressed-file.js';
@@ -36,7 +35,6 @@ export async function runBackup(
         backend,
         momentCopiesOf(backend, keys, { nodes, timeoutMs, signal }),
         clusterClocks(backend, keys, timeoutMs),
-        copyCheck(backend.name, keys),
         file,
         {
           onEmpty,

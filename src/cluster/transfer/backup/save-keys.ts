@@ -5,13 +5,11 @@ import type { NewFile } from '../../../base/output/new-file.js';
 import { ArchiveWriter } from '../../../contracts/archive/archive-writer.js';
 import { type ArchivedPiece, readRecords, writeRecord } from '../../../contracts/archive/record.js';
 import type { Backend } from '../../api/backend.js';
-import type { CopyCheck } from './bare-heads.js';
 import { fromServerClock, type MeasureClocks } from './clocks.js';
 import type { KeyCopies, ShardMoment } from './copied-keys.js';
 
 /** A new file, or a stream. */
-export type BackupSink = Pick<NewFile, 'discard' | 'finish' | 'length' | 'write'> &
-  Partial<Pick<NewFile, 'replaceBeginning'>>;
+export type BackupSink = Pick<NewFile, 'discard' | 'finish' | 'length' | 'write'>;
 
 export interface EmptyCheck {
   /** Called before a file without keys gets its name. If it throws, an older file of that name stays. */
@@ -29,7 +27,7 @@ export interface SavedKeys {
   readonly savedAt: string;
   /** Only with shards, where each has its own log. */
   readonly shards?: readonly ShardMoment[];
-  /** The keys are from different moments, because a node runs an earlier release. */
+  /** The keys are from different moments, because a node cannot hold its writes. */
   readonly piecemeal?: true;
 }
 
@@ -38,7 +36,6 @@ export async function saveKeys(
   { engine, name, password, sharding }: Backend,
   copies: KeyCopies,
   clocks: MeasureClocks,
-  check: CopyCheck,
   file: BackupSink,
   { onEmpty, onProgress }: EmptyCheck & { onProgress(saved: number, about: number): void },
 ): Promise<SavedKeys> {
@@ -61,7 +58,6 @@ export async function saveKeys(
       }),
     );
     for await (const piece of copy.pieces) {
-      if (engine === 'etcd') await check(readRecords(piece.bytes));
       await file.write(writer.add(await onOwnClock(piece, clocks)));
       onProgress(writer.keyCount, keyCount);
     }
@@ -70,7 +66,6 @@ export async function saveKeys(
   }
   const ending = await copy.ending?.();
   await file.write(writer.end(ending?.highestToken));
-  await file.replaceBeginning?.(writer.finalBeginning());
   if (writer.keyCount === 0) await onEmpty?.();
   await file.finish();
   return {

@@ -23,13 +23,11 @@ import { toBinary } from '../../../base/text/binary-text.js';
 import { formatNumber } from '../../../base/text/count.js';
 import { sizeText } from '../../../base/text/figures.js';
 import { quoteBytes } from '../../../base/text/printable.js';
-import { looksLikeHead } from '../../../contracts/etcd/value-marks.js';
-import { SAVE_AGAIN } from '../backup/bare-heads.js';
-import { stateCommands } from '../backup/collection-commands.js';
 import { BadLines, EXCERPT_BYTES, excerptOf, Flaw } from './bad-lines.js';
 import { CollectionGrowth } from './collection-growth.js';
-import { type DataTarget, needsUpgrade, refusalOfCommand, refusalOfTransaction } from './engine-limits.js';
+import { type DataTarget, refusalOfCommand, refusalOfTransaction } from './engine-limits.js';
 import { lineOf } from './key-lines.js';
+import { bareHeadIn, migrateCommand } from './migrations/old-exports.js';
 import type { FileCommand } from './read-commands.js';
 
 const SHOWN_BYTES = 40;
@@ -62,17 +60,7 @@ const WITHOUT_EFFECT: ReadonlySet<string> = new Set([
   ...['CONFIG GET', 'MODULE LIST', 'ACL WHOAMI', 'CLUSTER INFO', 'CLUSTER NODES', 'SLOWLOG GET'],
 ]);
 const HAS_SUBCOMMAND = new Set([...WITHOUT_EFFECT].flatMap((name) => name.split(' ').slice(0, -1)));
-const EXPORTED_STATE = /^(\d+-\d+) ENTRIESADDED (\d+) MAXDELETEDID (\d+-\d+)$/;
 const UNLISTED = new Flaw('it is not a Redis command that conclave has', '');
-
-/** Exports of release 0.6 set the whole state of a stream with one command, even if it takes two. */
-function inSteps(command: FileCommand): readonly FileCommand[] {
-  const [, key = '', ...rest] = command.words;
-  const state = rest.length === 5 ? EXPORTED_STATE.exec(rest.join(' ')) : null;
-  if (state === null) return [command];
-  const [, lastId = '', added = '', deletedId = ''] = state;
-  return stateCommands(key, lastId, added, deletedId).map((words) => ({ ...command, words }));
-}
 
 /** Only an option may follow the counted words. */
 function hasCountedWords(syntax: string, words: Words): boolean {
@@ -107,8 +95,6 @@ export class CommandChecker {
   ignored = 0;
   /** Bad lines, and the rest of their transactions. */
   skipped = 0;
-  /** The first command that needs an upgraded cluster. */
-  newerCommand: string | null = null;
   private transaction: Transaction | null = null;
   private passed: FileCommand[] = [];
 
@@ -187,8 +173,7 @@ export class CommandChecker {
   private pass(command: FileCommand, hasEffect = true): void {
     const flaw = hasEffect ? this.growth?.add(command.words) : null;
     if (flaw) this.report(command, flaw);
-    if (command.words[0] === 'XSETID') this.passed.push(...inSteps(command));
-    else this.passed.push(command);
+    this.passed.push(...migrateCommand(command));
   }
 
   private report({ line, unreadable, words }: FileCommand, flaw: Flaw): void {
@@ -211,14 +196,10 @@ export class CommandChecker {
       if (command.kind === 'node' || command.group === 'pubsub') this.checkControl(command.name, words);
       this.checkSize(command, words);
       this.checkArguments(command, words);
-      if (command.name === 'SET' && looksLikeHead(words[2] ?? ''))
-        this.fail(
-          `a gateway before 0.9.0 has exported the collection ${shown(words[1] ?? '')} without its content`,
-          SAVE_AGAIN,
-        );
+      const bareHead = command.name === 'SET' ? bareHeadIn(words, shown) : null;
+      if (bareHead !== null) return bareHead;
       if (command.flags.includes('blocking') && blockingMsOf(words) > 0)
         this.fail(`${command.name} would wait for other clients`, 'Use a command that does not block.');
-      if (needsUpgrade(this.target, command)) this.newerCommand ??= command.name;
       return refusalOfCommand(this.target, command, words);
     } catch (error) {
       if (error instanceof Flaw) return error;

@@ -2,21 +2,18 @@
 
 import { basename, dirname, resolve } from 'node:path';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
-import { FORMER_REDIS_VERSION } from '../../../base/resp/redis-version.js';
-import { replyText } from '../../../base/resp/reply-text.js';
 import { formatNumber } from '../../../base/text/count.js';
 import { sizeText } from '../../../base/text/figures.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { BEGINNING_BYTES, isBeginning } from '../../../contracts/archive/format.js';
 import { OPERATIONS_ADVISED, OPERATIONS_MAX } from '../../../contracts/etcd/messages.js';
 import type { Backend } from '../../api/backend.js';
-import { clusterOption } from '../../api/clusters.js';
 import { deleteAllKeys } from '../../api/key-deletion.js';
 import type { Keys } from '../../api/keys.js';
 import { ArchiveFile } from '../backup/archive-file.js';
-import { describeBareHeads, SAVE_AGAIN } from '../backup/bare-heads.js';
 import { clusterClocks } from '../backup/clocks.js';
 import { KeyLoader, LoadCounts, loadTraitsOf } from '../backup/key-loader.js';
+import { describeBareHeads, SAVE_AGAIN } from '../backup/migrations/bare-heads.js';
 import { raiseTokens } from '../backup/raise-tokens.js';
 import { WRITE_MS_MIN, withOwnKeys } from '../in-place/own-keys.js';
 import { type BadLines, LISTED_MAX, WHAT_LOADS } from './bad-lines.js';
@@ -109,24 +106,13 @@ export async function dataTargetOf(
   { signal, timeoutMs }: DataOptions,
 ): Promise<DataTarget> {
   const { engine, sharding, traits } = backend;
-  const requireUpgraded = (need: string): Promise<void> =>
-    withOwnKeys(backend, { nodes: null, timeoutMs }, signal, async (keys) => {
-      await findMajority(keys);
-      if (!replyText(await keys.send(['INFO', 'server'])).includes(`redis_version:${FORMER_REDIS_VERSION}`))
-        return;
-      throw new UserError(
-        'UPGRADE_NEEDED',
-        `${need}, which "${backend.name}" takes only after an upgrade.`,
-        `Run: conclave upgrade${clusterOption(backend)}`,
-      );
-    });
-  if (traits.hasOwnData) return { engine, sharding, requireUpgraded };
+  if (traits.hasOwnData) return { engine, sharding };
   const limit = await withOwnKeys(backend, { nodes: null, timeoutMs }, signal, async (keys) => {
     await findMajority(keys);
-    // A gateway of an earlier release does not know the question, and has etcd's default as its own limit.
+    // If etcd refuses the probe, its default is the best guess.
     return keys.send(['ETCD', 'PROBE']).then(Number, () => OPERATIONS_MAX);
   });
-  return { engine, sharding, requireUpgraded, keysMax: limit < OPERATIONS_ADVISED ? limit : undefined };
+  return { engine, sharding, keysMax: limit < OPERATIONS_ADVISED ? limit : undefined };
 }
 
 /** Deletes the keys of all databases. Locks, cached scripts and connections stay. */
@@ -213,7 +199,6 @@ async function checkCommands(
     if (!skipsInvalid || !badLines.canBeSkipped || total === 0) throw refusal(true);
     onWarning?.(badLines.warning(first.skipped));
   }
-  if (first.newerCommand !== null) await target.requireUpgraded?.(`${name} has ${first.newerCommand}`);
   if (first.growth?.warning) onWarning?.(first.growth.warning);
   return async ({ traits }, keys) => {
     const loader = new CommandLoader(keys, traits, name, (loaded) =>
@@ -256,17 +241,14 @@ function howToSkip(items: 'keys' | 'lines', file: string, skipsInvalid: boolean 
 async function checkBackup(
   file: string,
   archive: ArchiveFile,
-  { engine, requireUpgraded }: DataTarget,
+  { engine }: DataTarget,
   { onProgress, onWarning, signal, skipsInvalid, timeoutMs }: LoadingOptions,
 ): Promise<LoadFile> {
   const growth = CollectionGrowth.under(engine);
-  let hasFieldTimes = false;
   const content = await archive.check(signal, (bytes, records) => {
-    hasFieldTimes ||= records.some(({ part }) => part?.hasFieldTimes);
     growth?.addRecords(records, archive.name);
     onProgress?.(`Checked ${sizeText(bytes)} of ${sizeText(archive.length)}`);
   });
-  if (hasFieldTimes) await requireUpgraded?.(`${archive.name} has hash fields that expire`);
   if (archive.bareHeads.length > 0) {
     const lack = describeBareHeads(archive.name, archive.bareHeads, skipsInvalid ? undefined : LISTED_MAX);
     if (!skipsInvalid)

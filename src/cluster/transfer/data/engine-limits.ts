@@ -2,7 +2,7 @@
 
 import { describedCommand } from '../../../base/resp/catalog/catalog.js';
 import { coversDatabases, keysOf } from '../../../base/resp/catalog/command-keys.js';
-import { type CommandDescription, NEWER_REDIS_VERSION } from '../../../base/resp/catalog/description.js';
+import type { CommandDescription } from '../../../base/resp/catalog/description.js';
 import { sortOptionsIn } from '../../../base/resp/catalog/sort.js';
 import { hasHashTag, keySlot } from '../../../base/resp/key-slot.js';
 import type { BinaryString, Words } from '../../../base/resp/reply.js';
@@ -15,8 +15,6 @@ export interface DataTarget {
   readonly sharding?: { readonly shards?: number | undefined } | null | undefined;
   /** Only for an etcd whose transactions are known to be short. */
   readonly keysMax?: number | undefined;
-  /** Only for a cluster that exists. Rejects if it comes from an earlier release and was not upgraded. `need` says what the data has. */
-  readonly requireUpgraded?: (need: string) => Promise<void>;
 }
 
 /** A call in a script whose command is written out, and whose next argument may be. */
@@ -32,11 +30,6 @@ export function refusalOfCommand(target: DataTarget, command: CommandDescription
   if (command.name === 'SWAPDB')
     return unsupported('etcd cannot exchange two databases', `Remove it, ${USE_RAFT}`);
   return words.length > (target.keysMax ?? words.length) ? refusalOfEtcd([words], target.keysMax) : null;
-}
-
-/** Whether only an upgraded cluster takes the command. Gateways to etcd wait for that only with the commands on fields. */
-export function needsUpgrade({ engine }: DataTarget, { clusterVersion, group }: CommandDescription): boolean {
-  return clusterVersion === NEWER_REDIS_VERSION && (ENGINES[engine].hasOwnData || group === 'hash');
 }
 
 /** For the commands between MULTI and EXEC, each of which the cluster would take by itself. */

@@ -22,7 +22,6 @@ import type { Backend } from '../../api/backend.js';
 import type { KeyChoice } from '../../api/keys.js';
 import { requireRestored } from '../../api/operation.js';
 import { withPast } from '../../api/past.js';
-import { copyCheck } from '../backup/bare-heads.js';
 import { clusterClocks } from '../backup/clocks.js';
 import { momentCopiesOf } from '../backup/cluster-copies.js';
 import type { BackupSink, EmptyCheck } from '../backup/save-keys.js';
@@ -112,11 +111,7 @@ function readPresent(
       matches,
       (read, about) => onProgress?.(readingText(read, about)),
     );
-    const check = copyCheck(backend.name, keys);
-    for await (const records of reading) {
-      await check(records);
-      await sorter.add(records, Date.now());
-    }
+    for await (const records of reading) await sorter.add(records, Date.now());
     return { locks: (await keys.locks.list()).map(({ name }) => name) };
   });
 }

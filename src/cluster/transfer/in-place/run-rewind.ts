@@ -9,6 +9,7 @@ import type { OtherWrites } from '../../../contracts/past/service.js';
 import type { Backend } from '../../api/backend.js';
 import { type Operation, requireRestored } from '../../api/operation.js';
 import { type Past, withPast } from '../../api/past.js';
+import { revisionBeforeUnfinished } from './migrations/unfinished-rewind.js';
 import { type RewindOptions, type StageBackend, StagedRewind } from './stage-rewind.js';
 import { syncWrites } from './sync-writes.js';
 
@@ -92,7 +93,8 @@ class Rewind {
     if (revision === null && superseded.length > 0) await syncWrites(backend, options);
     for (const one of superseded) await backend.markOperation(one, 'ended', { timeoutMs: options.timeoutMs });
     const lastBefore = revision === null ? null : revision - 1;
-    const undoRevision = this.begunBefore(superseded, comparison) ?? lastBefore;
+    const undoRevision =
+      revisionBeforeUnfinished(superseded, request.commandFor(comparison.since.revision)) ?? lastBefore;
     const otherWrites =
       lastBefore === null ? { count: 0, keys: [] } : await this.otherWrites(first.until.revision, lastBefore);
     return { comparison, otherWrites, undoRevision: await this.withinReach(undoRevision) };
@@ -143,12 +145,6 @@ class Rewind {
     if (database !== undefined) return false;
     if (operation.kind === 'rewind') return pattern === undefined || pattern === operation.pattern;
     return pattern === undefined && (operation.kind === 'reset' || operation.kind === 'import');
-  }
-
-  /** If this finishes a rewind that release 0.7 has left, undoing goes back to before that one. */
-  private begunBefore(superseded: readonly Operation[], { since }: Comparison): number | undefined {
-    const begun = superseded.find(({ command }) => command === this.request.commandFor(since.revision));
-    return begun?.kind === 'rewind' ? begun.undoRevision : undefined;
   }
 
   /** The rewind is complete, so a failure only leaves this question open. */

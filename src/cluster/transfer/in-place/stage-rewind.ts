@@ -140,18 +140,11 @@ export class StagedRewind {
     if (isAbort(error)) return new InterruptedError([`Interrupted. ${state}`, ...check].join('\n'));
     if (!isOperatingError(error)) return error;
     const { code, hint, message } = explainClientError(error);
-    if (code === 'REFUSED' && /unknown (sub)?command/.test(message)) {
+    // The first is the answer of a node that lacks `GATES.databaseRewind`, and the second that of a node beside it.
+    if (/unknown subcommand|needs cluster version/.test(message)) {
       const { name } = this.backend;
-      const reason = `The nodes of "${name}" run an earlier version of conclave, which cannot rewind ${message.includes('subcommand') ? 'one database' : 'in one step'}.`;
+      const reason = `"${name}" can rewind one database only once all its nodes are upgraded.`;
       return new UserError('NOT_SUPPORTED', `${reason}\n${state}`, `Run: conclave upgrade -c ${name}`);
-    }
-    if (message.includes('needs cluster version')) {
-      const { name } = this.backend;
-      return new UserError(
-        code,
-        `The data of "${name}" has the format of an earlier release.\nThis rewind needs an upgrade, after which that release cannot open it.\n${state}`,
-        `Rewind with that release, or first run: conclave upgrade -c ${name}`,
-      );
     }
     if (isUnknown) return new UserError('UNKNOWN_OUTCOME', `${message}\n${state}`, check.join());
     // Only the fate of the stage is unknown, which no client sees.

@@ -7,7 +7,7 @@ import type { Keys } from '../../api/keys.js';
 import { type KeysBackend, WRITE_MS_MIN, withOwnKeys } from './own-keys.js';
 
 /**
- * Nodes of every release sync a command of locks, with all entries before it, before they acknowledge it. This one changes nothing, because
+ * Nodes sync a command of locks, with all entries before it, before they acknowledge it. This one changes nothing, because
  * it names an owner that holds no lock.
  */
 const barrierOf = (lock: string): readonly string[] => ['LOCK', 'RELEASE', lock, 'conclave:nobody'];

@@ -6,7 +6,6 @@
 import { crc32 } from 'node:zlib';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { beginsKey } from '../../../contracts/archive/record.js';
-import type { CopyCheck } from '../backup/bare-heads.js';
 import type { KeyLoader } from '../backup/key-loader.js';
 import { idOf } from '../backup/refused-keys.js';
 import { type Fingerprint, fingerprintOf, KeyDigest } from './fingerprint.js';
@@ -33,7 +32,6 @@ export interface Sides {
   readonly loader: KeyLoader;
   /** See `move-journal.ts`. */
   readonly journal: string;
-  readonly checkSource?: CopyCheck;
 }
 
 export interface PassOptions {
@@ -244,15 +242,9 @@ class SliceOfKeys {
     return ids;
   }
 
-  private async *read(
-    side: 'source' | 'target',
-    isWanted = this.isInSlice,
-  ): AsyncIterable<readonly LiveRecord[]> {
+  private read(side: 'source' | 'target', isWanted = this.isInSlice): AsyncIterable<readonly LiveRecord[]> {
     const onRead: OnRead = (read, about) => this.options.onRead(side, read, about);
-    for await (const keys of readLiveKeys(this.sides[side], isWanted, onRead)) {
-      if (side === 'source') await this.sides.checkSource?.(keys.map(({ record }) => record));
-      yield keys;
-    }
+    return readLiveKeys(this.sides[side], isWanted, onRead);
   }
 
   private readonly isInSlice: KeyChoice = (name) => {

@@ -13,7 +13,6 @@ import { explainClientError, isOperatingError, TEMPORARY_CODES } from '../../api
 import type { Keys } from '../../api/keys.js';
 import type { Operation } from '../../api/operation.js';
 import { moveCommand } from '../../api/operation-commands.js';
-import { copyCheck } from '../backup/bare-heads.js';
 import { KeyLoader, LoadCounts } from '../backup/key-loader.js';
 import { PartialKeys } from '../backup/partial-keys.js';
 import { raiseTokens } from '../backup/raise-tokens.js';
@@ -174,7 +173,7 @@ class Move {
     const { request } = this;
     const { from, to } = request;
     const journal = to.moveJournalFile;
-    return withSide(from, request, this.signal, ({ send, source }) =>
+    return withSide(from, request, this.signal, ({ source }) =>
       withSide(to, request, this.signal, ({ source: target }) =>
         withSide(to, request, this.signal, async (writer) => {
           this.hasSlots = writer.traits.hasSlots === true;
@@ -183,13 +182,7 @@ class Move {
             partial: this.partial,
             refused: this.refused,
           });
-          const result = await work({
-            source,
-            target,
-            journal,
-            loader,
-            checkSource: copyCheck(from.name, { send }),
-          });
+          const result = await work({ source, target, journal, loader });
           if (to.engine !== 'redis') await raiseTokens(writer, source.highestToken?.() ?? null);
           return result;
         }),

@@ -5,7 +5,7 @@ import { sizeText } from '../../../base/text/figures.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { type Column, formatTable } from '../../../base/text/table.js';
 import type { Backend } from '../../../cluster/api/backend.js';
-import { describeBareHeads, SAVE_AGAIN } from '../../../cluster/transfer/backup/bare-heads.js';
+import { describeBareHeads, SAVE_AGAIN } from '../../../cluster/transfer/backup/migrations/bare-heads.js';
 import type { Restored } from '../../../cluster/transfer/backup/run-restore.js';
 import type { SavedKeys } from '../../../cluster/transfer/backup/save-keys.js';
 import type { TakenSnapshots } from '../../../cluster/transfer/in-place/take-snapshots.js';

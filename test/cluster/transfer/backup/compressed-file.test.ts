@@ -23,7 +23,6 @@ async function saved(name: string): Promise<Buffer> {
   const writer = new ArchiveWriter(crc32);
   await file.write(writer.begin(DESCRIPTION));
   await file.write(writer.end());
-  await file.replaceBeginning?.(writer.finalBeginning());
   await file.finish();
   const bytes = readFileSync(path);
   expect(file.length).toBe(bytes.length);
@@ -46,7 +45,7 @@ function imported(path: string): Promise<string> {
   return withCheckedData([path], { engine: 'raft' }, options, async () => 'passed');
 }
 
-test('a backup named .gz unpacks to the bytes of a plain one, with the final version of the format', async () => {
+test('a backup named .gz unpacks to the bytes of a plain one', async () => {
   expect(gunzipSync(await saved('night.gz'))).toEqual(await saved('night.backup'));
 });
 
@@ -66,7 +65,7 @@ test('a compressed backup is refused if it is cut off within a member of gzip, o
   const path = fileWith(bytes);
   const codes = new Set<unknown>();
   const lastMember = bytes.lastIndexOf(bytes.subarray(0, 3));
-  for (const length of [2, 20, bytes.indexOf(bytes.subarray(0, 3), 1), 80, lastMember, bytes.length - 1]) {
+  for (const length of [2, 20, 80, lastMember, bytes.length - 1]) {
     writeFileSync(path, bytes.subarray(0, length));
     codes.add(await checked(ArchiveFile.open(path)).catch(({ code }) => code));
   }
