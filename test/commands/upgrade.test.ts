@@ -1,18 +1,17 @@
 /** `upgrade`, on a computer in memory whose nodes claim to be of another release. */
 
 import { expect, test } from 'vitest';
-import { modeOf } from '../../src/cluster/api/status.js';
 import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { ENDPOINT } from '../../src/cluster/local/registry/endpoint-file.js';
-import { saveClusterRecord } from '../../src/cluster/local/registry/registry.js';
-import { upgradeCluster } from '../../src/cluster/local/upgrade/upgrade.js';
-import { dies, hangs, isDeaf, once } from '../cluster/local/memory/behaviours.js';
+import { FLOOR } from '../../src/contracts/versions/releases.js';
+import { dies, isDeaf, once } from '../cluster/local/memory/behaviours.js';
 import { Desk } from '../cluster/local/memory/desk.js';
 import { INSTALLED_RELEASE } from '../cluster/local/memory/node.js';
 import { testFlagCoverage } from './flag-coverage.js';
 import { testOperationFlags } from './operation-flags.js';
 
-const EARLIER = { version: '0.9.0', clusterVersion: INSTALLED_RELEASE.clusterVersion - 1 };
+const EARLIER = { version: FLOOR.release as string, clusterVersion: FLOOR.clusterVersion as number };
+const TOO_OLD = { version: '0.12.0', clusterVersion: 11 };
 
 testFlagCoverage(['upgrade']);
 testOperationFlags('upgrade');
@@ -22,7 +21,16 @@ async function clusterOf(release: typeof EARLIER, ...lines: readonly string[]): 
   desk.onNode = (node) => Object.assign(node, { release });
   await desk.output(...lines);
   desk.behave({});
+  // Such a release does not put itself on file.
+  for (const id of desk.running()) recordRelease(desk, id, undefined);
+  recordRelease(desk, ENDPOINT, release === TOO_OLD ? undefined : release.version);
   return desk;
+}
+
+function recordRelease(desk: Desk, id: string, release: string | undefined): void {
+  const file = desk.home.nodeProcessFile('default', id);
+  if (desk.files.isThere(file))
+    desk.files.save(file, JSON.stringify({ ...Object(desk.files.readJson(file)), release }));
 }
 
 test('upgrade restarts the endpoint, then nodes that are down, and the leader last', async () => {
@@ -39,20 +47,6 @@ test('upgrade restarts the endpoint, then nodes that are down, and the leader la
   );
   expect(await desk.output('upgrade')).toContain('already runs');
   expect(desk.pids()).toEqual(after);
-});
-
-test.each([
-  ['all nodes are of an earlier release', [], { backgroundSync: true, leaseReads: true }],
-  ['one node already runs the new release without them', ['node restart n2'], {}],
-])('upgrade and the settings of a project that were ignored beside shards, if %s', async (_, lines, mode) => {
-  const desk = await clusterOf({ ...EARLIER, clusterVersion: 11 }, 'up --shards 2');
-  const record = requireClusterRecord(desk.home, 'default');
-  const off = { leaseReads: undefined, adaptiveHeartbeat: undefined };
-  saveClusterRecord(desk.home, { ...record, ...off, lacking: ['sync', 'lease-reads', 'adaptive-heartbeat'] });
-  await desk.output(...lines);
-  const projectSettings = { shards: 2, sync: false, 'lease-reads': true, 'adaptive-heartbeat': false };
-  await upgradeCluster(desk.home, 'default', { timeoutMs: 5000, projectSettings }, () => {});
-  expect(modeOf(requireClusterRecord(desk.home, 'default'))).toEqual(mode);
 });
 
 test('where the system does not show who connects, upgrade leads to a generated password', async () => {
@@ -107,31 +101,70 @@ test('upgrade leaves a stopped cluster to its next start', async () => {
   expect(await desk.json('up')).toMatchObject({ upgraded: true });
 });
 
-test('upgrade passes --yes on to the step for the prefix in etcd, which --keep-layout leaves out', async () => {
-  const desk = new Desk();
-  desk.onNode = hangs;
-  await desk.output(`up --nodes 1 --engine etcd --no-wait --etcd-binary ${process.execPath}`, 'down');
-  expect(await desk.output('upgrade')).toContain('run: conclave upgrade\n');
-  expect(await desk.output('upgrade --yes')).toContain('run: conclave upgrade --yes\n');
-  expect(await desk.output('upgrade --keep-layout')).not.toContain('prefix');
+test('upgrade accepts --keep-layout and --yes, which have no effect', async () => {
+  const desk = await clusterOf(EARLIER, 'up --nodes 1');
+  const { code, stderr } = await desk.type('upgrade --keep-layout --yes');
+  expect({ code, stderr }).toEqual({ code: 0, stderr: expect.stringContaining('--keep-layout') });
+  expect(await desk.json('status')).not.toHaveProperty('otherVersions');
 });
 
-test('no node starts or joins beside one of the first release, so upgrade restarts them together', async () => {
-  const desk = await clusterOf(EARLIER, 'up --nodes 2');
-  for (const { file } of [desk.node('n1'), desk.node('n2')])
-    desk.files.save(file, JSON.stringify({ ...Object(desk.files.readJson(file)), founders: undefined }));
-  for (const line of ['node restart n1', 'node add']) await desk.fails(line, 'UPGRADE_NEEDED');
-  expect(desk.running()).toEqual(['n1', 'n2']);
-  expect(await desk.output('upgrade')).toMatch(/not served for a moment.*\nStopping and starting all nodes/);
+test('commands refuse processes below the floor with one error, and change nothing', async () => {
+  const desk = await clusterOf(TOO_OLD, 'up --endpoint --no-keep-connections', 'node kill n3');
+  const pids = desk.pids();
+  for (const line of [
+    'status',
+    'get a',
+    'put a 1',
+    'leader show',
+    'wait --for healthy',
+    'up',
+    'up --dry-run',
+    'node start n3',
+    'node restart n1',
+    'node restart all --rolling',
+    'node add',
+    'node rebuild n3 --yes',
+    'fault isolate n1',
+  ]) {
+    const { hint, message } = await desk.fails(line, 'UPGRADE_NEEDED');
+    expect(message, line).toContain(`before ${FLOOR.release}: n1, n2, the endpoint.`);
+    expect(hint, line).toMatch(/conclave upgrade\n.*conclave down$/);
+  }
+  expect((await desk.type('doctor --fix')).stdout).toMatch(/n1, n2, the endpoint.*conclave upgrade/s);
+  expect(desk.pids()).toEqual(pids);
 });
 
-test('a command that only wakes a cluster leaves its data to upgrade', async () => {
+test('upgrade stops all processes below the floor before it starts one', async () => {
+  const desk = await clusterOf(TOO_OLD, 'up --endpoint --no-keep-connections', 'node kill n3');
+  const before = desk.pids();
+  const left: number[] = [];
+  desk.onNode = () => left.push(...desk.pids().filter((pid) => before.includes(pid)));
+  const { stderr, stdout } = await desk.type('upgrade');
+  expect(stdout).toMatch(/not served for a moment.*\nStopping and starting all nodes/);
+  expect(`${stdout}${stderr}`.split('Upgraded the data')).toHaveLength(2);
+  expect(left).toEqual([]);
+  expect(await desk.json('status')).toMatchObject({ quorum: true, endpoint: { reachable: true } });
+});
+
+test('down stops processes below the floor, and up then upgrades their data', async () => {
+  const desk = await clusterOf(TOO_OLD, 'up --endpoint --no-keep-connections');
+  await desk.output('down');
+  expect(desk.pids()).toEqual([]);
+  expect(await desk.json('up')).toMatchObject({ upgraded: true });
+});
+
+test.each(['node start n1', 'up'])('%s says once that it upgrades the data', async (line) => {
+  const desk = await clusterOf(EARLIER, 'up --nodes 1', 'down');
+  expect((await desk.type(line)).stderr).toContain('Upgraded the data of "default"');
+  await desk.output('down');
+  expect((await desk.type(line)).stderr).toBe('');
+});
+
+test('a command that only wakes a cluster upgrades its data, and says so', async () => {
   const desk = await clusterOf(EARLIER, 'up --nodes 1', 'down');
   const request = { name: 'default', settings: {}, purpose: 'wake', wait: true, rollback: true } as const;
   await desk.clusters.up(request, { timeoutMs: 5000, isPatient: true });
-  expect(await desk.column('versions')).toMatchObject([{ cluster: EARLIER.clusterVersion }]);
-  // The command would also start a watchdog, which is a real process.
-  await upgradeCluster(desk.home, 'default', { timeoutMs: 5000 }, () => undefined);
+  expect(desk.clusters.takeNotices()).toEqual([expect.stringContaining('Upgraded the data')]);
   expect(await desk.column('versions')).toMatchObject([{ cluster: INSTALLED_RELEASE.clusterVersion }]);
 });
 
@@ -139,22 +172,26 @@ test('a command that only wakes a cluster leaves its data to upgrade', async () 
 async function withEndpointOf(release: string | undefined, ...lines: readonly string[]): Promise<Desk> {
   const desk = new Desk();
   await desk.output(...lines);
-  const file = desk.home.nodeProcessFile('default', ENDPOINT);
-  desk.files.save(file, JSON.stringify({ ...Object(desk.files.readJson(file)), release }));
+  recordRelease(desk, ENDPOINT, release);
   return desk;
 }
 
-test.each([
-  [undefined, 'an earlier conclave'],
-  ['0.1.0', 'conclave 0.1.0'],
-])('an endpoint of release %s is reported, and upgrade restarts only that', async (release, words) => {
-  const desk = await withEndpointOf(release, 'up --endpoint', 'node stop n3');
+test('an endpoint below the floor is refused, and upgrade restarts only that', async () => {
+  const desk = await withEndpointOf(undefined, 'up --endpoint');
   const before = desk.pids();
-  const sentence = `The endpoint of "default" runs ${words}, but`;
+  expect((await desk.fails('status', 'UPGRADE_NEEDED')).message).toContain(': the endpoint.');
+  await desk.output('upgrade', 'status');
+  expect(desk.pids().filter((pid) => !before.includes(pid))).toHaveLength(1);
+});
+
+test('an outdated endpoint is reported, and upgrade restarts only that', async () => {
+  const desk = await withEndpointOf(FLOOR.release, 'up --endpoint', 'node stop n3');
+  const before = desk.pids();
+  const sentence = `The endpoint of "default" runs conclave ${FLOOR.release}, but`;
   expect(await desk.output('status')).toContain(sentence);
   expect((await desk.type('doctor')).stdout).toContain(sentence);
   expect(await desk.json('status')).toMatchObject({
-    endpoint: { otherVersion: { version: release ?? 'unknown', command: 'conclave upgrade' } },
+    endpoint: { otherVersion: { version: FLOOR.release, command: 'conclave upgrade' } },
   });
   expect(await desk.json('upgrade')).toMatchObject({ outcome: 'upgraded', endpointChange: 'restarted' });
   expect(desk.pids().filter((pid) => !before.includes(pid))).toHaveLength(1);
@@ -166,6 +203,14 @@ test('upgrade restarts an endpoint whose process is not on file', async () => {
   const desk = await withEndpointOf(undefined, 'up --endpoint --nodes 1');
   desk.files.remove(desk.home.nodeProcessFile('default', ENDPOINT));
   expect(await desk.json('upgrade')).toMatchObject({ endpointChange: 'restarted' });
+});
+
+test('an endpoint that doctor has put on file again is not taken for an old one', async () => {
+  const desk = new Desk();
+  await desk.output('up --endpoint --nodes 1');
+  desk.files.remove(desk.home.nodeProcessFile('default', ENDPOINT));
+  await desk.type('doctor --fix');
+  expect(await desk.json('status')).toMatchObject({ endpoint: { reachable: true } });
 });
 
 test('neither upgrade nor up replaces a newer endpoint', async () => {
@@ -181,7 +226,7 @@ test.each([
   ['up --keep-connections', 'status'],
   ['up', 'node stop all'],
 ])('%s replaces an endpoint that alone is outdated, after %s', async (line, earlier) => {
-  const desk = await withEndpointOf(undefined, 'up --endpoint --nodes 1', earlier);
+  const desk = await withEndpointOf(FLOOR.release, 'up --endpoint --nodes 1', earlier);
   expect(await desk.output(`${line} --dry-run`)).toContain('Restart the endpoint');
   const { endpoint } = await desk.json('status');
   await desk.output(line);
@@ -191,9 +236,9 @@ test.each([
 });
 
 test('up leaves an outdated endpoint to upgrade while nodes are outdated too', async () => {
-  const desk = await withEndpointOf(undefined, 'up --keep-connections --nodes 1');
-  desk.node('n1').release = { ...INSTALLED_RELEASE, version: '0.12.0' };
+  const desk = await withEndpointOf(FLOOR.release, 'up --keep-connections --nodes 1');
+  desk.node('n1').release = { ...INSTALLED_RELEASE, version: FLOOR.release };
   const pids = desk.pids();
-  expect(await desk.output('up')).toContain('It may not keep connections.\nRun: conclave upgrade');
+  expect(await desk.output('up')).toContain('is installed.\nRun: conclave upgrade');
   expect(desk.pids()).toEqual(pids);
 });

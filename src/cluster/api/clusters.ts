@@ -70,7 +70,7 @@ export interface UpRequest {
   readonly project?: { readonly summary: ProjectSummary; readonly usedKeys: readonly string[] };
   /**
    * By default the cluster runs until `down`. For `dev` and `wake`, it runs while it has users, and `dev` gives a new one an endpoint.
-   * `wake` and `recover` load no data. `wake` does not upgrade the data of an earlier release.
+   * `wake` and `recover` load no data.
    */
   readonly purpose?: 'dev' | 'wake' | 'recover';
   /** False: return as soon as the processes have started. */
@@ -117,7 +117,7 @@ export interface UpResult {
   readonly hasOtherAddress?: boolean;
   /** The machine went down while the cluster ran with `sync` off, so its last writes may be missing. */
   readonly hasLostPower?: boolean | undefined;
-  /** The data was that of an earlier release, which can no longer open it. */
+  /** The start has upgraded the data, so the release that wrote it can no longer open it. */
   readonly isUpgraded?: boolean | undefined;
   /** The files of `data`, if this call has loaded them. */
   readonly loaded?: readonly string[] | undefined;
@@ -180,12 +180,7 @@ export interface AttachResult {
 
 /** What limits some uses of a cluster. That is no fault, and so no finding. */
 export interface Advice {
-  readonly kind:
-    | 'background syncs'
-    | 'no expiring fields'
-    | 'short transactions'
-    | 'unknown storage'
-    | 'whole collections';
+  readonly kind: 'background syncs' | 'short transactions' | 'unknown storage';
   readonly cluster: string;
   readonly message: string;
 }

@@ -7,7 +7,7 @@ import type { ShardId } from '../../contracts/shards/slots.js';
 import type { FaultControl } from './faults/fault-control.js';
 import type { Recorder } from './recorder.js';
 import type { ClusterStatus, Leadership } from './status.js';
-import type { OnUpgradeStep, UpgradeOptions, UpgradeResult } from './upgrade.js';
+import type { OnUpgradeStep, UpgradeResult } from './upgrade.js';
 
 export type NodeAction = 'start' | 'stop' | 'restart' | 'kill' | 'pause' | 'resume';
 
@@ -236,8 +236,8 @@ export interface Control {
   losses(names: string): Promise<readonly NodeLoss[]>;
   /** Lets the node count toward majorities again from its next start, without the writes it may have lost. */
   acceptLoss(loss: NodeLoss, patience: Patience): Promise<void>;
-  /** Restarts the nodes that run an earlier version of conclave. `timeoutMs` applies to each step. */
-  upgrade(patience: Patience & UpgradeOptions, onStep: OnUpgradeStep): Promise<UpgradeResult>;
+  /** Restarts the processes that do not run the installed version of conclave. `timeoutMs` applies to each step. */
+  upgrade(patience: Patience, onStep: OnUpgradeStep): Promise<UpgradeResult>;
   /** Stops every node. Keeps the data unless `wipe` is true or the cluster is ephemeral. */
   takeDown(wipe: boolean | 'keep files', patience: Patience): Promise<DownResult>;
 }

@@ -63,8 +63,7 @@ export interface ObservedUsage {
   readonly timeMs: number;
   readonly host: string;
   readonly port: number;
-  /** It is `unsupported` by nodes before 0.6.0. */
-  readonly usage: UsageReport | 'unsupported' | 'unreachable';
+  readonly usage: UsageReport | 'unreachable';
 }
 
 /** The nodes of the cluster; known before anything is observed. */

@@ -37,7 +37,7 @@ interface DataChange extends Intent {
   readonly kind: 'import' | 'reset';
 }
 
-/** Only release 0.7 has saved these. It rewound key by key, and a rewind to the same point finishes what it has left. */
+/** A rewind that went key by key, which only stored records have. A rewind to the same point finishes what it has left. */
 interface Rewind extends Intent {
   readonly kind: 'rewind';
   /** Left out if it is about all keys. */

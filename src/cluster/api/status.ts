@@ -185,7 +185,7 @@ export interface ClusterStatus extends Mode {
   readonly sharding?: Sharding;
   /** With shards, if a node answers: the nodes of the ring that places them, with their weights. */
   readonly holders?: ShardingReport['holders'];
-  /** Present with `holders`. It is 1 while the shards are where a release before 0.11.0 placed them, and otherwise 2. */
+  /** Present with `holders`. It is 1 while the shards are where the first algorithm placed them, and otherwise 2. */
   readonly placementAlgorithm?: number;
   /** In order. A Raft cluster without shards has the one shard 0; the other engines have none. */
   readonly shards: readonly ShardStatus[];

@@ -79,7 +79,7 @@ async function askNode(address: NodeAddress, options: SearchOptions): Promise<Ca
   return { address, clients, reservation: null };
 }
 
-/** The connections of conclave do not count. A node of an earlier release may not know the request. */
+/** The connections of conclave do not count. */
 async function countClients(connection: NodeConnection, timeoutMs: number): Promise<number> {
   return mapOf(USAGE_FIELDS).read(await connection.call(['TRACE', 'USAGE'], timeoutMs))?.clients ?? 0;
 }

@@ -141,7 +141,6 @@ function greetings(connection: NodeConnection, options: ConnectOptions): string[
   // A node that needs no password accepts any, so the proof can stand in its place.
   const password = options.password ?? (secret === undefined ? undefined : connection.proofOf(secret));
   const login = password === undefined ? [] : ['AUTH', 'default', password];
-  // Both names are sent, because nodes of 0.3.0 spare a connection from faults only for the last one.
   const probe = options.isVisible === true ? [] : ['SETNAME', PROBE_NAME];
   const tool = options.isApplication === true ? [] : ['SETNAME', TOOL_NAME];
   const hello = ['HELLO', '3', ...login, ...probe, ...tool];

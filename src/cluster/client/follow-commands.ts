@@ -80,7 +80,7 @@ export class ClusterCommands implements EventStream {
       note(
         refusal === null
           ? `${id} does not answer. Its commands are shown when it does.`
-          : `${id} does not report its commands. If it runs an earlier release, run: conclave upgrade`,
+          : `${id} does not report its commands: ${refusal.message}`,
       );
       await pause(access.host, refusal === null ? RECONNECT_PAUSE_MS : ANSWER_TIMEOUT_MS, signal);
     }

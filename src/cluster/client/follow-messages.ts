@@ -42,7 +42,7 @@ async function followNode(
   const { host, password, shard } = options;
   const connecting = { host, password, cluster: options, shard, timeoutMs: SUBSCRIBE_TIMEOUT_MS, signal };
   while (!signal.aborted) {
-    // A node that is down, or of an older version, has no messages to show.
+    // A node that is down has no messages to show.
     await followFeed(member, connecting, ['TRACE', 'MESSAGES'], push).catch(unanswered);
     // Aborting ends the pause early.
     await pause(host, RECONNECT_PAUSE_MS, signal);

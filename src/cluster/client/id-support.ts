@@ -1,13 +1,13 @@
 /**
- * What a node has last said about the ids of writes. A client asks again from time to time, because an upgrade may bring receipts while it is
- * connected, and because its numbers must keep pace with those of other clients.
+ * What a node has last said about the ids of writes. A client asks again from time to time, because its numbers must keep pace with those
+ * of other clients.
  */
 import type { Scheduler } from '../../base/host/scheduler.js';
-import { NUMBERS_PER_MILLISECOND, WRITE_IDS_VERSION } from '../../contracts/versions/write-ids.js';
+import { FLOOR } from '../../contracts/versions/releases.js';
+import { NUMBERS_PER_MILLISECOND } from '../../contracts/versions/write-ids.js';
 
 /** Far less than the life of a receipt, so no number is that of a write which the cluster has forgotten. */
 const FRESH_MS = 10_000;
-const FRESH_MS_WITHOUT_IDS = 1000;
 
 /** The part of a node's status that this needs. */
 interface IdReport {
@@ -27,9 +27,9 @@ export class IdSupport {
   ) {
     this.heardMs = clock.nowMs();
     this.askedMs = this.heardMs;
-    this.takesIds = clusterVersion >= WRITE_IDS_VERSION;
-    // Nodes of 0.11.0 name no number, and their other clients go by their own clocks.
-    this.numberMin = writeNumberMin ?? clock.wallMs() * NUMBERS_PER_MILLISECOND;
+    // A node of the release at the floor may not have reached its own version yet.
+    this.takesIds = writeNumberMin !== null && clusterVersion >= FLOOR.clusterVersion;
+    this.numberMin = writeNumberMin ?? 0;
   }
 
   /** It never depends on this process's wall clock, which may be wrong and would then raise the horizon for everyone. */
@@ -40,7 +40,7 @@ export class IdSupport {
   /** True once for each time that the node should be asked again. */
   takeDue(): boolean {
     const nowMs = this.clock.nowMs();
-    if (nowMs - this.askedMs < (this.takesIds ? FRESH_MS : FRESH_MS_WITHOUT_IDS)) return false;
+    if (nowMs - this.askedMs < FRESH_MS) return false;
     this.askedMs = nowMs;
     return true;
   }

@@ -15,13 +15,7 @@ export async function clientsOf(member: NodeAddress, options: ConnectOptions): P
       .call(['TRACE', 'CLIENTS'], options.timeoutMs)
       .finally(() => connection.close());
     if (!(reply instanceof ErrorReply)) return { node, ...readFields(CLIENTS_FIELDS, reply), failure: null };
-    const isOld = /unknown subcommand/i.test(reply.message);
-    return {
-      node,
-      count: 0,
-      clients: [],
-      failure: isOld ? 'runs a release before 0.7.0' : `says ${reply.message}`,
-    };
+    return { node, count: 0, clients: [], failure: `says ${reply.message}` };
   } catch {
     return { node, count: 0, clients: [], failure: 'does not answer' };
   }

@@ -10,6 +10,14 @@ import { clusterError } from './translate-errors.js';
 /** For the digest, the node reads all its keys: request it only if needed. */
 export type ReportDetail = 'with digest' | 'without digest';
 
+export function statusRequest(
+  engine: EngineName,
+  detail: ReportDetail = 'without digest',
+): readonly string[] {
+  const options = hasOwnLog(ENGINES[engine]) && detail === 'without digest' ? ['NODIGEST'] : [];
+  return [engine.toUpperCase(), 'STATUS', ...options];
+}
+
 /**
  * Rejects with ClientError, as `NodeConnection.call` does, or with PROTOCOL if the answer is invalid, such as
  * that of a node with the other engine. Only nodes with data of their own and a shared log have a digest.
@@ -20,8 +28,7 @@ export async function nodeReport<Engine extends EngineName>(
   timeoutMs: number,
   detail: ReportDetail = 'without digest',
 ): Promise<NodeReport<Engine>> {
-  const options = hasOwnLog(ENGINES[engine]) && detail === 'without digest' ? ['NODIGEST'] : [];
-  const reply = await connection.call([engine.toUpperCase(), 'STATUS', ...options], timeoutMs);
+  const reply = await connection.call(statusRequest(engine, detail), timeoutMs);
   const refusal = clusterError(reply, connection.address);
   if (refusal !== null) throw refusal;
   try {

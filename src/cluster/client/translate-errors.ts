@@ -1,7 +1,6 @@
 /** Turns error replies into errors: a ClientError if it is about the state of the cluster, a UserError if about the command. */
 
 import { UserError } from '../../base/errors/user-error.js';
-import { describedCommand } from '../../base/resp/catalog/catalog.js';
 import { type ErrorCode, TOO_MANY_CLIENTS } from '../../base/resp/error-code.js';
 import { ErrorReply, type Reply } from '../../base/resp/reply.js';
 import { toReadable } from '../../base/text/printable.js';
@@ -66,11 +65,6 @@ export function refusedBy(reply: ErrorReply, name: string): UserError {
   const code = reply.code === null || reply.code === 'ERR' ? 'REFUSED' : reply.code;
   const failed = failedScript(reply, name, code);
   if (failed !== null) return failed;
-  const isTooNew = detail.startsWith('unknown command') && describedCommand(name) !== undefined;
   const hint = code === 'CROSSSLOT' ? HASH_TAGS : null;
-  return new UserError(
-    code,
-    `The cluster rejected the command: ${toReadable(detail)}`,
-    isTooNew ? 'Its nodes run an earlier version of conclave. See: conclave upgrade --help' : hint,
-  );
+  return new UserError(code, `The cluster rejected the command: ${toReadable(detail)}`, hint);
 }

@@ -25,9 +25,7 @@ export function greetingOf(
   const kind = ['ENDPOINT', standalone ? 'STANDALONE' : 'CLUSTER', String(port)];
   return [
     ...(hasShards ? [['SHARD', 'DEFAULT', 'ALL']] : []),
-    kind,
-    // Earlier releases refuse the host, so it gets a request of its own.
-    ...(host === undefined || isLoopback(host) ? [] : [[...kind, host]]),
+    host === undefined || isLoopback(host) ? kind : [...kind, host],
   ].map((words) => encodeRequest(words));
 }
 
@@ -43,7 +41,7 @@ export function withProof(greeting: readonly Buffer[], proof: string | undefined
   return proof === undefined ? greeting : [encodeRequest(['ENDPOINT', 'PROOF', proof]), ...greeting];
 }
 
-/** Each reply is one line. During an upgrade, it is the error of a node that does not know the command yet. */
+/** Each reply is one line. During an upgrade, it may be the error of a node that does not know the command yet. */
 export class GreetingReplies {
   private line = '';
 

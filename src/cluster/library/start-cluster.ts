@@ -50,12 +50,8 @@ export function optionNameOf(name: string, { value }: Setting): string {
 }
 
 /** Checks the options, also for callers without types. */
-function settingsOf({ endpoint, password, ...others }: ClusterOptions): ClusterSettings {
-  // Earlier releases took any value for `endpoint`.
-  const options: Readonly<Record<string, unknown>> = {
-    ...others,
-    endpoint: endpoint === false ? false : Boolean(endpoint) || undefined,
-  };
+function settingsOf({ password, ...others }: ClusterOptions): ClusterSettings {
+  const options: Readonly<Record<string, unknown>> = others;
   const given = settingsFor('library').flatMap(([name, setting]) => {
     const option = optionNameOf(name, setting);
     return options[option] === undefined ? [] : [[name, readOption(option, setting, options[option])]];

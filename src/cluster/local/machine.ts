@@ -47,7 +47,7 @@ export interface SaveOptions {
 
 /** A process that holds a lock or works on an operation. */
 export interface Holder extends ProcessIdentity {
-  /** The name of its socket file. Earlier releases have none, and ignore it. */
+  /** The name of its socket file. */
   readonly socket?: string | undefined;
 }
 

@@ -5,7 +5,7 @@ const CLIENT_FIELDS = {
   id: number,
   address: text,
   name: text,
-  /** Its name and version, such as `ioredis 5.11.1`. Null if the client has not named it, or the node runs a release before 0.8.0. */
+  /** Its name and version, such as `ioredis 5.11.1`. Null if the client has not named it. */
   library: optionalText,
   database: number,
   /** Empty if it has sent none. While the client is blocked, this is the command that blocks. */

@@ -12,7 +12,6 @@ import {
   number,
   oneOf,
   optionalList,
-  orElse,
   text,
   textOrNull,
 } from './fields.js';
@@ -24,20 +23,20 @@ export const PAXOS_FIELDS = {
   leader: nothing,
   /** All members. Each is a proposer, and those with a vote are acceptors. */
   nodes: inInfo(listOf(text)),
-  /** The acceptors. Nodes of earlier versions do not send them, since every member was one. */
-  voters: orElse(inInfo(listOf(text)), []),
+  /** The acceptors. */
+  voters: inInfo(listOf(text)),
   /** Not empty while a change of the voters is in progress: the voters before it. */
   votersOutgoing: optionalList(text),
   /** How often the members have changed. */
-  configurationVersion: orElse(inInfo(number), 0),
+  configurationVersion: inInfo(number),
   /** While the voters change: how many registers their new majority has for certain, out of about `toScan`. */
-  scanned: orElse(inInfo(number), 0),
-  toScan: orElse(inInfo(number), 0),
+  scanned: inInfo(number),
+  toScan: inInfo(number),
   /**
    * Why its acceptor may have forgotten promises, and does not count until it has recovered; null if it is
    * whole.
    */
-  recovering: orElse(textOrNull, null),
+  recovering: textOrNull,
   /** The highest ballot counter that the node has used or seen. */
   ballotCounter: inInfo(number),
   /** How often collections of tombstones have made its proposer forget what it knew. */

@@ -11,7 +11,6 @@ import {
   oneOf,
   optionalList,
   optionalNumber,
-  orElse,
   text,
 } from './fields.js';
 
@@ -20,8 +19,8 @@ const PEER_FIELDS = {
   /** Whether this node can send to the peer. */
   connected: flag,
   /** How faults injected at this node affect messages to the peer (`sending`) and from it (`receiving`). */
-  sending: orElse(oneOf(LINK_CONDITIONS), 'ok'),
-  receiving: orElse(oneOf(LINK_CONDITIONS), 'ok'),
+  sending: oneOf(LINK_CONDITIONS),
+  receiving: oneOf(LINK_CONDITIONS),
 };
 const MEMBER_FIELDS = { id: text, host: text, port: number, peerPort: number };
 
@@ -31,27 +30,27 @@ export const PROCESS_FIELDS = {
   pid: number,
   uptimeMs: number,
   rssBytes: number,
-  /** The memory that keys and values take, and its limit. Null for a gateway, and for a node of an older version. */
+  /** The memory that keys and values take, and its limit. Null for a gateway. */
   dataBytes: optionalNumber,
   dataBytesMax: optionalNumber,
   /**
    * The longest time within the last minute that the node answered no one, because it was busy or suspended.
-   * Null for a simulated node, and for a node of an older version.
+   * Null for a simulated node.
    */
-  longestPauseMs: orElse<number | null>(number, null),
+  longestPauseMs: optionalNumber,
   host: text,
   port: number,
   peerPort: number,
   /** The other members, and nodes that are connected without being members (yet). */
   peers: listOf(mapOf(PEER_FIELDS)),
-  /** Every member with its address, including this node. Older versions do not send this field. */
+  /** Every member with its address, including this node. */
   members: optionalList(mapOf(MEMBER_FIELDS)),
   /** Injected faults. A node that is `isolated` loses every message to and from its peers. */
   faults: listOf(text),
-  conclaveVersion: orElse(text, '0.1.0'),
+  conclaveVersion: text,
   /** Which kinds of entry the cluster may use. It rises once all members support the next one. */
-  clusterVersion: orElse(number, 1),
-  /** See `write-ids.ts`. Null for an engine without receipts, and for a node of an older version. */
+  clusterVersion: number,
+  /** See `write-ids.ts`. Null for an engine without receipts. */
   writeNumberMin: optionalNumber,
 };
 

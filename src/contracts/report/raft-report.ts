@@ -15,7 +15,6 @@ import {
   optional,
   optionalList,
   optionalText,
-  orElse,
   text,
   textOrNull,
 } from './fields.js';
@@ -67,23 +66,23 @@ export const RAFT_FIELDS = {
    * Why this node may have lost acknowledged entries, and has no vote until it has recovered; null if it is
    * whole.
    */
-  recovering: orElse(textOrNull, null),
+  recovering: textOrNull,
   uncommittedBytes: inInfo(number),
   /** Every member supports read leases, as far as this node knows. */
-  usesLeases: inInfo(orElse(flag, false)),
+  usesLeases: inInfo(flag),
   /** The first entry that the log in memory holds; if the log is empty, the next one. */
   firstLogIndex: number,
   /** The terms of the newest entries, oldest first. */
   termRuns,
   heartbeatMs: number,
   /** Every member has the adaptive heartbeat, as far as this node knows. */
-  usesAdaptiveHeartbeat: orElse(flag, false),
+  usesAdaptiveHeartbeat: flag,
   /** The longer interval that an idle leader has announced, while it lasts; otherwise 0. */
-  idleHeartbeatMs: orElse(number, 0),
+  idleHeartbeatMs: number,
   /** Since the last message of the leader; on a leader, since the last CheckQuorum. An announced interval does not count. */
   electionElapsedMs: number,
   electionTimeoutMs: number,
-  /** Whether a candidate only asks for pre-votes. Null in other roles, and from nodes of earlier releases. */
+  /** Whether a candidate only asks for pre-votes. Null in other roles. */
   isPreCandidate: optional(flag),
   /** The votes in the current election. */
   votesGranted: listOf(text),

@@ -9,20 +9,10 @@ export type RoleName = Role | 'pre-candidate';
 interface ReportedRole {
   readonly role: Role;
   readonly isPreCandidate?: boolean | null | undefined;
-  readonly id?: string;
-  readonly votedFor?: string | null;
-  readonly term?: number;
-  readonly lastLogTerm?: number | null;
 }
 
-export function roleName(report: ReportedRole): RoleName {
-  const { isPreCandidate, role } = report;
-  return role === 'candidate' && (isPreCandidate ?? cannotBeStanding(report)) ? 'pre-candidate' : role;
-}
-
-/** Nodes of earlier releases do not say which they are. But a real candidate has its own vote, and no entry of its new term. */
-function cannotBeStanding({ id, lastLogTerm, term, votedFor }: ReportedRole): boolean {
-  return (votedFor !== undefined && votedFor !== id) || (term !== undefined && lastLogTerm === term);
+export function roleName({ isPreCandidate, role }: ReportedRole): RoleName {
+  return role === 'candidate' && isPreCandidate ? 'pre-candidate' : role;
 }
 
 /** Every campaign begins with a pre-vote, unless the leader has asked for it. The election that may follow has an event of its own. */

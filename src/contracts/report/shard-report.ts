@@ -10,7 +10,6 @@ import {
   oneOf,
   optional,
   optionalNumber,
-  orElse,
   text,
   textOrNull,
 } from './fields.js';
@@ -52,7 +51,7 @@ export const SHARDING_FIELDS = {
   redirects: flag,
   /** The newest placement that this node knows to be committed, with its algorithm and the nodes that it is made of. */
   placementVersion: number,
-  placementAlgorithm: orElse(number, 1),
+  placementAlgorithm: number,
   holders: listOf(mapOf({ name: text, weight: fraction })),
   /** In the order of the shards. */
   held: listOf(mapOf(REPLICA_FIELDS)),

@@ -1,5 +1,5 @@
 /** How applications use one node: the reply to `TRACE USAGE`. */
-import { type Described, listOf, mapOf, number, optionalNumber } from './fields.js';
+import { type Described, listOf, mapOf, number } from './fields.js';
 
 /** The keys of all databases in one replica. */
 const KEY_COUNT_FIELDS = {
@@ -13,8 +13,8 @@ const KEY_COUNT_FIELDS = {
 export const USAGE_FIELDS = {
   uptimeMs: number,
   clients: number,
-  /** When an application last disconnected, or else when the node started, since the epoch. Nodes before 0.7.0 leave it out. */
-  lastUsedMs: optionalNumber,
+  /** When an application last disconnected, or else when the node started, since the epoch. */
+  lastUsedMs: number,
   /** Commands since the node started. Only the node that a client is connected to counts them. */
   reads: number,
   writes: number,

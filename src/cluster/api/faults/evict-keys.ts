@@ -42,7 +42,7 @@ async function reportEvicted(backend: Backend, node: string, count: number): Pro
     timeoutMs: backend.answerTimeoutMs,
     isProbe: true,
   });
-  // A node that is down, or of an earlier release, only misses a statistic.
+  // A node that is down only misses a statistic.
   await keys.send(['FAULT', 'EVICTED', `${count}`]).catch(() => undefined);
   keys.close();
 }

@@ -27,13 +27,11 @@ import {
 } from '../registry/cluster-record.js';
 import { PREFIX } from '../registry/etcd-settings.js';
 import type { Home } from '../registry/home.js';
-import { markParts } from '../registry/parts-mark.js';
 import { removeCluster, saveClusterRecord } from '../registry/registry.js';
 import { writeWhole } from '../registry/write-whole.js';
 import { findBasePort } from '../settings/settings-sources.js';
 import { chooseTiming } from '../start/election-timing.js';
 import { findEtcdAdvice } from '../state/etcd-advice.js';
-import { informedGateways } from '../state/etcd-gateways.js';
 import { observeLocalNodes } from '../state/status.js';
 import { AttachedBackend } from './attached-backend.js';
 import { checkEndpoint } from './check-endpoint.js';
@@ -58,7 +56,6 @@ export async function attach(home: Home, request: AttachRequest, patience: Patie
   try {
     await checkUser(home, request, patience);
     refuseOverlap(home, name);
-    await noteUsedPrefix(home, name, patience);
     const describe = (): Promise<ClusterStatus> => openAttached(home, name).describe(patience.timeoutMs);
     let status = await describe();
     if (await addOtherMembers(home, name, status, patience)) status = await describe();
@@ -75,15 +72,6 @@ export async function attach(home: Home, request: AttachRequest, patience: Patie
     await detach(home, name, patience);
     throw error;
   }
-}
-
-/** A new attachment expects parts. If the prefix is in use without them, its gateway must not add them when it later finds no keys. */
-export async function noteUsedPrefix(home: Home, name: string, patience: Patience): Promise<void> {
-  const record = requireClusterRecord(home, name);
-  if (!record.hasParts) return;
-  const [gateway] = await informedGateways(home, record, patience);
-  if (gateway?.report.collections === 'whole')
-    await withNodesInSight(home, name, 'attach', patience, async () => markParts(home, name, false));
 }
 
 /** The gateway pins the cluster that answers at the first endpoint. */

@@ -106,8 +106,6 @@ function attachedControl(home: Home, backend: Backend): Control {
     takeDown: refuse,
     async upgrade(patience, onStep) {
       const { upgradeCluster } = await import('../upgrade/upgrade.js');
-      // Only a gateway can change the layout. The upgrade reports it if none runs.
-      if (!patience.keepsLayout) await ensureGateway(home, backend.name).catch(() => undefined);
       return upgradeCluster(home, backend.name, patience, onStep);
     },
     async transfer(selector, patience) {

@@ -25,7 +25,6 @@ import {
   checkEndpoints,
   checkUser,
   detach,
-  noteUsedPrefix,
   prefixWarning,
   recordOf,
   refuseOverlap,
@@ -158,7 +157,6 @@ class ForegroundGateway {
     await home.machine.pollUntil({ timeoutMs: Infinity, signal }, () => isListening(home, record));
     await this.awaitEtcd(() => checkUser(home, request, options), signal);
     refuseOverlap(home, record.name);
-    await noteUsedPrefix(home, record.name, { ...options, signal });
     const warning = prefixWarning(request.etcd.prefix ?? PREFIX);
     if (warning !== null) this.log('warn', warning);
     for (const { message } of await findEtcdAdvice(home, record.name)) this.log('warn', message);

@@ -21,6 +21,7 @@ import type { Past, PastOptions } from '../../api/past.js';
 import { type ClusterStatus, type Mode, modeOf } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import type { Entrances } from '../../client/application-node.js';
+import { refuseOldProcesses } from '../processes/old-processes.js';
 import { removalCommand } from '../registry/cluster-kind.js';
 import {
   type ClusterRecord,
@@ -45,6 +46,8 @@ export class LocalBackend implements Backend {
   readonly sharding: Sharding | null;
   readonly observer: Observer;
   readonly control: Control;
+
+  private isCompatible = false;
 
   constructor(
     private readonly home: Home,
@@ -97,6 +100,7 @@ export class LocalBackend implements Backend {
    * Reads the record again: the cluster may have been recreated or moved to other ports since it was opened.
    */
   async describe(timeoutMs?: number, isPolling?: boolean): Promise<ClusterStatus> {
+    await this.refuseOldProcesses();
     const { clusterStatus } = await import('../state/status.js');
     const { endpointStatus, withEndpoint } = await import('../state/endpoint-status.js');
     const record = readClusterRecord(this.home, this.name) ?? this.record;
@@ -114,6 +118,7 @@ export class LocalBackend implements Backend {
   }
 
   async waitFor(condition: Condition, { isStrict, timeoutMs, signal }: WaitPatience): Promise<ClusterStatus> {
+    await this.refuseOldProcesses();
     const { requirementOf, waitFor } = await import('../state/wait-for.js');
     const requirement = requirementOf(condition, this.engine);
     return waitFor(this.home, this.record, requirement, timeoutMs, signal, isStrict);
@@ -128,6 +133,7 @@ export class LocalBackend implements Backend {
       import('../../api/selectors.js'),
     ]);
     if (!this.traits.hasLeader) throw leaderlessError();
+    await this.refuseOldProcesses();
     return confirmedLeader(this.home, this.record, timeoutMs, shard);
   }
 
@@ -136,6 +142,7 @@ export class LocalBackend implements Backend {
     const names = idsOf(record);
     const isPlain = selectors.every((selector) => names.includes(selector));
     if (isPlain) return names.filter((name) => selectors.includes(name));
+    await this.refuseOldProcesses();
     const { resolveSelectors } = await import('../nodes/resolve-selectors.js');
     return resolveSelectors(this.home, record, selectors, timeoutMs, atOnce);
   }
@@ -149,6 +156,7 @@ export class LocalBackend implements Backend {
   }
 
   async keys({ nodes, ...given }: KeysOptions): Promise<Keys> {
+    await this.refuseOldProcesses();
     const { ClusterKeys } = await import('../../client/cluster-keys.js');
     const members = (): readonly NodeAddress[] =>
       nodes === null ? this.nodes : this.record.members.filter(({ id }) => nodes.includes(id));
@@ -173,6 +181,7 @@ export class LocalBackend implements Backend {
   }
 
   async past(options: PastOptions): Promise<Past> {
+    await this.refuseOldProcesses();
     const { openPast } = await import('./past/local-past.js');
     return openPast(this.home, () => this.record, this, options);
   }
@@ -228,6 +237,12 @@ export class LocalBackend implements Backend {
     const { explainRefusal } = await import('./explain-refusal.js');
     const cause = await explainRefusal(error, this.home, this.record, nodes, waitedMs);
     return cause instanceof ClientError ? withClusterOption(cause, clusterOption(this)) : cause;
+  }
+
+  /** A process never becomes older, so one check that passes is enough. */
+  private async refuseOldProcesses(): Promise<void> {
+    if (!this.isCompatible) await refuseOldProcesses(this.home, this.record);
+    this.isCompatible = true;
   }
 
   private get record(): ClusterRecord {

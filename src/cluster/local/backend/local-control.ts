@@ -26,8 +26,8 @@ import type { KeysOptions } from '../../api/keys.js';
 import type { Recorder } from '../../api/recorder.js';
 import { actualName, normalSelector } from '../../api/selectors.js';
 import type { ClusterStatus, Leadership } from '../../api/status.js';
-import type { OnUpgradeStep, UpgradeOptions, UpgradeResult } from '../../api/upgrade.js';
-import { dependsOnUsers, requireClusterRecord } from '../registry/cluster-record.js';
+import type { OnUpgradeStep, UpgradeResult } from '../../api/upgrade.js';
+import { requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import type { LockWait } from '../registry/operation-lock.js';
 
@@ -44,10 +44,7 @@ export class LocalControl implements Control {
       return new LocalFaults(home, requireClusterRecord(home, backend.name));
     };
     this.faults = {
-      begin: async (plan) => {
-        await this.refuseFirstRelease();
-        return (await faults()).begin(plan);
-      },
+      begin: async (plan) => (await faults()).begin(plan),
       list: async () => (await faults()).list(),
       journal: async (fault) => (await faults()).journal(fault),
       heal: async (choice) => (await faults()).heal(choice),
@@ -73,7 +70,6 @@ export class LocalControl implements Control {
     patience: Patience,
     listener: RollingListener,
   ): Promise<readonly NodeActionResult[]> {
-    await this.refuseFirstRelease();
     const { rollSelected } = await import('../nodes/rolling-restart.js');
     return rollSelected(this.home, this.backend.name, this.normal(selector), patience, listener);
   }
@@ -84,7 +80,6 @@ export class LocalControl implements Control {
     onProgress: OnCatchingUp,
   ): Promise<readonly NodeActionResult[]> {
     this.requireOwnMembers();
-    await this.refuseFirstRelease();
     const { addNodes } = await import('../members/add-nodes.js');
     return addNodes(this.home, this.backend.name, request, { ...patience, onProgress });
   }
@@ -96,7 +91,6 @@ export class LocalControl implements Control {
     onProgress: OnCatchingUp,
   ): Promise<readonly NodeActionResult[]> {
     this.requireOwnMembers();
-    await this.refuseFirstRelease();
     const { changeNodes } = await import('../members/change-nodes.js');
     const options = { ...patience, onProgress };
     return changeNodes(this.home, this.backend.name, action, selector, options);
@@ -109,7 +103,6 @@ export class LocalControl implements Control {
     onProgress: OnCatchingUp,
   ): Promise<readonly NodeActionResult[]> {
     this.requireOwnMembers();
-    await this.refuseFirstRelease();
     const { replaceNode } = await import('../members/replace-node.js');
     return replaceNode(this.home, this.backend.name, this.actual(node), name, { ...patience, onProgress });
   }
@@ -155,7 +148,6 @@ export class LocalControl implements Control {
   }
 
   async checkRebuild(node: string): Promise<void> {
-    await this.refuseFirstRelease();
     const { checkRebuild } = await import('../members/rebuild-node.js');
     await checkRebuild(this.home, this.backend.name, this.actual(node));
   }
@@ -189,19 +181,9 @@ export class LocalControl implements Control {
     await acceptNodeLoss(this.home, this.backend.name, loss, this.confirmed(patience));
   }
 
-  async upgrade(patience: Patience & UpgradeOptions, onStep: OnUpgradeStep): Promise<UpgradeResult> {
-    const [{ upgradeCluster }, { wakeCluster }, { hasEarlierData }] = await Promise.all([
-      import('../upgrade/upgrade.js'),
-      import('../lifetime/use-cluster.js'),
-      import('../registry/version-hold.js'),
-    ]);
-    const { home } = this;
-    const record = requireClusterRecord(home, this.backend.name);
-    // Only running nodes can agree on a version, and the next command that wakes them would hold the old one.
-    // The layout of etcd is known only while it runs.
-    const mustRun = dependsOnUsers(record) && (hasEarlierData(home, record) || record.engine === 'etcd');
-    const use = mustRun ? await wakeCluster(home, record.name, { ...patience, isPatient: true }) : null;
-    return upgradeCluster(home, record.name, patience, onStep).finally(() => use?.leave());
+  async upgrade(patience: Patience, onStep: OnUpgradeStep): Promise<UpgradeResult> {
+    const { upgradeCluster } = await import('../upgrade/upgrade.js');
+    return upgradeCluster(this.home, this.backend.name, patience, onStep);
   }
 
   async takeDown(wipe: boolean | 'keep files', patience: Patience): Promise<DownResult> {
@@ -228,11 +210,6 @@ export class LocalControl implements Control {
       `The nodes of "${name}" cannot change, because its data is in ${engine}. Nothing was done.`,
       `To change its size, copy the data to another cluster: ${resizeCommands(this.backend)}`,
     );
-  }
-
-  private async refuseFirstRelease(): Promise<void> {
-    const { refuseFirstRelease } = await import('../launch/first-release.js');
-    refuseFirstRelease(this.home, requireClusterRecord(this.home, this.backend.name));
   }
 
   private normal(selector: string): string {

@@ -77,7 +77,7 @@ export function findLostProcesses(home: Home, { earlier }: Examination): readonl
           message: `Process ${identity.pid} runs as ${node} of "${cluster}", but its pid is not recorded.`,
           remedy: 'record the pid',
         },
-        repair: underLock(home, cluster, async () => recordProcess(home, cluster, node, identity)),
+        repair: underLock(home, cluster, async () => recordProcess(home, cluster, node, identity, null)),
       } as const,
     ];
   });

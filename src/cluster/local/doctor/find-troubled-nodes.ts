@@ -1,6 +1,6 @@
 /** Finds nodes that should take part in their cluster but do not, and clusters that have lost quorum. */
 
-import { errorMessage, UserError } from '../../../base/errors/user-error.js';
+import { errorMessage, hasCode, UserError } from '../../../base/errors/user-error.js';
 import { identityOf } from '../../../base/process/process-identity.js';
 import { durationText } from '../../../base/text/duration.js';
 import { longScriptsIn } from '../../../contracts/liveness/script-files.js';
@@ -12,7 +12,8 @@ import { answerTimeoutMs } from '../../api/timeouts.js';
 import { describeOtherVersion } from '../../api/upgrade.js';
 import { ensureGateway, GATEWAY } from '../attached/gateway.js';
 import { describeOverlaps } from '../attached/shared-keys.js';
-import { kindOf } from '../registry/cluster-kind.js';
+import { refuseOldProcesses } from '../processes/old-processes.js';
+import { kindOf, upgradeCommand } from '../registry/cluster-kind.js';
 import { type ClusterRecord, isBeingChanged, readableRecords } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { readLock } from '../registry/operation-lock.js';
@@ -60,8 +61,13 @@ export async function findTroubledNodes(home: Home, { earlier }: Examination): P
         finding.cluster === record.name ? failedNodes : [],
       );
       try {
+        await refuseOldProcesses(home, record);
         if (!kindOf(record).ownsNodes) await ensureGateway(home, record.name);
       } catch (error) {
+        if (hasCode(error, 'UPGRADE_NEEDED'))
+          return [
+            problem(record, 'other version', error.message.split('\n')[0] ?? '', upgradeCommand(record)),
+          ];
         // Without the gateway, nothing is known about the members of etcd.
         return failed.includes(GATEWAY) ? [] : [describeGatewayFailure(record, error)];
       }

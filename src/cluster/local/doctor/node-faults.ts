@@ -19,9 +19,9 @@ import {
   votingMembersOf,
 } from '../registry/cluster-record.js';
 import { checkDataFolders } from '../registry/data-folders.js';
-import { isFalseLoss } from '../registry/first-release.js';
 import type { Home } from '../registry/home.js';
 import { LOST_DATA_CODES, lastFatalLine } from '../registry/intact-data.js';
+import { isFalseLoss } from '../registry/migrations/first-release.js';
 import { explainMemoryCrash } from './memory.js';
 
 const MEBIBYTE = 1024 * 1024;

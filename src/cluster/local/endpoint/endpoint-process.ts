@@ -209,6 +209,6 @@ async function removeEndpoint(home: Home, cluster: string): Promise<void> {
 async function launch(home: Home, cluster: string): Promise<string> {
   const logFile = home.nodeLogFile(cluster, ENDPOINT);
   const { answer, identity } = await home.machine.startEndpoint(endpointFile(home, cluster), logFile);
-  if (identity !== null) recordProcess(home, cluster, ENDPOINT, { ...identity, release: packageVersion() });
+  if (identity !== null) recordProcess(home, cluster, ENDPOINT, identity, packageVersion());
   return answer;
 }

@@ -1,9 +1,11 @@
 /** Starts node processes that outlive the command that started them, unless it keeps them in the foreground. */
 
 import { hasCode } from '../../../base/errors/user-error.js';
+import type { ProcessIdentity } from '../../../base/process/process-identity.js';
+import { packageVersion } from '../../../base/system/package-version.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import type { NodeOrder, StartedProcess } from '../machine.js';
-import { type RecordedProcess, writeNodeConfiguration, writeNodeProcess } from '../processes/node-files.js';
+import { writeNodeConfiguration, writeNodeProcess } from '../processes/node-files.js';
 import { gatewayDownError, isSupervised, kindOf } from '../registry/cluster-kind.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -29,7 +31,7 @@ export async function launchNode(
   const logBytes = (): number => home.machine.factsOf(logFile)?.size ?? 0;
   const logOffset = logBytes();
   const started = await home.machine.startNode({ file, logFile, onLog, ...kindOf(record).process });
-  if (started.identity !== null) recordProcess(home, record.name, id, started.identity);
+  if (started.identity !== null) recordProcess(home, record.name, id, started.identity, packageVersion());
   return { ...started, id, logOffset, hasLogged: () => logBytes() !== logOffset };
 }
 
@@ -37,9 +39,15 @@ export async function launchNode(
  * Records the process of a node. On a full disk the node runs without a record, and is found in the process
  * table.
  */
-export function recordProcess(home: Home, cluster: string, id: string, identity: RecordedProcess): void {
+export function recordProcess(
+  home: Home,
+  cluster: string,
+  id: string,
+  identity: ProcessIdentity,
+  release: string | null,
+): void {
   try {
-    writeNodeProcess(home, cluster, id, identity);
+    writeNodeProcess(home, cluster, id, { ...identity, release });
     new IncidentFile(home.clusterFolder(cluster), Date.now).mark('end', `process ${id}`);
   } catch (error) {
     if (!hasCode(error, 'DISK_FULL')) throw error;

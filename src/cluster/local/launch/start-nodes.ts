@@ -8,9 +8,8 @@ import { claimDataFolders } from '../registry/data-folders.js';
 import type { Home } from '../registry/home.js';
 import { completeRecovery } from '../registry/recovered-cluster.js';
 import { saveClusterRecord } from '../registry/registry.js';
-import { requireCompatiblePeers } from './first-release.js';
-import { warnOfFractions } from './fraction-warning.js';
 import { type LaunchedNode, launchNode } from './launch.js';
+import { admitEarlierData } from './migrations/earlier-data.js';
 import { type FailedNode, failedNode } from './node-failure.js';
 
 export interface StartedNodes {
@@ -27,7 +26,6 @@ export async function startEachNode(
   ids: readonly string[],
   onLog?: NodeOrder['onLog'],
 ): Promise<StartedNodes> {
-  requireCompatiblePeers(home, planned, ids);
   const failed: FailedNode[] = [];
   let record = notePowerFailure(home, completeRecovery(home, planned));
   for (const id of ids) {
@@ -37,9 +35,9 @@ export async function startEachNode(
       failed.push(failedNode(id, error));
     }
   }
-  saveClusterRecord(home, record);
   const sound = ids.filter((id) => !failed.some((one) => one.id === id));
-  if (sound.length > 0) warnOfFractions(home, record);
+  if (sound.length > 0) record = admitEarlierData(home, record);
+  saveClusterRecord(home, record);
   new Ports(home, record.name).keep(record);
   const launched: LaunchedNode[] = [];
   for (const id of sound) {

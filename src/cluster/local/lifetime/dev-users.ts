@@ -23,8 +23,7 @@ import { stopCluster } from './down.js';
 const [PID_LIMIT, NAMESPACE_LIMIT] = [1e7, 1e8];
 
 /**
- * No cluster can have this name. Users in two containers may have the same pid, so it also has their namespace. Both form one number,
- * because earlier releases recognize no other name.
+ * No cluster can have this name. Users in two containers may have the same pid, so it also has their namespace. Both form one number.
  */
 export function userLock(cluster: string, pid: number): string {
   return `.user-${((ownPidNamespace() ?? 0) % NAMESPACE_LIMIT) * PID_LIMIT + pid}-${cluster}`;
@@ -56,7 +55,7 @@ export async function leaveCluster(home: Home, name: string, pid: number, wait: 
 /** The users other than `pid`: whether any runs, and the locks of those that have ended without leaving. */
 export function otherUsers(
   home: Home,
-  { dev, name }: ClusterRecord,
+  { name }: ClusterRecord,
   pid: number,
 ): { readonly isAnyRunning: boolean; readonly staleLocks: readonly string[] } {
   const locks = listLocks(home).flatMap((lock) => {
@@ -65,9 +64,7 @@ export function otherUsers(
       : [];
   });
   return {
-    isAnyRunning:
-      locks.some(({ isStale }) => isStale === false) ||
-      (dev?.users ?? []).some((user) => home.machine.stateOf(user) !== 'ended'),
+    isAnyRunning: locks.some(({ isStale }) => isStale === false),
     staleLocks: locks.flatMap(({ isStale, lock }) => (isStale ? lock : [])),
   };
 }

@@ -12,7 +12,7 @@ import type { RequestContext } from './request-change.js';
 
 /**
  * Runs `remove` while `ids` serve no application. They do so again afterwards, in case they are still members. Nodes that do not answer are
- * left out, and those of earlier releases refuse.
+ * left out.
  */
 export async function whileDrained(
   { home, record, signal }: RequestContext,

@@ -27,7 +27,6 @@ import {
 import type { Home } from '../registry/home.js';
 import type { LockWait } from '../registry/operation-lock.js';
 import { keepStopped } from '../registry/registry.js';
-import { holdVersion } from '../registry/version-hold.js';
 import { observeFor } from '../state/after-election.js';
 import { awaitApplied } from '../state/await-applied.js';
 import { observeNodes } from '../state/status.js';
@@ -95,7 +94,6 @@ export function withSelectedNodes(
       engine: record.engine,
       random: Math.random,
     });
-    if (record.isResting && (action === 'start' || action === 'restart')) holdVersion(home, record);
     const stopped = record.isResting ? keepStopped(home, record) : record;
     const present = STARTING.includes(action) ? await reclaimPorts(home, stopped) : stopped;
     return work({ home, record: present, processes, wait }, chosen);

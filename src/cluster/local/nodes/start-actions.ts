@@ -8,7 +8,6 @@ import type { ProcessIdentity } from '../../../base/process/process-identity.js'
 import type { NodeActionResult } from '../../api/control.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import { resumeEndpoint } from '../endpoint/endpoint-process.js';
-import { firstReleaseNodes, requireCompatiblePeers } from '../launch/first-release.js';
 import {
   describeFailures,
   type FailedNode,
@@ -51,10 +50,6 @@ export async function restart(
   requirePermission(home, processes, ids);
   const failed = ids.flatMap((id) => [...lostData(context, id), ...lacksRoom(context, id)].slice(0, 1));
   const sound = ids.filter((id) => !failed.some((one) => one.id === id));
-  // It would keep running, and the others could not connect to it.
-  const stuck = failed.find(({ id }) => firstReleaseNodes(home, record).includes(id));
-  if (stuck !== undefined) throw stuck.error;
-  requireCompatiblePeers(home, record, sound);
   await stopNodes(home, record.name, sound, stopGraceMs(record));
   const left = new Map([...processes].filter(([id]) => !sound.includes(id)));
   return startAll({ ...context, processes: left }, ids, failed, 'restarted');

@@ -95,7 +95,7 @@ function portsKeptBy({ home, name }: Claimant): readonly (number | undefined)[] 
   return [...(record?.members.flatMap(portsOf) ?? []), knownEndpoint(home, name)?.port];
 }
 
-/** 0.10.0 wrote no such file, and left its claims behind. But after its `down`, no process is on record, not even a killed one. */
+/** A cluster keeps its ports until `down`, which leaves no process on record, not even a killed one. */
 export function keepsPorts(home: Home, { members, name }: ClusterRecord): boolean {
   const parts = [ENDPOINT, ...members.map(({ id }) => id)];
   return (

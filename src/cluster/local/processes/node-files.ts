@@ -65,8 +65,8 @@ export interface RecordedProcess extends ProcessIdentity {
   readonly memoryKills?: number | undefined;
   /** Its network namespace; only on Linux. */
   readonly network?: number | undefined;
-  /** The version of conclave that an endpoint runs; nodes report theirs. Releases before 0.13.0 did not record it. */
-  readonly release?: string | undefined;
+  /** The version of conclave that it runs; null if `doctor` has found the process. See `old-processes.ts` for an absent one. */
+  readonly release?: string | null | undefined;
 }
 
 /**

@@ -9,10 +9,12 @@ import { holdsSocketLock } from '../../../base/process/socket-lock.js';
 import { isChild, setConfirmed } from '../../../base/process/unlisted-processes.js';
 import { describeOutOfSight, OUT_OF_SIGHT_HINT } from '../../api/status.js';
 import type { NodeProcess } from '../machine.js';
+import { readClusterRecord } from '../registry/cluster-record.js';
 import { ENDPOINT } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
 import { type RecordedProcess, readIfAllowed } from './node-files.js';
+import { refuseOldProcesses } from './old-processes.js';
 import { findNodeProcesses, processesOf } from './process-table.js';
 
 /** A node that has just been started takes this long at most to lock its folder. */
@@ -56,7 +58,7 @@ async function distanceOf(home: Home, cluster: string, node: string): Promise<Di
   return (await holdsFolder(home, cluster, node)) ? 'hidden' : null;
 }
 
-/** The locks of earlier releases do not reach beyond their network, but the host of a container sees its processes. */
+/** The host of a container sees its processes, even those whose locks do not reach beyond their network. */
 function containedNodes(home: Home, cluster: string): readonly string[] {
   return home.machine
     .findServers(home.folder, 'in containers')
@@ -91,16 +93,23 @@ export function outOfSightError(code: string, cluster: string): UserError {
   return new UserError(code, `${describeOutOfSight(cluster)}\nNothing was done.`, OUT_OF_SIGHT_HINT);
 }
 
-/** Like `withOperationLock`, for everything that starts, stops or repairs nodes, or changes their files. Throws like `requireInSight`. */
+/**
+ * Like `withOperationLock`, for everything that starts, stops or repairs nodes, or changes their files. Throws like `requireInSight`
+ * and `refuseOldProcesses`.
+ */
 export function withNodesInSight<T>(
   home: Home,
   cluster: string,
   operation: string,
-  wait: LockWait & { readonly onlySignals?: boolean },
+  wait: LockWait & { readonly onlySignals?: boolean; readonly takesOldProcesses?: boolean },
   work: () => Promise<T>,
 ): Promise<T> {
   return withOperationLock(home, cluster, operation, wait, async () => {
     await requireInSight(home, cluster, wait.onlySignals);
+    // A record that cannot be read is for `work` to report or repair.
+    const record =
+      wait.onlySignals || wait.takesOldProcesses ? null : attempt(() => readClusterRecord(home, cluster));
+    if (record) await refuseOldProcesses(home, record);
     return work();
   });
 }

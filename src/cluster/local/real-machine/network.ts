@@ -48,8 +48,7 @@ export function isEndpointAnswering(
   const timeout = timeouts.start(Math.max(1, timeoutMs), () => socket.destroy(), { excuses });
   socket.write(HEALTH_CHECK);
   return new Promise<boolean>((resolve) => {
-    // An endpoint of an earlier release passes the request to a node, and returns its error.
-    socket.on('data', (reply: string) => resolve(reply === healthReply(pid) || reply.startsWith('-')));
+    socket.on('data', (reply: string) => resolve(reply === healthReply(pid)));
     for (const event of ['error', 'close']) socket.on(event, () => resolve(false));
   }).finally(() => {
     timeout.cancel();

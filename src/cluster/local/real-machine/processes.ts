@@ -32,7 +32,7 @@ function parsePlace(clustersFolder: string, line: string): { cluster: string; no
   const [, folder, cluster, node, file] = NODE_COMMAND.exec(line) ?? [];
   if (folder === undefined || cluster === undefined || node === undefined) return null;
   if (file !== (node === ENDPOINT ? ENDPOINT_FILE : 'node.json')) return null;
-  // Earlier releases did not resolve the links in the path of a new home folder.
+  // A process that `down` must find may have been given a path with links.
   const isOfHome = folder === clustersFolder || withoutLinks(folder) === withoutLinks(clustersFolder);
   return isOfHome ? { cluster, node } : null;
 }

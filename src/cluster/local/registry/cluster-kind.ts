@@ -29,7 +29,8 @@ export interface ClusterKind extends EngineTraits {
   /** Why clients are not served while one node restarts; null if they are. */
   readonly downtime: string | null;
   readonly process: Pick<NodeOrder, 'flags' | 'usesTls'>;
-  readonly verbs: { readonly remove: string; readonly upgrade: string };
+  /** The command that deletes or forgets it. */
+  readonly removal: string;
   nodeSettings(node: string): Partial<NodeConfiguration>;
 }
 
@@ -50,7 +51,7 @@ function replicatedKind(record: ClusterRecord): ClusterKind {
     immovablePorts: [],
     downtime: votingMembersOf(record).length < SERVING_VOTERS_MIN ? fewVoters : null,
     process: { flags: [], usesTls: false },
-    verbs: { remove: 'down --wipe', upgrade: 'upgrade' },
+    removal: 'down --wipe',
     nodeSettings: () => ({}),
     ...ENGINES[record.engine],
   };
@@ -85,18 +86,17 @@ function attachedKind(record: AttachedRecord): ClusterKind {
     ownsNodes: false,
     downtime: 'the gateway restarts, while etcd keeps running',
     process: { flags: [], usesTls: true },
-    // Advice to restart one gateway must not shut out those of other machines.
-    verbs: { remove: 'detach', upgrade: 'upgrade --keep-layout' },
+    removal: 'detach',
     nodeSettings: () => ({ etcd: access, etcdProgram: null, idleMsMax, isStandalone }),
   };
 }
 
 export function removalCommand(record: ClusterRecord): string {
-  return `conclave ${kindOf(record).verbs.remove}${clusterOption(record)}`;
+  return `conclave ${kindOf(record).removal}${clusterOption(record)}`;
 }
 
 export function upgradeCommand(record: ClusterRecord): string {
-  return `conclave ${kindOf(record).verbs.upgrade}${clusterOption(record)}`;
+  return `conclave upgrade${clusterOption(record)}`;
 }
 
 /** Whether a supervisor starts the gateway. It would find the port taken if another command did. */

@@ -21,8 +21,8 @@ import type { NamedCluster } from '../../api/backend.js';
 import { checkClusterName, clusterOption, type ProjectSummary } from '../../api/clusters.js';
 import type { Operation } from '../../api/operation.js';
 import type { Holder } from '../machine.js';
-import { withoutMarks } from './former-marks.js';
 import type { Home } from './home.js';
+import { migrateRecord } from './migrations/cluster-record.js';
 import type { NodePorts } from './node-ports.js';
 
 /** Where a node listens. */
@@ -95,7 +95,7 @@ export interface CommonRecord extends NamedCluster, StoredSettings {
   readonly messageDelayMs?: number;
   /** The password of clients; left out if they need none. */
   readonly password?: string;
-  /** Its prefix in etcd is known to have parts, or the cluster is so new that it gives them to an empty prefix. See `parts-mark.ts`. */
+  /** On etcd, its gateways store large collections in parts. Only `migrations/earlier-data.ts` meets a record without that. */
   readonly hasParts?: true | undefined;
   /** `down` removes the cluster with its data. */
   readonly ephemeral: boolean;
@@ -117,7 +117,7 @@ export interface CommonRecord extends NamedCluster, StoredSettings {
   readonly runs?: Readonly<Record<string, number>>;
   /** The project that the cluster belongs to, as it was at the last start from there. */
   readonly project?: ProjectSummary | undefined;
-  /** Present while the cluster runs for its users. `users` has those of version 0.6, which held no locks; some may have ended. */
+  /** Present while the cluster runs for its users. Each user holds a lock, so `users` is empty; the format requires it. */
   readonly dev?: { readonly users: readonly ProcessIdentity[]; readonly stopsAfterLast: boolean } | undefined;
   /** The password came from a file of the project, so everyone with a clone may know it. */
   readonly hasProjectPassword?: boolean | undefined;
@@ -225,7 +225,7 @@ export function readClusterRecord(home: Home, name: string): ClusterRecord | nul
   }
   checkFormat('cluster', file, parsed);
   if (isRecord(parsed) && parsed.name === name)
-    return withoutMarks({ ...parsed, ...home.named(name) }, (id) => nameOfCluster(home, id));
+    return migrateRecord({ ...parsed, ...home.named(name) }, (id) => nameOfCluster(home, id));
   throw new UserError(
     'DAMAGED_REGISTRY',
     `${file} is damaged: it does not describe the cluster "${name}".`,

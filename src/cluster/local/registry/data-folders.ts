@@ -20,8 +20,8 @@ import { operationOf } from '../../api/operation.js';
 import { kindOf } from './cluster-kind.js';
 import { type ClusterRecord, nodeDataFolder, votingMembersOf } from './cluster-record.js';
 import { readFaults } from './fault-files.js';
-import { forgetFalseLoss, hasFirstReleaseLog, hasUncountedRuns } from './first-release.js';
 import type { Home } from './home.js';
+import { forgetFalseLoss, hasFirstReleaseLog, hasUncountedRuns } from './migrations/first-release.js';
 import { writeWhole } from './write-whole.js';
 
 /** In the data folder and in the log folder. */
@@ -128,7 +128,7 @@ function logFolderOf(dataFolder: string): string {
   return join(dataFolder, 'log');
 }
 
-/** The first release wrote the file only under Paxos, and without a run. Its data counts as that of run 0. */
+/** A log whose runs were not counted has no such file, or one without a run. It counts as that of run 0. */
 function readOwner(home: Home, folder: string, record: ClusterRecord, id: string): Owner {
   const file = join(folder, OWNER_FILE);
   const uncounted = (): Owner => (hasFirstReleaseLog(home, folder) ? 0 : 'missing');

@@ -76,16 +76,12 @@ export function knownEndpoint(home: Home, cluster: string): EndpointSettings | n
   return attempt(() => readEndpoint(home, cluster)) ?? null;
 }
 
-/** Earlier releases would ignore `standalone`, and show a cluster to clients that cannot use one. They would also ignore `bind`. */
 export function writeEndpoint(
   home: Home,
   cluster: string,
   { bind, port, standalone }: EndpointSettings,
 ): void {
-  const versionWithoutBind = standalone ? 2 : 1;
-  const version = bind === undefined ? versionWithoutBind : FORMATS.endpoint.version;
-  const content = { version, port, ...(standalone ? { standalone } : {}), bind };
-  writeJson(home, endpointFile(home, cluster), content);
+  writeJson(home, endpointFile(home, cluster), { version: FORMATS.endpoint.version, port, standalone, bind });
 }
 
 /** The commands repeat the settings, if they are known, because removing the endpoint forgets them. */

@@ -62,7 +62,7 @@ export class Home {
     return join(this.clusterFolder(cluster), '_repl-history');
   }
 
-  /** Releases before 0.14.0 kept the lines of all clusters here. */
+  /** Nothing reads this history of all clusters any more. It may have their secrets, so it is deleted with any of them. */
   get sharedHistoryFile(): string {
     return join(this.folder, 'repl-history');
   }

@@ -21,8 +21,8 @@ import {
   votingMembersOf,
 } from './cluster-record.js';
 import { checkDataFolders } from './data-folders.js';
-import { isFalseLoss } from './first-release.js';
 import type { Home } from './home.js';
+import { isFalseLoss } from './migrations/first-release.js';
 import { LogFileReader } from './node-log.js';
 
 const LOG_BYTES_MAX = 64 * 1024;

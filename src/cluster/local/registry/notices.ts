@@ -4,18 +4,17 @@
  */
 import type { Home } from './home.js';
 
-/** By the folder of a home, and then by the text. */
-const waiting = new Map<string, Map<string, () => void>>();
+/** By the folder of a home. */
+const waiting = new Map<string, Set<string>>();
 
 /** `text` consists of whole lines. A text that is already waiting is shown once. */
-export function leaveNotice(home: Home, text: string, onTaken: () => void = () => undefined): void {
-  waiting.set(home.folder, (waiting.get(home.folder) ?? new Map()).set(text, onTaken));
+export function leaveNotice(home: Home, text: string): void {
+  waiting.set(home.folder, (waiting.get(home.folder) ?? new Set<string>()).add(text));
 }
 
 /** See `Clusters.takeNotices`. */
 export function takeNotices(home: Home): readonly string[] {
-  const notices = waiting.get(home.folder) ?? new Map<string, () => void>();
+  const notices = [...(waiting.get(home.folder) ?? [])];
   waiting.delete(home.folder);
-  for (const onTaken of notices.values()) onTaken();
-  return [...notices.keys()];
+  return notices;
 }

@@ -77,7 +77,7 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
     ...(isObject(etcd) && etcdProgram === null
       ? { attached: { access: etcd, isGatewayKept: idleMsMax === null, isStandalone } }
       : {}),
-    ...(configuration.hasParts ? { hasParts: true } : {}),
+    ...(engine === 'etcd' ? { hasParts: true } : {}),
     ...(configuration.skipsSync ? { skipsSync: true } : {}),
     ...(configuration.pastBeginning ? { pastBeginning: configuration.pastBeginning } : {}),
     ...(configuration.proxy ? { proxy: configuration.proxy, learners: [configuration.proxy] } : {}),

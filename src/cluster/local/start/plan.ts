@@ -80,7 +80,7 @@ export function planStart(request: UpRequest, observed: Observed): StartPlan {
     );
   const { engine, sharding } = record ?? newShape(request);
   const lacking = lackingSettings(request.settings, engine, sharding !== undefined);
-  const possible = withoutKeys(request, [...lacking, ...ignoredEarlier(request, observed)]);
+  const possible = withoutKeys(request, lacking);
   const plan = record === null ? planCreation(possible) : planChanges(possible, { ...observed, record });
   checkEndpointChoice(plan.endpoint, plan.shape.sharding !== undefined);
   checkProtected(endpointAfter(endpoint, plan.endpoint)?.bind, Boolean(plan.shape.password));
@@ -88,14 +88,6 @@ export function planStart(request: UpRequest, observed: Observed): StartPlan {
   const ignored = lacking.filter((name) => !known.includes(name));
   const changes = { ...plan.changes, ...(ignored.length > 0 && { lacking: [...known, ...ignored] }) };
   return { ...plan, changes, ignored };
-}
-
-/** An earlier release ignored some flags beside shards. A script that repeats them must not fail because they now need a restart. */
-function ignoredEarlier({ project }: UpRequest, { isStopped, record }: Observed): readonly string[] {
-  if (record === null || isStopped) return [];
-  return STORED_SETTINGS.filter(
-    ({ field, name }) => record.lacking?.includes(name) && record[field] === undefined,
-  ).flatMap(({ name }) => (project?.usedKeys.includes(name) ? [] : name));
 }
 
 function planCreation(request: UpRequest): Omit<StartPlan, 'ignored'> {

@@ -19,10 +19,11 @@ import {
   resumeEndpoint,
   stopEndpoint,
 } from '../endpoint/endpoint-process.js';
-import { warnOfFractions } from '../launch/fraction-warning.js';
+import { hasEarlierData, warnOfEarlierData } from '../launch/migrations/earlier-data.js';
 import { NodeEndedError } from '../launch/node-exit.js';
 import { noteSkippedPorts } from '../ports/port-notices.js';
 import { reclaimPorts } from '../ports/reclaim-ports.js';
+import { refuseOldProcesses } from '../processes/old-processes.js';
 import { requireInSight, withNodesInSight } from '../processes/out-of-sight.js';
 import { processesBeforeStart, ROLLBACK_GRACE_MS, stopNodes } from '../processes/stop-nodes.js';
 import {
@@ -40,18 +41,12 @@ import { changedFiles } from '../registry/loaded-files.js';
 import { type LockOwner, RESTING_OPERATION } from '../registry/operation-lock.js';
 import { endOperation, workerOn } from '../registry/operations.js';
 import { removeCluster, saveClusterRecord } from '../registry/registry.js';
-import { hasEarlierData } from '../registry/version-hold.js';
 import { findBasePort } from '../settings/settings-sources.js';
 import { withEndpoint } from '../state/endpoint-status.js';
+import { otherEndpointVersions } from '../state/other-versions.js';
 import { clusterStatus, withUnfinished } from '../state/status.js';
 import { endReservation, withAddress } from './address.js';
 import { type NodesOptions, type RunningNodes, startMissingNodes, startNewNodes } from './await-nodes.js';
-import {
-  admitUpgrade,
-  isEndpointLeftBehind,
-  requireOwnVersion,
-  requireStandaloneNodes,
-} from './earlier-data.js';
 import { type StartContext, withInitialData } from './initial-data.js';
 import { newRecord } from './new-cluster.js';
 import { describePlan, planStart, type StartPlan } from './plan.js';
@@ -99,11 +94,8 @@ export async function startLocked(
     const isNew = observed.record === null;
     const planned = await recordOf(home, { ...request, ...load }, observed, plan);
     const changesProxy = purpose !== 'wake' && !isProxyArranged(planned);
-    if (changesProxy && planned.keepsConnections && !observed.isStopped)
-      requireOwnVersion(await clusterStatus(home, planned));
     const wait = request.wait || load !== null || changesProxy;
     const waiting = { ...options, wait, endpointPort: plan.endpoint.port };
-    const finishUpgrade = admitUpgrade(home, planned, request);
     let nodes: RunningNodes | undefined;
     try {
       nodes = isNew
@@ -116,14 +108,12 @@ export async function startLocked(
         nodes = { ...nodes, status: await clusterStatus(home, await load.run(nodes.record)) };
       if (purpose !== 'wake' && wait) nodes = await withProxy(home, nodes, waiting);
       const { status } = nodes;
-      if (plan.endpoint.standalone) requireStandaloneNodes(status);
       const endpoint = await (purpose === 'wake'
         ? resumeEndpoint(home, nodes.record)
         : changeEndpoint(home, nodes.record, plan.endpoint, {
             isNew,
             isOutdated: observed.isEndpointOutdated === true,
           }));
-      const isUpgraded = await finishUpgrade(nodes, waiting);
       const record = saveOutcome(home, request, plan, planned);
       // Nobody expects certain ports of a temporary cluster.
       if (isNew && !record.portsFixed && request.firstPort === undefined)
@@ -142,7 +132,7 @@ export async function startLocked(
         changedData: await changedFiles(record, request.project?.summary.data ?? record.data ?? []),
         unapplied: plan.unapplied,
         hasLostPower: nodes.record.hasLostPower,
-        isUpgraded,
+        isUpgraded: observed.isStopped && observed.hasEarlierData,
         ignored: plan.ignored,
       };
     } catch (error) {
@@ -187,8 +177,10 @@ function outcomeOf({ down, isStopped, record }: Observed): UpResult['outcome'] {
 /** See `Clusters.plan`. */
 export async function previewStart(home: Home, request: UpRequest): Promise<UpPlan> {
   await requireInSight(home, request.name);
+  const record = readClusterRecord(home, request.name);
+  if (record !== null) await refuseOldProcesses(home, record);
   const { observed, plan } = await observeAndPlan(home, request);
-  if (observed.record !== null && observed.isStopped) warnOfFractions(home, observed.record, true);
+  if (observed.record !== null && observed.isStopped) warnOfEarlierData(home, observed.record);
   return describePlan(request, observed, plan);
 }
 
@@ -263,7 +255,7 @@ async function recordOf(
     ...plan.changes,
     // The endpoint is still open, so a start that fails must leave the mark for the next one.
     ...(record.isOpenedByProject && { isOpenedByProject: true }),
-    ...(startsForUser && { dev: { users: record.dev?.users ?? [], stopsAfterLast: true } }),
+    ...(startsForUser && { dev: { users: [], stopsAfterLast: true } }),
   };
 }
 
@@ -306,4 +298,9 @@ function saveOutcome(
 
 function withEtcdProgram(record: ClusterRecord, etcdProgram: string | null | undefined): ClusterRecord {
   return etcdProgram && record.etcdProgram ? { ...record, etcdProgram } : record;
+}
+
+async function isEndpointLeftBehind(home: Home, record: ClusterRecord): Promise<boolean> {
+  if (!otherEndpointVersions(home, record).some(({ command }) => command !== null)) return false;
+  return (await clusterStatus(home, record)).otherVersions === undefined;
 }

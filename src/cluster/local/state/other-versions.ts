@@ -2,7 +2,7 @@
 
 import { packageVersion } from '../../../base/system/package-version.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
-import { type OtherVersion, UNKNOWN_VERSION } from '../../api/upgrade.js';
+import { isBefore, type OtherVersion } from '../../api/upgrade.js';
 import { readIfAllowed } from '../processes/node-files.js';
 import { kindOf, upgradeCommand } from '../registry/cluster-kind.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
@@ -31,13 +31,13 @@ export function otherVersionsOf(
 }
 
 /**
- * The version that the endpoint runs; null if no process of it is on file. `isElsewhere`: it runs in another container, where its
+ * The version that the endpoint runs; null if that is not on file. `isElsewhere`: it runs in another container, where its
  * process cannot be seen.
  */
 export function endpointVersion(home: Home, cluster: string, isElsewhere = false): string | null {
   const onFile = readIfAllowed(home, cluster, ENDPOINT);
   if (onFile === null || (!isElsewhere && home.machine.stateOf(onFile) === 'ended')) return null;
-  return typeof onFile.release === 'string' ? onFile.release : UNKNOWN_VERSION;
+  return onFile.release ?? null;
 }
 
 /** Empty unless the endpoint is known to run another version. */
@@ -58,7 +58,5 @@ function otherVersion(
   installed: string,
   nodes: readonly string[],
 ): OtherVersion {
-  const isNewer =
-    version !== UNKNOWN_VERSION && version.localeCompare(installed, 'en', { numeric: true }) > 0;
-  return { version, nodes, installed, command: isNewer ? null : upgradeCommand(record) };
+  return { version, nodes, installed, command: isBefore(installed, version) ? null : upgradeCommand(record) };
 }

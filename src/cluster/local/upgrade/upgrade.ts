@@ -5,10 +5,9 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { packageVersion } from '../../../base/system/package-version.js';
-import { SHARD_SETTINGS_VERSION } from '../../../contracts/shards/slots.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import { clusterOption } from '../../api/clusters.js';
-import type { NodeActionResult, Patience } from '../../api/control.js';
+import type { Patience } from '../../api/control.js';
 import type { Operation } from '../../api/operation.js';
 import { electionMsMax } from '../../api/timeouts.js';
 import {
@@ -16,68 +15,62 @@ import {
   describeOtherVersion,
   type OnUpgradeStep,
   type UpgradedNode,
-  type UpgradeOptions,
   type UpgradeResult,
 } from '../../api/upgrade.js';
 import { startEndpoint, stopEndpoint } from '../endpoint/endpoint-process.js';
-import { firstReleaseNodes } from '../launch/first-release.js';
+import { hasEarlierData } from '../launch/migrations/earlier-data.js';
 import { leadersLast, restartInTurn, type Turn } from '../nodes/restart-in-turn.js';
 import { LocalRestartable } from '../nodes/restartable.js';
 import { awaitWholeShards } from '../nodes/whole-shards.js';
+import { findOldProcesses } from '../processes/old-processes.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
 import { processesOf } from '../processes/process-table.js';
 import { processesBeforeStart } from '../processes/stop-nodes.js';
 import { isSupervised, kindOf, upgradeCommand } from '../registry/cluster-kind.js';
 import { type ClusterRecord, neededMembersOf, requireClusterRecord } from '../registry/cluster-record.js';
+import { checkDataFolders } from '../registry/data-folders.js';
 import { ENDPOINT, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { endOperation, operationOf, saveOperation } from '../registry/operations.js';
-import { hasEarlierData, releaseVersion } from '../registry/version-hold.js';
 import { awaitNodes } from '../state/node-progress.js';
 import { endpointVersion, otherEndpointVersions, otherVersionsOf } from '../state/other-versions.js';
 import { membersAmong, type ObservedNode, observeLocalNodes, reportsOf } from '../state/status.js';
 import { describeProblem, groupTroubles } from '../state/trouble.js';
 import { requirementOf, waitFor } from '../state/wait-for.js';
-import { gainSettings } from './gained-settings.js';
-import { withWritesHeld } from './hold-writes.js';
-import { upgradeLayout } from './upgrade-layout.js';
 
 interface UpgradePlan {
-  /** Nodes that are down, or shut out because the cluster version is too new for them. They go first. */
+  /** Nodes that are down. They go first. */
   readonly absent: readonly string[];
   readonly outdated: readonly string[];
-  /** Old and new nodes cannot connect, so they restart together. */
+  /** Some nodes are too old to connect to new ones, so all restart together. */
   readonly isAtOnce: boolean;
 }
 
-/** `options` applies to each step. */
-export async function upgradeCluster(
+/** `patience` applies to each step. */
+export function upgradeCluster(
   home: Home,
   cluster: string,
-  options: Patience & UpgradeOptions,
+  patience: Patience,
   onStep: OnUpgradeStep,
 ): Promise<UpgradeResult> {
-  const { hasOwnData, ownsNodes } = kindOf(requireClusterRecord(home, cluster));
-  const target = new (ownsNodes ? UpgradedNodes : UpgradedGateway)(home, cluster, options);
-  return withNodesInSight(home, cluster, 'upgrade', options, async () => {
-    const result = await upgradeNodes(target, options, onStep);
-    return hasOwnData || options.keepsLayout ? result : upgradeLayout(home, result, options, onStep);
-  });
+  const { ownsNodes } = kindOf(requireClusterRecord(home, cluster));
+  const target = new (ownsNodes ? UpgradedNodes : UpgradedGateway)(home, cluster, patience);
+  return withNodesInSight(home, cluster, 'upgrade', { ...patience, takesOldProcesses: true }, () =>
+    upgradeLocked(target, onStep),
+  );
 }
 
-async function upgradeNodes(
-  target: UpgradedNodes,
-  { projectSettings }: UpgradeOptions,
-  onStep: OnUpgradeStep,
-): Promise<UpgradeResult> {
+async function upgradeLocked(target: UpgradedNodes, onStep: OnUpgradeStep): Promise<UpgradeResult> {
   const { home, record } = target;
   const cluster = record.name;
-  const nodes = await observe(target);
+  await processesBeforeStart(home, record, neededMembersOf(record));
+  const isAtOnce = (await findOldProcesses(home, record)).some((id) => id !== ENDPOINT);
+  const nodes = isAtOnce ? await observeLocalNodes(home, record) : await awaitReports(target);
 
-  const plan = planUpgrade(home, record, nodes);
+  const plan = planUpgrade(home, record, nodes, isAtOnce);
   const result = { cluster, version: packageVersion(), downtime: downtimeOf(record, plan), nodes: [] };
   const upgradesProcesses = plan.outdated.length > 0 || operationOf(record, 'upgrade') !== undefined;
-  const upgradesData = hasEarlierData(home, record);
+  const upgradesData = kindOf(record).hasOwnData && hasEarlierData(home, record);
   const restartsEndpoint =
     knownEndpoint(home, cluster) !== null && (upgradesProcesses || mayBeOutdatedEndpoint(home, cluster));
   const ofEndpoint = restartsEndpoint ? ({ endpointChange: 'restarted' } as const) : {};
@@ -92,22 +85,20 @@ async function upgradeNodes(
     return { ...result, ...ofEndpoint, outcome: 'upgraded' };
   }
   // An upgrade that cannot begin leaves nothing unfinished.
-  if (!plan.isAtOnce && plan.absent.length === 0) await target.awaitHealth();
+  if (isAtOnce) checkDataFolders(home, record, plan.outdated);
+  else if (plan.absent.length === 0) await target.awaitHealth();
 
   saveOperation(home, record, operation);
-  const isAllEarlier = reportsOf(nodes).every(
-    ({ clusterVersion, id }) => plan.outdated.includes(id) && clusterVersion < SHARD_SETTINGS_VERSION,
-  );
-  if (projectSettings !== undefined && isAllEarlier) gainSettings(home, cluster, projectSettings, onStep);
   if (result.downtime !== null) onStep(`Clients are not served for a moment: ${result.downtime}.`);
-  // The endpoint goes first, because a new one understands old nodes, but not always the reverse.
-  if (restartsEndpoint) await restartEndpoint(home, cluster, onStep);
+  // The endpoint goes first, because a new one understands the nodes of the floor. Otherwise it returns with the nodes.
+  if (isAtOnce) await stopEndpoint(home, cluster);
+  else if (restartsEndpoint) await restartEndpoint(home, cluster, onStep);
   const done = await restartAll(target, plan, onStep);
   await target.awaitHealth();
-  releaseVersion(home, record);
   await target.awaitClusterVersion();
   endOperation(home, record, operation);
-  if (upgradesData) onStep(describeDataUpgrade(cluster, result.version));
+  // A start of all nodes has said that itself.
+  if (upgradesData && !isAtOnce) onStep(describeDataUpgrade(cluster, result.version));
   return { ...result, ...ofEndpoint, nodes: done, outcome: 'upgraded' };
 }
 
@@ -135,12 +126,11 @@ async function restartEndpoint(home: Home, cluster: string, onStep: OnUpgradeSte
 }
 
 /** Waits for nodes that an interrupted upgrade has only just launched. Throws if the version of one stays unknown. */
-async function observe({ home, patience, record }: UpgradedNodes): Promise<readonly ObservedNode[]> {
-  await processesBeforeStart(home, record, neededMembersOf(record));
+function awaitReports({ home, patience, record }: UpgradedNodes): Promise<readonly ObservedNode[]> {
   return awaitNodes(home, record, { ...patience, observe: observeLocalNodes }, (nodes, deadline) => {
     const silent = nodes.filter((node) => isAlive(node) && node.report === null);
     const groups = groupTroubles(nodes, silent);
-    if (groups.length === 0 || firstReleaseNodes(home, record).length > 0) return nodes;
+    if (groups.length === 0) return nodes;
     if (!deadline.isOver && groups.every(({ trouble }) => trouble === 'silent')) return undefined;
     const { hint, problem } = describeProblem(home, record, groups);
     throw new UserError('UNREACHABLE', `Cannot upgrade "${record.name}": ${problem}.`, hint);
@@ -205,13 +195,15 @@ class UpgradedNodes extends LocalRestartable {
 class UpgradedGateway extends UpgradedNodes {
   override async awaitHealth(): Promise<void> {}
   override async awaitClusterVersion(): Promise<void> {}
-  override restart(ids: readonly string[]): Promise<readonly NodeActionResult[]> {
-    return withWritesHeld(this.home, this.record, () => super.restart(ids));
-  }
 }
 
 /** Throws if a process is newer than the installed version. */
-function planUpgrade(home: Home, record: ClusterRecord, nodes: readonly ObservedNode[]): UpgradePlan {
+function planUpgrade(
+  home: Home,
+  record: ClusterRecord,
+  nodes: readonly ObservedNode[],
+  isAtOnce: boolean,
+): UpgradePlan {
   const others = otherVersionsOf(record, reportsOf(nodes));
   const newer = [...others, ...otherEndpointVersions(home, record)].find(({ command }) => command === null);
   if (newer !== undefined) {
@@ -221,10 +213,10 @@ function planUpgrade(home: Home, record: ClusterRecord, nodes: readonly Observed
       'A cluster cannot go back to an earlier version.',
     );
   }
-  if (isSupervised(record) && others.length > 0) {
+  if (isSupervised(record) && (isAtOnce || others.length > 0)) {
     throw new UserError(
       'NOT_SUPPORTED',
-      `The gateway to "${record.name}" runs an earlier version, and only its supervisor can restart it.`,
+      `The gateway to "${record.name}" runs another version, and only its supervisor can restart it.`,
       'Restart the service that runs "conclave attach --foreground".',
     );
   }
@@ -233,21 +225,14 @@ function planUpgrade(home: Home, record: ClusterRecord, nodes: readonly Observed
   const down = neededMembersOf(record).filter(
     (id) => members?.includes(id) !== false && !alive.some(({ member }) => member.id === id),
   );
-  if (firstReleaseNodes(home, record).length > 0) {
-    return { absent: down, outdated: alive.map(({ member }) => member.id), isAtOnce: true };
-  }
-  const outdated = others.flatMap((other) => other.nodes);
-  const reports = kindOf(record).hasOwnData ? reportsOf(nodes) : [];
-  const inForce = Math.max(...reports.map(({ clusterVersion }) => clusterVersion));
-  const shutOut = reports.flatMap(({ clusterVersion, id }) =>
-    clusterVersion < inForce && outdated.includes(id) ? id : [],
-  );
-  return { absent: [...down, ...shutOut], outdated, isAtOnce: false };
+  if (isAtOnce) return { absent: down, outdated: alive.map(({ member }) => member.id), isAtOnce };
+  return { absent: down, outdated: others.flatMap((other) => other.nodes), isAtOnce };
 }
 
 function downtimeOf(record: ClusterRecord, { isAtOnce, outdated }: UpgradePlan): string | null {
   if (outdated.length === 0) return null;
-  if (isAtOnce) return 'the old nodes cannot connect to new ones, so the cluster stops and starts';
+  if (isAtOnce && kindOf(record).ownsNodes)
+    return 'the old nodes cannot connect to new ones, so the cluster stops and starts';
   return kindOf(record).downtime;
 }
 

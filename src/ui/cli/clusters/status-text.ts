@@ -28,7 +28,7 @@ import {
   type PartialMembership,
   type ProxyStatus,
 } from '../../../cluster/api/status.js';
-import { describeOtherVersion, UNKNOWN_VERSION } from '../../../cluster/api/upgrade.js';
+import { describeOtherVersion } from '../../../cluster/api/upgrade.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
 import { describeLongScript } from '../../../contracts/report/long-script.js';
 import { roundsPerOperation } from '../../../contracts/report/paxos-report.js';
@@ -212,15 +212,10 @@ function proxyNotes({ endpoint, nodes }: ClusterStatus, option: string): readonl
   return [...faults, `Without its proxy, the endpoint does not keep connections. Run: conclave up${option}`];
 }
 
-function endpointVersionNotes(
-  { cluster, endpoint, keepConnections }: ClusterStatus,
-  width: number,
-): readonly string[] {
+function endpointVersionNotes({ cluster, endpoint }: ClusterStatus, width: number): readonly string[] {
   const other = endpoint?.otherVersion;
   if (other === undefined) return [];
-  // The endpoint of 0.11.0 ignores the proxy, and cannot be told from that of 0.12.0.
-  const doubt = keepConnections && other.version === UNKNOWN_VERSION ? ' It may not keep connections.' : '';
-  const lines = wrapWords(describeOtherVersion(cluster, other) + doubt, width);
+  const lines = wrapWords(describeOtherVersion(cluster, other), width);
   return other.command === null ? lines : [...lines, `Run: ${other.command}`];
 }
 

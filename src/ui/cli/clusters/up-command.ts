@@ -3,13 +3,11 @@
 import { relative } from 'node:path';
 import { InterruptedError, isAbort } from '../../../base/errors/interrupted.js';
 import { isBeyondLoopback } from '../../../base/system/bind-address.js';
-import { packageVersion } from '../../../base/system/package-version.js';
 import { formatCount, listed } from '../../../base/text/count.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import { clusterOption, type UpPlan, type UpRequest, type UpResult } from '../../../cluster/api/clusters.js';
 import { settledNodesOf } from '../../../cluster/api/status.js';
-import { describeDataUpgrade } from '../../../cluster/api/upgrade.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { ClusterSettings } from '../../../contracts/settings/cluster-settings.js';
 import { BaseCommand, type GlobalFlags } from '../base-command.js';
@@ -71,7 +69,6 @@ export abstract class StartCommand extends BaseCommand {
     // A password in the project is committed on purpose, and protects nothing on loopback.
     const isPublic =
       request.project?.usedKeys.includes('password-file') && !isBeyondLoopback(result.status.endpoint?.bind);
-    if (result.isUpgraded) this.warning(describeDataUpgrade(request.name, packageVersion()));
     if (result.hasLostPower)
       this.warning(
         'The machine went down while the cluster ran with "sync" off. The writes of its last moments may be missing; all earlier ones are intact.',

@@ -88,7 +88,7 @@ export interface NodeState {
   readonly skippedFrom: number | null;
   /** Paxos only: the results of its proposals, per second. */
   readonly proposals: ProposalHistory;
-  /** Whether its newest campaign is a PreVote, by its events. The reports of earlier releases do not tell. */
+  /** Whether its newest campaign is a PreVote, by its events. A report that is inferred from messages does not tell. */
   readonly isPreCandidate?: boolean;
   /** Set in a scenario for a node without a vote. Its own reports may not say so. */
   readonly standing?: 'learner' | 'removed' | undefined;

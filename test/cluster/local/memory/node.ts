@@ -13,7 +13,6 @@ import {
   PROCESS_FILE,
   REMOVED_CODE,
   SURVIVOR_FILE,
-  VERSION_HOLD_FILE,
 } from '../../../../src/contracts/configuration/configuration.js';
 import { writeFields } from '../../../../src/contracts/report/fields.js';
 import { PAXOS_FIELDS } from '../../../../src/contracts/report/paxos-report.js';
@@ -166,12 +165,7 @@ export class MemoryNode extends MemoryProcess {
     if (this.isRemoved) void this.stop();
     this.replica?.startFirstElection?.((id) => this.peer(id) !== undefined);
     const isAgreed = this.others.every(({ id }) => this.peer(id)?.release.clusterVersion === clusterVersion);
-    if (
-      !isAgreed ||
-      this.clusterVersion >= clusterVersion ||
-      this.files.isThere(join(this.file, '../..', VERSION_HOLD_FILE))
-    )
-      return;
+    if (!isAgreed || this.clusterVersion >= clusterVersion) return;
     attempt(() =>
       this.files.save(join(this.configuration.dataFolder, CLUSTER_VERSION_PREFIX + clusterVersion), ''),
     );

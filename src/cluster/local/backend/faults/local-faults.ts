@@ -3,26 +3,20 @@
 import { join } from 'node:path';
 import { UserError } from '../../../../base/errors/user-error.js';
 import type { ProcessIdentity } from '../../../../base/process/process-identity.js';
-import { COMMON_COMMANDS_VERSION } from '../../../../base/resp/catalog/description.js';
 import { FAULTS_ACTIVE_FILE, FAULTS_SIGNAL } from '../../../../contracts/configuration/configuration.js';
 import { strikesReply } from '../../../../contracts/faults/command-rule.js';
 import { faultNamesOf, freeAlias } from '../../../../contracts/faults/fault-ids.js';
 import type { FaultPlan } from '../../../../contracts/faults/fault-kind.js';
 import type { FaultIdentity, FaultReport } from '../../../../contracts/faults/journal.js';
-import {
-  formatOf,
-  isForEveryNode,
-  type NodeFault,
-  needsOwnData,
-} from '../../../../contracts/faults/node-fault.js';
+import { isForEveryNode, type NodeFault, needsOwnData } from '../../../../contracts/faults/node-fault.js';
 import { sidesOf } from '../../../../contracts/faults/partition-sides.js';
 import type { SavedFault } from '../../../../contracts/faults/saved-fault.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import { clusterOption } from '../../../api/clusters.js';
 import type { ClusterFault, FaultControl, HealChoice } from '../../../api/faults/fault-control.js';
+import { refuseOldProcesses } from '../../processes/old-processes.js';
 import { requireInSight } from '../../processes/out-of-sight.js';
 import { processesOf } from '../../processes/process-table.js';
-import { upgradeCommand } from '../../registry/cluster-kind.js';
 import { type ClusterRecord, idsOf } from '../../registry/cluster-record.js';
 import {
   readFaults,
@@ -34,7 +28,6 @@ import {
 } from '../../registry/fault-files.js';
 import type { Home } from '../../registry/home.js';
 import { withOperationLock } from '../../registry/operation-lock.js';
-import { observeLocalNodes, reportsOf } from '../../state/status.js';
 
 /** Changing the faults takes a moment, so the wait for another command is short as well. */
 const LOCK_MS_MAX = 10_000;
@@ -52,8 +45,7 @@ export class LocalFaults implements FaultControl {
   async begin({ forMs, parts, slot, text }: FaultPlan): Promise<ClusterFault> {
     const all = [...parts.values()].flat();
     if (all.some(needsOwnData)) requireOwnData(this.record);
-    const format = formatOf(all);
-    if (format !== 1) await requireUpgraded(this.home, this.record, format);
+    await refuseOldProcesses(this.home, this.record);
     // A plan leaves out nodes that are still joining.
     const shared = [...parts.values()][0]?.filter(isForEveryNode) ?? [];
     const partsAt = (node: string): readonly NodeFault[] => parts.get(node) ?? shared;
@@ -170,39 +162,6 @@ function requireOwnData(record: ClusterRecord): void {
     'NOT_SUPPORTED',
     `The links, disks and clocks of "${name}" are those of ${engine}, which conclave cannot disturb.`,
     `Kill or pause nodes instead, or disturb their clients: conclave node pause leader${option} ; conclave fault client leader cut${option}`,
-  );
-}
-
-/** For each format of faults: the releases that cannot read it, and the cluster version that came with it. */
-const BEFORE_FORMAT = {
-  2: { releases: /^0\.[0-2]\./, clusterVersion: COMMON_COMMANDS_VERSION },
-  3: { releases: /^0\.[0-3]\./, clusterVersion: 5 },
-  4: { releases: /^0\.[0-4]\./, clusterVersion: 5 },
-  5: { releases: /^0\.[0-5]\./, clusterVersion: 5 },
-} as const;
-
-/**
- * A release cannot read a fault of a later format, nor any other while its file is there. A paused node does not tell
- * its release, but an old one holds back the cluster version of the others.
- */
-async function requireUpgraded(
-  home: Home,
-  record: ClusterRecord,
-  format: keyof typeof BEFORE_FORMAT,
-): Promise<void> {
-  const before = BEFORE_FORMAT[format];
-  const nodes = await observeLocalNodes(home, record);
-  const isHeldBack = reportsOf(nodes).some(({ clusterVersion }) => clusterVersion < before.clusterVersion);
-  const old = nodes
-    .filter(({ process, report }) =>
-      report === null ? process === 'paused' && isHeldBack : before.releases.test(report.conclaveVersion),
-    )
-    .map(({ member }) => member.id);
-  if (old.length === 0) return;
-  throw new UserError(
-    'UPGRADE_NEEDED',
-    `The version of conclave on ${old.join(', ')} is too old for this fault. Nothing was done.`,
-    `Run: ${upgradeCommand(record)}`,
   );
 }
 

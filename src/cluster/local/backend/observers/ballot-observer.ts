@@ -1,7 +1,4 @@
-/**
- * Follows the ballots of a Paxos cluster, and asks acceptors for what those do not tell: what one holds that has not answered, and
- * everything on nodes of earlier releases, which report no ballots.
- */
+/** Follows the ballots of a Paxos cluster, and asks acceptors for what those do not tell: what one holds that has not answered. */
 
 import { pause } from '../../../../base/host/waiting.js';
 import type { Reply } from '../../../../base/resp/reply.js';
@@ -21,8 +18,6 @@ import { heldByNode, heldOfNewestKey } from './inspect-node.js';
 const RECONNECT_PAUSE_MS = 250;
 /** Most answers arrive within this time, and make a question needless. */
 const ASK_AFTER_MS = 250;
-/** A search for the newest key reads many registers. */
-const SEARCH_PAUSE_MS = 2000;
 
 export class BallotObserver {
   private tables: BallotTables = [];
@@ -32,12 +27,9 @@ export class BallotObserver {
   private readonly doubted = new Set<string>();
   /** The nodes whose facts arrive at present. */
   private readonly reporting = new Set<string>();
-  /** The nodes that answer, but report no ballots. */
-  private readonly earlier = new Set<string>();
   /** When the key came into view. What was seen of it before may be older than a load or a restart. */
   private staleBeforeMs = 0;
   private isSearchDue = true;
-  private searchedMs = Number.NEGATIVE_INFINITY;
   private timer: NodeJS.Timeout | undefined;
   private isClosed = false;
 
@@ -52,7 +44,7 @@ export class BallotObserver {
     for (const [id, following] of this.followed) {
       if (record.members.some((member) => member.id === id)) continue;
       following.abort();
-      for (const each of [this.followed, this.doubted, this.earlier]) each.delete(id);
+      for (const each of [this.followed, this.doubted]) each.delete(id);
     }
     for (const member of record.members.filter(({ id }) => !this.followed.has(id))) {
       const following = new AbortController();
@@ -61,11 +53,10 @@ export class BallotObserver {
     }
   }
 
-  noteEvent({ node, type }: ClusterEvent): void {
-    if (type === 'operationsChosen' && this.earlier.has(node)) this.isSearchDue = true;
+  noteEvent({ type }: ClusterEvent): void {
     // These change registers without a ballot.
-    else if (type === 'collectionEnded' || type === 'recoveryEnded') this.doubt(...this.followed.keys());
-    else return;
+    if (type !== 'collectionEnded' && type !== 'recoveryEnded') return;
+    this.doubt(...this.followed.keys());
     this.askSoon();
   }
 
@@ -82,7 +73,6 @@ export class BallotObserver {
       if (fact !== null && !signal.aborted) this.take(fact);
     };
     const began = (): void => {
-      this.earlier.delete(id);
       this.reporting.add(id);
       this.doubt(id);
       this.askSoon();
@@ -91,14 +81,9 @@ export class BallotObserver {
       const { record } = this;
       const access = { host: processHost, password: clientPassword(record), cluster: record };
       const options = { ...access, timeoutMs: answerTimeoutMs(record), signal };
-      const refusal = await followFeed(member, options, ['TRACE', 'BALLOTS'], push, began).catch(unanswered);
+      await followFeed(member, options, ['TRACE', 'BALLOTS'], push, began).catch(unanswered);
       this.reporting.delete(id);
-      if (refusal && !this.earlier.has(id)) {
-        this.earlier.add(id);
-        this.askSoon();
-      }
-      // A node of an earlier release reports ballots once it is upgraded.
-      await pause(processHost, this.earlier.has(id) ? SEARCH_PAUSE_MS : RECONNECT_PAUSE_MS, signal);
+      await pause(processHost, RECONNECT_PAUSE_MS, signal);
     }
   }
 
@@ -126,17 +111,10 @@ export class BallotObserver {
     }, ASK_AFTER_MS);
   }
 
-  /** Nodes that have seen no use since their start, and those of earlier releases, cannot name the key that was used last. */
+  /** Nodes that have seen no use since their start cannot name the key that was used last. A search reads many registers, so it runs once. */
   private search(): void {
-    if (!this.isSearchDue) return;
-    if (performance.now() - this.searchedMs < SEARCH_PAUSE_MS) {
-      this.askSoon();
-      return;
-    }
+    if (this.isSearchDue && this.tables.length === 0) this.takeAnswer(heldOfNewestKey(this.record));
     this.isSearchDue = false;
-    if (this.tables.length > 0 && this.earlier.size === 0) return;
-    this.searchedMs = performance.now();
-    this.takeAnswer(heldOfNewestKey(this.record));
   }
 
   /** Each is asked itself, since a partition may keep the others from asking it. */

@@ -102,7 +102,7 @@ export class NodeObserver {
     // If the node hangs, the next poll closes the connection.
     const usage = await connection
       ?.call(['TRACE', 'USAGE'], WAIT_MS_MAX)
-      .then((reply) => mapOf(USAGE_FIELDS).read(reply) ?? ('unsupported' as const))
+      .then((reply) => mapOf(USAGE_FIELDS).read(reply))
       .catch(() => null);
     if (this.isClosed) return;
     const { clientPort: port, host } = this.member;

@@ -116,7 +116,7 @@ function nameOf({ calls = [], script: known, words: [first = '', script = ''] }:
   // Clients send a script's text once and its SHA-1 from then on, and both are the same work.
   if (known !== undefined)
     return `${name.replace('SHA', '')} ${known.title ?? known.sha.slice(0, SCRIPT_DIGITS)}`;
-  // Nodes of release 0.7 do not name scripts.
+  // A node does not name a script that it lacks.
   if (name.startsWith('EVALSHA')) return `${name} ${script.slice(0, SCRIPT_DIGITS).toLowerCase()}`;
   // The source may be cut, so its SHA-1 is not known.
   if (name.startsWith('EVAL')) return `${name} #${crc32(script).toString(16).padStart(SCRIPT_DIGITS, '0')}`;

@@ -65,15 +65,11 @@ export function headerLines(
     ? clusterLine(state, glyphs, width, showsGroup)
     : [...mark, ...clusterLine(state, glyphs, rest, showsGroup)];
   // Decisions stand in for requests where those are unknown. They are those of the shards, not of the metadata group.
-  const showsDecisions = !showsGroup && (!showsApplication || state.shard !== null || hasOlderNodes(cluster));
+  const showsDecisions = !showsGroup && (!showsApplication || state.shard !== null);
   const line = showsDecisions ? withDecisions(summary, state, glyphs, width) : summary;
   // The lines above are full at 80 columns.
   const lines = cluster.mode.backgroundSync ? [line, [{ text: BACKGROUND_SYNC, dim: true }]] : [line];
   return showsApplication ? [[...mark, ...applicationLine(cluster, glyphs, rest)], ...lines] : lines;
-}
-
-function hasOlderNodes({ application }: ClusterState): boolean {
-  return application.nodes.some(({ usage }) => usage === 'unsupported');
 }
 
 function applicationLine(cluster: ClusterState, glyphs: Glyphs, width: number): Line {
@@ -85,11 +81,6 @@ function applicationLine(cluster: ClusterState, glyphs: Glyphs, width: number): 
   const isServed = answering !== undefined && endpoint?.reachable !== false;
   const address: Line = [{ text: `${host}:${target.port}`, bold: true, colour: isServed ? 'green' : 'red' }];
   if (answering === undefined) return address;
-  if (hasOlderNodes(cluster))
-    return joined(
-      [address, [{ text: 'Restart the older nodes to see keys, clients and requests.', dim: true }]],
-      width,
-    );
   const keys = totalKeys(application, shards ?? 1);
   const { clients, readsPerSecond, writesPerSecond } = totalLoad(application.nodes);
   const amount = (text: string, unit: string): Line => [{ text, bold: true }, { text: ` ${unit}` }];

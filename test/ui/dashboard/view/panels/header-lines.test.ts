@@ -11,12 +11,8 @@ import { HEALTHY, membership, NOON_MS, stateAfter } from '../../cluster.js';
 
 const textOf = (line: Line): string => line.map(({ text }) => text).join('');
 
-function used(
-  node: number,
-  afterMs: number,
-  given: Partial<UsageReport> | 'unreachable' | 'unsupported',
-): Observation {
-  const idle = { uptimeMs: 9000 + afterMs, clients: 0, lastUsedMs: null, reads: 0, writes: 0, keyCounts: [] };
+function used(node: number, afterMs: number, given: Partial<UsageReport> | 'unreachable'): Observation {
+  const idle = { uptimeMs: 9000 + afterMs, clients: 0, lastUsedMs: 0, reads: 0, writes: 0, keyCounts: [] };
   const usage = typeof given === 'string' ? given : { ...idle, ...given };
   return { type: 'usage', timeMs: NOON_MS + afterMs, host: '127.0.0.1', port: 7400 + node, usage };
 }
@@ -80,13 +76,6 @@ it('takes the keys of each shard once, from its newest replica, and shows no par
 
 it('does not believe a single acceptor that has missed a deletion', () => {
   expect(header([holding(1, 0, 0, 4), holding(2, 0, 0, 9), holding(3, 0, 0, 4)])[0]).toContain(' 4 keys');
-});
-
-it('shows the rate of commits and no figures while an older node runs', () => {
-  expect(header([...BUSY, used(3, 2000, 'unsupported')])).toEqual([
-    expect.stringMatching(/^127.0.0.1:7401 +Restart the older nodes/),
-    expect.stringMatching(/commit 17 +0 commits\/s$/),
-  ]);
 });
 
 it('shows leader, term and commit index from 40 columns on, and whether it is frozen', () => {

@@ -2,13 +2,13 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { warnOfFractions } from '../../../src/cluster/local/launch/fraction-warning.js';
-import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
-import { readableRecords } from '../../../src/cluster/local/registry/cluster-record.js';
-import type { Home } from '../../../src/cluster/local/registry/home.js';
-import { takeNotices } from '../../../src/cluster/local/registry/notices.js';
-import { filesIn, unpack } from '../../compatibility/stored-folder.js';
-import { temporaryFolder } from '../../temporary-folder.js';
+import { warnOfEarlierData } from '../../../../src/cluster/local/launch/migrations/earlier-data.js';
+import { realHome } from '../../../../src/cluster/local/real-machine/real-machine.js';
+import { readableRecords } from '../../../../src/cluster/local/registry/cluster-record.js';
+import type { Home } from '../../../../src/cluster/local/registry/home.js';
+import { takeNotices } from '../../../../src/cluster/local/registry/notices.js';
+import { filesIn, unpack } from '../../../compatibility/stored-folder.js';
+import { temporaryFolder } from '../../../temporary-folder.js';
 
 function stored(name: string): Home {
   const home = realHome(temporaryFolder());
@@ -17,25 +17,18 @@ function stored(name: string): Home {
 }
 
 function noticesOfStart(home: Home, changes = {}): readonly string[] {
-  for (const record of readableRecords(home)) warnOfFractions(home, { ...record, ...changes });
+  for (const record of readableRecords(home)) warnOfEarlierData(home, { ...record, ...changes });
   return takeNotices(home);
 }
 
-const WARNING = [expect.stringMatching(/has Lua scripts.*19\.99 .*%\.17g.*docs\/operating\/upgrading\.md/s)];
+const WARNING = [expect.stringMatching(/has Lua scripts.*19\.99 .*%\.17g.*CHANGELOG\.md/s)];
 
 test.each(['7c832f9b-raft', '7c832f9b-paxos', '7c832f9b-etcd', '7c832f9b-shards', '925ddaf8-raft'])(
-  '%s gets it once',
+  '%s gets it',
   (name) => {
-    const home = stored(name);
-    expect([noticesOfStart(home), noticesOfStart(home)]).toEqual([WARNING, []]);
+    expect(noticesOfStart(stored(name))).toEqual(WARNING);
   },
 );
-
-test('a dry run warns before the upgrade, and does not use up the warning', () => {
-  const home = stored('7c832f9b-raft');
-  for (const record of readableRecords(home)) warnOfFractions(home, record, true);
-  expect([takeNotices(home), noticesOfStart(home)]).toEqual([WARNING, WARNING]);
-});
 
 test.each(['.wal', '.snapshot'])('it is found without the files %s', (suffix) => {
   const home = stored('7c832f9b-raft');

@@ -1,29 +1,28 @@
 /**
- * Since 0.10.0, a number that a script passes to a command is spelled with fewer digits. This warns of that once, when the new code first
+ * Since 0.10.0, a number that a script passes to a command is spelled with fewer digits. This warns of that when the new code first
  * runs on older data that has scripts. Every engine stores the scripts of EVAL and SCRIPT LOAD, but no node lists them, and the answer is
  * needed before one runs. So it looks for their marks in the files, whose formats no longer change.
  */
 import { join } from 'node:path';
-import { attempt } from '../../../base/errors/user-error.js';
-import { NEWER_REDIS_VERSION } from '../../../base/resp/catalog/description.js';
-import { pagePath } from '../../../base/system/page-path.js';
-import type { Files } from '../machine.js';
-import { kindOf } from '../registry/cluster-kind.js';
-import { type ClusterRecord, nodeDataFolder } from '../registry/cluster-record.js';
-import type { Home } from '../registry/home.js';
-import { leaveNotice } from '../registry/notices.js';
-import { storedVersion } from '../registry/version-hold.js';
+import { attempt } from '../../../../base/errors/user-error.js';
+import { pagePath } from '../../../../base/system/page-path.js';
+import type { Files } from '../../machine.js';
+import { kindOf } from '../../registry/cluster-kind.js';
+import { type ClusterRecord, nodeDataFolder } from '../../registry/cluster-record.js';
+import type { Home } from '../../registry/home.js';
+import { leaveNotice } from '../../registry/notices.js';
 
-const WARNED_FILE = 'warned-of-fractions';
+/** The cluster version of 0.10.0. */
+const FIRST_WITH_SHORT_FRACTIONS = 8;
 /** A Raft log has the command that keeps a script. All else has the key of its share, and soon its SHA-1. */
 const SCRIPT_MARK = /#KEEPSCRIPT|scripts\/\d[\s\S]{0,128}?[0-9a-f]{40}/;
 const MARK_BYTES_MAX = 256;
 const PIECE_BYTES = 1024 * 1024;
 
-/** Call it before nodes start, since they raise the version of the data. After a dry run, the start warns again. */
-export function warnOfFractions(home: Home, record: ClusterRecord, isDryRun = false): void {
-  const warned = join(home.clusterFolder(record.name), WARNED_FILE);
-  if (!hasFormerSpelling(home, record) || home.machine.isThere(warned)) return;
+/** For data of an earlier release, with the cluster version that its nodes have stored. */
+export function warnOfFractions(home: Home, record: ClusterRecord, version: number): void {
+  // Version 1 has no scripts. On etcd, all earlier data is from before 0.10.0.
+  if (kindOf(record).hasOwnData && (version === 1 || version >= FIRST_WITH_SHORT_FRACTIONS)) return;
   const hasScripts = findScripts(home, record);
   if (hasScripts === false) return;
   leaveNotice(
@@ -33,16 +32,8 @@ export function warnOfFractions(home: Home, record: ClusterRecord, isDryRun = fa
   19.99 instead of 19.989999999999998. If it is used as a key, field or member,
   the script no longer finds the old one, and begins a second one.
   To keep the old names, pass string.format('%.17g', number) instead.
-  See: ${pagePath('docs/operating/upgrading.md')}\n`,
-    () => isDryRun || attempt(() => home.machine.save(warned, '', { sync: 'nothing' })),
+  See: ${pagePath('CHANGELOG.md')}\n`,
   );
-}
-
-/** Nodes that have not met yet have version 1, which has no scripts. On etcd, 0.10.0 has marked what it has created or upgraded. */
-function hasFormerSpelling(home: Home, record: ClusterRecord): boolean {
-  if (!kindOf(record).hasOwnData) return !record.hasParts;
-  const version = storedVersion(home, record);
-  return version > 1 && version < NEWER_REDIS_VERSION;
 }
 
 /** Undefined if the data is elsewhere or cannot be read. */

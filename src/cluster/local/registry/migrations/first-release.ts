@@ -3,12 +3,12 @@
  * it replaced them and noted a loss, although nothing was lost. The data no longer shows that, but the node's log file does.
  */
 import { join } from 'node:path';
-import { BEGUN_FILE } from '../../../server/wal/begun.js';
-import { SEGMENT_SUFFIX } from '../../../server/wal/log/segment-header.js';
-import { LOSS_FILE } from '../../../server/wal/loss.js';
-import { type ClusterRecord, foundersOf, nodeDataFolder } from './cluster-record.js';
-import type { Home } from './home.js';
-import { LogFileReader } from './node-log.js';
+import { BEGUN_FILE } from '../../../../server/wal/begun.js';
+import { SEGMENT_SUFFIX } from '../../../../server/wal/log/segment-header.js';
+import { LOSS_FILE } from '../../../../server/wal/loss.js';
+import { type ClusterRecord, foundersOf, nodeDataFolder } from '../cluster-record.js';
+import type { Home } from '../home.js';
+import { LogFileReader } from '../node-log.js';
 
 const LOG_BYTES_MAX = 64 * 1024 * 1024;
 const DAMAGED_MARK = /the durable mark of .* is damaged/;

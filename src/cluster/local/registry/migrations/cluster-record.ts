@@ -1,22 +1,33 @@
-/** Reads the marks that version 1 of the cluster record had for unfinished work as operations. */
-import type { Operation } from '../../api/operation.js';
-import { addCommand, moveCommand, recoverCommand } from '../../api/operation-commands.js';
+/** Gives a record of any version the fields of the present one. */
+import type { Operation } from '../../../api/operation.js';
+import { addCommand, moveCommand, recoverCommand } from '../../../api/operation-commands.js';
 
-interface Marked {
+interface StoredRecord {
   readonly name: string;
   readonly members: readonly { readonly id: string }[];
   readonly founders?: readonly string[];
   readonly operations?: readonly Operation[];
+  readonly project?: { readonly keys: readonly string[] } | undefined;
+  readonly hasProjectPassword?: boolean | undefined;
   readonly joining?: readonly string[];
   readonly isBeingRecovered?: true;
   readonly unfinishedMove?: { readonly from: string; readonly prefix: string };
 }
 
-/** `nameOf` finds a cluster by its ID. */
-export function withoutMarks<T extends Marked>(
-  marked: T,
-  nameOf: (clusterId: string) => string | undefined,
-): T {
+/** Finds a cluster by its ID. */
+type NameOf = (clusterId: string) => string | undefined;
+
+export function migrateRecord<T extends StoredRecord>(stored: T, nameOf: NameOf): T {
+  return withProjectPassword(withoutMarks(stored, nameOf));
+}
+
+/** Release 0.6 noted only the keys of the project's file. */
+function withProjectPassword<T extends StoredRecord>(record: T): T {
+  return record.project?.keys.includes('password-file') ? { hasProjectPassword: true, ...record } : record;
+}
+
+/** Version 1 had a mark of its own for each kind of unfinished work. */
+function withoutMarks<T extends StoredRecord>(marked: T, nameOf: NameOf): T {
   const { isBeingRecovered, joining = [], unfinishedMove: move, ...record } = marked;
   const { founders = [], members, name } = marked;
   const operations = [...(marked.operations ?? [])];
