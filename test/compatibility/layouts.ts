@@ -73,9 +73,9 @@ function machine(): Machine {
 }
 
 /** The stored value of the key `k`. */
-function valueAfter(clusterVersion: number, ...texts: string[]): Buffer {
+function valueAfter(marksMax: number, ...texts: string[]): Buffer {
   const sample = new Machine();
-  sample.clusterVersion = clusterVersion;
+  sample.marksMax = marksMax;
   for (const text of texts) sample.run(text);
   return Buffer.from(sample.store.appliedKeys.find(0, 'k')!.value, 'latin1');
 }
@@ -281,7 +281,6 @@ const FRAMES: readonly ReplicaMessage[] = [
   ...RAFT.map((message) => ({ type: 'raft', message }) as const),
   ...PAXOS.map((message) => ({ type: 'paxos', message }) as const),
   ...SURVEY.map((message) => ({ type: 'survey', message }) as const),
-  { type: 'forward', requestId: 1, term: 2, payload: salt },
   { type: 'forwardReply', requestId: 1, reply: { value: ['text', 2, null, true] } },
   { type: 'heartbeats', messages: RAFT.slice(0, 2) },
   {
@@ -376,11 +375,11 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
     { type: 'copied', key, ballot, value: { state: null, changes: [] } },
     { type: 'configured', membership },
   ]),
-  'sorted set': valueAfter(3, 'ZADD k -1.5 a 0 b inf c'),
-  'stream with batches': valueAfter(4, 'XADD k 1-2 f v', `XADD k 3 g ${'w'.repeat(200)}`, 'XDEL k 3'),
-  'revised command': encodeCommand(commandFor(2, ['XTRIM', 'k', 'MAXLEN', '~', '1'], 4), 1),
+  'sorted set': valueAfter(0, 'ZADD k -1.5 a 0 b inf c'),
+  'stream with batches': valueAfter(1, 'XADD k 1-2 f v', `XADD k 3 g ${'w'.repeat(200)}`, 'XDEL k 3'),
+  'revised command': encodeCommand(commandFor(2, ['XTRIM', 'k', 'MAXLEN', '~', '1']), 1),
   stream: valueAfter(
-    3,
+    0,
     'XADD k 1-2 f v',
     'XADD k 3-18446744073709551615 g w',
     'XADD k 4 g x',
@@ -401,30 +400,21 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
   ...Object.fromEntries(
     FRAMES.map((frame) => [
       `message ${('message' in frame ? frame.message : frame).type}`,
-      encodedFrame(frame, 3),
-    ]),
-  ),
-  ...Object.fromEntries(
-    FRAMES.filter((frame) => frame.type === 'raft' && frame.message.type === 'appendEntries').map((frame) => [
-      'message appendEntries, protocol 4',
-      encodedFrame(frame, 4),
+      encodedFrame(frame),
     ]),
   ),
   ...Object.fromEntries(
     NOTICES.map((message) => [`notice ${message.type}`, encodedFrame({ type: 'notice', message })]),
   ),
-  'message forward, protocol 4': encodedFrame(
-    {
-      type: 'forward',
-      requestId: 1,
-      term: 2,
-      payload: Uint8Array.of(1, 0, 0, 0, 7, 0, 0, 0, 0),
-      count: 2,
-      order: { incarnation: 3, firstOpen: 4 },
-    },
-    4,
-  ),
-  'message forward, protocol 5': encodedFrame({
+  'message forward, a batch': encodedFrame({
+    type: 'forward',
+    requestId: 1,
+    term: 2,
+    payload: Uint8Array.of(1, 0, 0, 0, 7, 0, 0, 0, 0),
+    count: 2,
+    order: { incarnation: 3, firstOpen: 4 },
+  }),
+  'message forward': encodedFrame({
     type: 'forward',
     requestId: 1,
     term: 2,
@@ -432,7 +422,7 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
     order: { incarnation: 3, firstOpen: 4 },
   }),
   'message forwardGap': encodedFrame({ type: 'forwardGap', requestId: 1, count: 2 }),
-  'message forwardReply, protocol 4': encodedFrame({
+  'message forwardReply, a batch': encodedFrame({
     type: 'forwardReply',
     requestId: 1,
     reply: { value: 2 },

@@ -24,7 +24,13 @@ it('a node stops at a committed entry that it cannot apply, and no one calls its
   });
   const payload = encodeCommand({ kind: 'single', database: 0, arguments: ['FUTURE'] }, 0);
   await until('a link', () =>
-    transport.send('n1', { type: 'forward', requestId: 1, term: term ?? 0, payload }),
+    transport.send('n1', {
+      type: 'forward',
+      requestId: 1,
+      term: term ?? 0,
+      order: { incarnation: 0, firstOpen: 1 },
+      payload,
+    }),
   );
   transport.flush();
   await expect.poll(() => conclave.pids()).toEqual([]);

@@ -20,9 +20,6 @@ export const PROGRESS_FILE = 'progress';
 
 /** Next to the configuration of a node that runs an etcd process: the settings of that, in the format of etcd. */
 export const ETCD_FILE = 'etcd.json';
-/** An empty file beside the folders of the nodes. While it exists, they do not raise the cluster version. */
-export const VERSION_HOLD_FILE = '_hold-version';
-
 /** In the data folder of a gateway to an attached etcd: the id of that cluster, in hexadecimal. */
 export const ETCD_CLUSTER_FILE = 'etcd-cluster-id';
 
@@ -52,7 +49,7 @@ export type { MemberAddress };
 export interface NodeConfiguration extends StoredSettings {
   /** Format of this file. A node rejects versions that it does not know. */
   readonly version: number;
-  /** The version of fault journals that the node writes. Only the other nodes read it; earlier releases leave it out. */
+  /** The version of fault journals that the node writes. Only nodes of 0.13.0 read it, and seal no journal if it is missing. */
   readonly faultJournal?: number;
   readonly clusterName: string;
   /** Random, created once per cluster: keeps nodes of different clusters apart. */

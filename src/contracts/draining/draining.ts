@@ -30,7 +30,7 @@ export const DRAIN_TIMES: DrainTimes = {
   totalMs: 4000,
 };
 
-/** Only conclave's own clients get it. Those of earlier releases also ask another node after this code. */
+/** Only conclave's own clients get it. */
 export const DRAINING = new ErrorReply('CLUSTERDOWN this node is leaving; ask another one. Nothing was done');
 
 /** The last push to one of conclave's own clients: the commands that are still unanswered have done nothing. */

@@ -14,8 +14,6 @@ import { type ShardId, type Sharding, shardIds } from './slots.js';
 
 /** That of a new cluster. */
 export const PLACEMENT_ALGORITHM = FORMATS.placement.version;
-/** From this cluster version on, all nodes know algorithm 2. */
-export const EVEN_PLACEMENT_VERSION = 11;
 
 /** Under algorithm 1, a node has at most this much more than its fair share of the replicas, rounded up. */
 const EXCESS = 0.1;
@@ -65,14 +63,9 @@ export function algorithmIn({ placement }: Pick<Configuration, 'placement'>): nu
   return placement?.algorithm ?? 1;
 }
 
-/** Algorithm 1 is left out, so that the bytes are those that earlier releases write for the same configuration. */
+/** Algorithm 1 is left out, because stored configurations have no field for it, and each configuration has only one encoding. */
 export function placementNote(note: PlacementNote, algorithm: number): PlacementNote {
   return algorithm === 1 ? note : { ...note, algorithm };
-}
-
-/** A cluster takes a newer algorithm only when its voters change, so an upgrade alone moves no data. */
-export function algorithmForNewVoters(present: number, clusterVersion: number): number {
-  return clusterVersion >= EVEN_PLACEMENT_VERSION ? PLACEMENT_ALGORITHM : present;
 }
 
 /** `nodes` must not be empty; their order does not matter. Throws `RingError` for a bad name or weight. */

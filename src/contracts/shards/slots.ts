@@ -11,11 +11,6 @@ export type ShardScope = ShardId | 'ALL' | 'LED';
 
 export const SHARDS_MAX = 64;
 export const DEFAULT_REPLICAS = 3;
-/**
- * Nodes of earlier releases ignore `sync`, `lease-reads` and `adaptive-heartbeat` if they have shards. So these take effect only from this
- * cluster version on. Above all, such a node would keep a snapshot of entries that no majority has synced.
- */
-export const SHARD_SETTINGS_VERSION = 12;
 
 /** Fixed when a cluster is created. */
 export interface Sharding {

@@ -7,7 +7,7 @@ export interface SeenCall {
   /** As they were sent, without passwords. Long words are cut, and so is a long list. */
   readonly words: readonly BinaryString[];
   readonly isTruncated?: true;
-  /** Only for EVAL, EVALSHA and their read-only forms. Nodes of releases before 0.8.0 leave it out. */
+  /** Only for EVAL, EVALSHA and their read-only forms. */
   readonly script?: SeenScript;
   /** What a script has called, or what EXEC has run, in order. */
   readonly calls?: readonly SeenCall[];

@@ -14,7 +14,6 @@
  * The clients of `torture`, `compare` and `bench` stay with one node and use no ids, so that they see the outcomes that an application would.
  */
 
-/** From this cluster version on, entries may have ids, and snapshots receipts. */
 export const WRITE_IDS_VERSION = 10;
 
 export const ONCE = 'ONCE';

@@ -13,7 +13,7 @@ export function newConfiguration(
   return { voters, votersOutgoing: [], learners: [], removed: [], addresses };
 }
 
-/** Leaves out empty lists that data folders of earlier versions do not have. */
+/** Leaves out `removed` and `addresses` if they are empty, so that equal configurations have equal bytes in every stored log. */
 export function encodeConfiguration(configuration: Configuration): Uint8Array {
   const { voters, votersOutgoing, learners, removed, addresses, placement, mayRejoin } = configuration;
   const former = removed.length === 0 ? {} : { removed };

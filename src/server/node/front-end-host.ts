@@ -17,7 +17,6 @@ import { nodeMachineDisk } from '../wal/files/node-machine-disk.js';
 import { agePins } from '../wal/pins.js';
 import { FaultJournal } from './faults/fault-journal.js';
 import { RecordingFile } from './faults/recording-file.js';
-import { hasFirstJournalWriter } from './process/process-file.js';
 
 const KIBIBYTE = 1024;
 
@@ -42,7 +41,6 @@ export function frontEndHost(
   log: Log,
 ): Omit<FrontEndHost, 'faults' | 'isFenced'> {
   const journalsFolder = join(clusterFolder, JOURNALS_FOLDER);
-  const maySeal = (): boolean => !hasFirstJournalWriter(clusterFolder);
   return {
     scheduler: processScheduler,
     log,
@@ -50,7 +48,7 @@ export function frontEndHost(
     recordings: recordingsIn(join(clusterFolder, RECORDING_FOLDER)),
     incidentFile: new IncidentFile(clusterFolder, Date.now),
     random: Math.random,
-    openJournal: (name, choice) => new FaultJournal(name, choice, { journalsFolder, log, maySeal }),
+    openJournal: (name, choice) => new FaultJournal(name, choice, { journalsFolder, log }),
     killScripts: () => killScripts(clusterFolder),
     agePins: () => agePins(nodeMachineDisk, dataFolder),
   };

@@ -18,7 +18,6 @@ import { ClusterWitness } from '../../contracts/liveness/cluster-witness.js';
 import { removeScriptFiles } from '../../contracts/liveness/script-files.js';
 import { ENGINES } from '../../contracts/report/engines.js';
 import { ClientServer } from '../redis/connections/client-server.js';
-import { reportedVersion } from '../redis/context/reported-version.js';
 import { stopServing } from '../redis/stop-serving.js';
 import { lockFolder } from '../wal/files/folder-lock.js';
 import { ClientPort } from './client-port.js';
@@ -116,9 +115,7 @@ export class ClusterNode {
     keepClockNotes(member.replica.engine, runtime);
     const clients = createClients(runtime, member, scripting);
     teardown.add(() => this.leave(member, clients));
-    scripting.connect(clients, () =>
-      reportedVersion(member.replica.engine, member.information.clusterVersion()),
-    );
+    scripting.connect(clients);
     faults.subscribe((inForce) => clients.setFaults(inForce));
     this.updateRecording = () => clients.updateRecording();
     this.updateRecording();

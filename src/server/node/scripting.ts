@@ -4,7 +4,6 @@
  */
 
 import { join } from 'node:path';
-import { REDIS_VERSION } from '../../base/resp/redis-version.js';
 import { UNSUPPORTED_FILE } from '../../contracts/report/unsupported.js';
 import type { ClientServer } from '../redis/connections/client-server.js';
 import type { UnsupportedCommands } from '../redis/monitoring/unsupported-commands.js';
@@ -24,13 +23,11 @@ export class Scripting {
     status: () => null,
     withSightings: ({ reply }) => reply,
   };
-  private redisVersion = (): string => REDIS_VERSION;
 
   constructor({ clusterFolder, folder, log }: Runtime) {
     this.unsupported = unsupportedIn(join(clusterFolder, UNSUPPORTED_FILE));
     this.interpreter = createInterpreter({
       log: (level, text) => log[level]({ text }, 'a script logs'),
-      redisVersion: () => this.redisVersion(),
       askNode: (words, clientNode) => this.frontEnd.answerScript(words, clientNode),
       withSightings: (call, run, read) => this.frontEnd.withSightings(call, run, read),
       callFailed: (words, error) => this.unsupported.callFailed(words, error),
@@ -38,8 +35,7 @@ export class Scripting {
     });
   }
 
-  connect(frontEnd: FrontEnd, redisVersion: () => string): void {
+  connect(frontEnd: FrontEnd): void {
     this.frontEnd = frontEnd;
-    this.redisVersion = redisVersion;
   }
 }

@@ -31,8 +31,8 @@ export class EntryTimes {
   }
 
   /**
-   * Null if the keys at `timeMs` are certainly those of `found`, the last entry up to `newest` that is not later. A clock can step without
-   * a note: that of the machine, or that of a node of an earlier release. It shows as an entry that is older than one before it, or as one
+   * Null if the keys at `timeMs` are certainly those of `found`, the last entry up to `newest` that is not later. A clock, such as that of
+   * the machine, can step without a note. It shows as an entry that is older than one before it, or as one
    * from the future. Neither says when it was really written.
    */
   doubtAbout(log: LogTail, found: number, newest: number, timeMs: number, nowMs: number): Doubt | null {

@@ -70,7 +70,7 @@ export class Reversal {
     const isBusy = this.conflicts > CONFLICTS_MAX || ranges.length > CONFLICTING_RANGES_MAX;
     const wanted = isBusy ? Array.from({ length: RANGE_COUNT }, (_, range) => range) : ranges;
     const added = new Set(wanted.filter((range) => !this.rangesWithSpares.has(range)));
-    // Before cluster version 12, a hash from which the commit's own entry sweeps a due field is a conflict although it has a spare.
+    // For an unmarked commit, a hash from which its own entry sweeps a due field is a conflict although it has a spare.
     if (added.size === 0) this.repeats += 1;
     if (this.repeats > REPEATS_MAX)
       throw new Error('the keys of the nodes differ from those that their files give');

@@ -19,7 +19,6 @@ import {
   FRAME_LENGTH_BYTES,
 } from './frames/frame-codec.js';
 import { FrameReader } from './frames/frame-reader.js';
-import { LIFE_SIGNS_PROTOCOL } from './frames/life-sign-codec.js';
 import { MalformedFrameError } from './frames/malformed-frame-error.js';
 import { AcceptorHandshake } from './handshake/acceptor-handshake.js';
 import { HandshakeError, handshakeMessage } from './handshake/handshake.js';
@@ -49,8 +48,8 @@ export interface IncomingHandlers {
 }
 
 export class IncomingPeer {
-  /** The cluster version that the peer is ready for. */
-  ready = 1;
+  /** The cluster version that the peer is ready for; 0 until it has announced one. */
+  ready = 0;
   readonly subscribers = new SubscriberCounts();
   readonly createdAtMs: number;
   private readonly handshake: AcceptorHandshake;
@@ -93,8 +92,7 @@ export class IncomingPeer {
 
   /** The sign leaves before this returns, unless the peer does not read. */
   sendLifeSign(sign: Buffer): void {
-    const isUnderstood = this.hasAnnounced && this.agreed.protocol >= LIFE_SIGNS_PROTOCOL;
-    if (isUnderstood && !this.ended && this.link.writableLength === 0) this.link.write(sign);
+    if (this.hasAnnounced && !this.ended && this.link.writableLength === 0) this.link.write(sign);
   }
 
   /** Closes at once. */

@@ -14,9 +14,6 @@ import type { GroupId, Term } from '../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../protocols/raft/messages.js';
 import type { ReplicaMessage } from '../replica/contract/replica-message.js';
 
-/** The first version of the peer protocol in which a process names itself. */
-export const IDENTITY_PROTOCOL = 7;
-
 /** A process closes its sockets a moment before it ends. If it outlives them for this long, the connection closed for another reason. */
 const LOOKING_MS_MAX = 2000;
 

@@ -2,14 +2,13 @@
 
 import type { Link } from '../../base/host/link.js';
 import type { Cancel } from '../../base/host/scheduler.js';
-import { NEWER_REDIS_VERSION } from '../../base/resp/catalog/description.js';
 import type { PeerLink, PeerTraffic } from '../../contracts/report/peer-traffic.js';
+import { GATES } from '../../contracts/versions/releases.js';
 import type { MemberAddress } from '../../protocols/consensus/types.js';
 import type { ReplicaMessage } from '../replica/contract/replica-message.js';
 import type { Sighting } from '../replica/contract/sightings.js';
 import type { SubscriberCount } from '../replica/contract/subscriber-counts.js';
-import { QUIET_POLLS_VERSION } from '../store/revised-commands.js';
-import { ANNOUNCING_PROTOCOL, type Announcement } from './cluster-version.js';
+import type { Announcement } from './cluster-version.js';
 import type { ConnectionLog } from './connection-log.js';
 import {
   encodeAnnouncement,
@@ -18,12 +17,11 @@ import {
   encodeSighting,
   encodeSubscriberCount,
 } from './frames/frame-codec.js';
-import { decodeLifeSigns, LIFE_SIGNS_PROTOCOL } from './frames/life-sign-codec.js';
+import { decodeLifeSigns } from './frames/life-sign-codec.js';
 import type { PartialFrame } from './frames/partial-frame.js';
 import { DialerHandshake } from './handshake/dialer-handshake.js';
 import { HandshakeError } from './handshake/handshake.js';
-import { NO_OFFER, type Offer, refusalOf } from './handshake/offer.js';
-import { IDENTITY_PROTOCOL } from './leader-deaths.js';
+import { FLOOR_OFFER, type Offer, refusalOf } from './handshake/offer.js';
 import { SendQueue } from './send-queue.js';
 import type { TransportHandlers, TransportOptions } from './transport-options.js';
 
@@ -39,7 +37,7 @@ export class OutgoingPeer {
   private provenAtMs: number | null = null;
   /** The same moment on the wall clock. */
   private createdAtMs = 0;
-  private agreed: Offer = NO_OFFER;
+  private agreed: Offer = FLOOR_OFFER;
   private closed = false;
   private cancelRetry: Cancel | undefined;
   private failures = 0;
@@ -60,9 +58,9 @@ export class OutgoingPeer {
     return this.provenAtMs !== null;
   }
 
-  /** The version of the protocol on the newest connection. */
-  get protocol(): number {
-    return this.agreed.protocol;
+  /** Whether the protocol of the newest connection has such a frame. A peer without notices has no proxy that would wait for one. */
+  understands({ type }: ReplicaMessage): boolean {
+    return type !== 'notice' || this.agreed.protocol >= GATES.acceptorNotices.peerProtocol;
   }
 
   /** Null unless it is connected. */
@@ -117,8 +115,9 @@ export class OutgoingPeer {
   send(frame: ReplicaMessage, encode?: typeof encodeFrame): boolean {
     const { link } = this;
     if (this.provenAtMs === null || link === null || this.closed) return false;
+    if (!this.understands(frame)) return true;
     if (this.partial !== null) this.sendPart(this.partial, 1);
-    const sent = this.queue.add(frame, link, this.protocol, encode);
+    const sent = this.queue.add(frame, link, encode);
     if (sent === 'tooLarge') this.note(`dropped a frame of type ${frame.type} that exceeds the size limit`);
     if (sent !== 'queued') return false;
     this.traffic.messagesSent += 1;
@@ -150,7 +149,7 @@ export class OutgoingPeer {
     if (this.provenAtMs === null || link === null || this.closed) return;
     const refusal = refusalOf(agreed, announcement.inForce);
     if (refusal !== null) this.giveUp(link, refusal.reason);
-    else if (agreed.protocol >= ANNOUNCING_PROTOCOL) {
+    else {
       if (this.partial !== null) this.sendPart(this.partial, 1);
       this.flush();
       link.write(encodeAnnouncement(announcement));
@@ -158,11 +157,11 @@ export class OutgoingPeer {
   }
 
   sendCount(count: SubscriberCount): void {
-    if (this.agreed.clusterVersion >= NEWER_REDIS_VERSION) this.sendFact(encodeSubscriberCount(count));
+    this.sendFact(encodeSubscriberCount(count));
   }
 
   sendSighting(sighting: Sighting): void {
-    if (this.agreed.clusterVersion >= QUIET_POLLS_VERSION) this.sendFact(encodeSighting(sighting));
+    this.sendFact(encodeSighting(sighting));
   }
 
   /** No injected fault or full queue may drop it. If the peer is far behind, the next connection brings it all facts instead. */
@@ -205,8 +204,7 @@ export class OutgoingPeer {
     handlers: TransportHandlers,
   ): boolean {
     if (this.provenAtMs !== null) {
-      if (this.protocol >= LIFE_SIGNS_PROTOCOL) handlers.lifeSign(this.peer.id, decodeLifeSigns(chunk));
-      else this.giveUp(link, 'peer sent data on a send-only connection');
+      handlers.lifeSign(this.peer.id, decodeLifeSigns(chunk));
       return false;
     }
     try {
@@ -241,7 +239,7 @@ export class OutgoingPeer {
     this.loggedReason = '';
     this.announce(this.announcement);
     const identity = this.options.leaderDeaths?.own;
-    if (identity && this.protocol >= IDENTITY_PROTOCOL) this.sendFact(encodeIdentity(identity));
+    if (identity) this.sendFact(encodeIdentity(identity));
     handlers.peerUp(this.peer.id);
   }
 

@@ -13,7 +13,8 @@ export class OutgoingPeers {
   private readonly leaving = new Set<Promise<void>>();
   /** Null until `startDialling`. */
   private handlers: TransportHandlers | null = null;
-  private announcement: Announcement = { ready: 1, inForce: 1 };
+  /** The transport replaces it before the first connection is proven. */
+  private announcement: Announcement = { ready: 0, inForce: 0 };
 
   constructor(
     private readonly options: TransportOptions,

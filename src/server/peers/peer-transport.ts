@@ -16,6 +16,7 @@ import { LateMessages } from '../../contracts/faults/late-messages.js';
 import type { LinkDirection } from '../../contracts/faults/node-fault.js';
 import { type PeerLink, PeerTraffic } from '../../contracts/report/peer-traffic.js';
 import type { ProcessReport } from '../../contracts/report/process-report.js';
+import { FLOOR } from '../../contracts/versions/releases.js';
 import type { MemberAddress, NodeId } from '../../protocols/consensus/types.js';
 import type { GroupRole } from '../replica/contract/node-replica.js';
 import { mayRepeat, type ReplicaMessage, unbatched } from '../replica/contract/replica-message.js';
@@ -185,13 +186,11 @@ export class PeerTransport {
     // As in a network that loses the message: the sender is not notified.
     if (link.isCut) return true;
     if (connection?.connected !== true) return false;
-    const { protocol } = connection;
-    const bytes = encodedFrame(frame, protocol);
+    const bytes = encodedFrame(frame);
     this.carry('out', peer, { bytes: bytes.length, mayRepeat: mayRepeat(frame) }, () => {
       const partial = new PartialFrame(bytes);
       return (share) => {
-        // The peer has restarted as another release, which may not understand these bytes.
-        if (connection.protocol !== protocol) return;
+        if (!connection.understands(frame)) return;
         if (share < 1 || partial.hasBegun) connection.sendPart(partial, share);
         else connection.send(frame, (output) => output.writeLastingBytes(bytes));
       };
@@ -246,9 +245,13 @@ export class PeerTransport {
   private agreeOnVersion(): void {
     const { clusterVersion, offer } = this.options;
     const peers = this.outgoing.ids.map((id) => this.incoming.get(id));
-    const wanted = clusterVersion.isHeld ? clusterVersion.inForce : offer.clusterVersion;
-    const ready = Math.min(wanted, ...peers.map((peer) => peer?.agreed.clusterVersion ?? 1));
-    if (!this.isRecovering) clusterVersion.raise(Math.min(ready, ...peers.map((peer) => peer?.ready ?? 1)));
+    const floor = FLOOR.clusterVersion;
+    const ready = Math.min(
+      offer.clusterVersion,
+      ...peers.map((peer) => peer?.agreed.clusterVersion ?? floor),
+    );
+    if (!this.isRecovering)
+      clusterVersion.raise(Math.min(ready, ...peers.map((peer) => peer?.ready ?? floor)));
     const { inForce } = clusterVersion;
     for (const connection of this.incoming.values()) {
       const refusal = refusalOf(connection.agreed, inForce);

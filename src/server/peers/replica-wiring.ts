@@ -61,8 +61,7 @@ export class ReplicaWiring {
     if (MEMBER_EVENTS.has(type)) this.connectMembers();
   }
 
-  /** It also lets the cluster version rise, if that was held. */
-  connectMembers(): void {
+  private connectMembers(): void {
     const { node } = this;
     if (node === null) return;
     const { engine, formerMembers } = node.replica;

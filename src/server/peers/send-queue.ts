@@ -23,13 +23,13 @@ export class SendQueue {
    * Adds a frame, unless the queue and what `link` still holds would exceed the limit. An empty queue
    * accepts any frame, so that a large one is not rejected forever.
    */
-  add(frame: ReplicaMessage, link: Link, protocol: number, encode = encodeFrame): Sent {
+  add(frame: ReplicaMessage, link: Link, encode = encodeFrame): Sent {
     const { output, limits } = this;
     const queued = output.length;
     const waiting = queued + link.writableLength;
     if (waiting >= limits.queueBytesMax) return 'full';
     try {
-      encode(output, frame, protocol);
+      encode(output, frame);
     } catch (error) {
       output.truncate(queued);
       throw error;

@@ -1,6 +1,5 @@
 /** The Lua interpreter of a node. It keeps recent scripts compiled, and replaces a sandbox that a script has spoiled. */
 import { sha1Of } from '../../base/bytes/sha1.js';
-import { REDIS_VERSION } from '../../base/resp/redis-version.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
 import {
   type AskNode,
@@ -22,7 +21,7 @@ export function createInterpreter(
   clocks: Clocks = SYSTEM_CLOCKS,
 ): Interpreter {
   return new LuaInterpreter(
-    { random: Math.random, log: () => undefined, redisVersion: () => REDIS_VERSION, ...surroundings },
+    { random: Math.random, log: () => undefined, ...surroundings },
     new Deadline(clocks, supervisor),
   );
 }
@@ -30,8 +29,6 @@ export function createInterpreter(
 /** A sandbox, and the references to the functions in it by the names of their scripts. */
 interface Loaded {
   readonly sandbox: Sandbox;
-  /** The sandbox has it as a constant. */
-  readonly redisVersion: string;
   readonly references: Map<string, number>;
 }
 
@@ -127,13 +124,12 @@ class LuaInterpreter implements Interpreter {
     const { deadline, surroundings } = this;
     return {
       sandbox: deadline.exempt(() => new Sandbox(surroundings, deadline)),
-      redisVersion: surroundings.redisVersion(),
       references: new Map(),
     };
   }
 
   private use<Result>(work: (loaded: Loaded) => Result): Result {
-    const loaded = this.idle?.redisVersion === this.surroundings.redisVersion() ? this.idle : this.start();
+    const loaded = this.idle ?? this.start();
     this.idle = null;
     try {
       const result = work(loaded);

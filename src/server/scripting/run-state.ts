@@ -14,8 +14,6 @@ export interface Surroundings {
   random(): number;
   /** For `redis.log`. */
   log(level: 'debug' | 'info' | 'warn', message: BinaryString): void;
-  /** It changes when the cluster is upgraded. */
-  redisVersion(): string;
   readonly askNode?: AskNode;
   readonly withSightings?: WithSightings;
   /** A command of `redis.call` or `redis.pcall` has got an error. */

@@ -28,7 +28,7 @@ export function upToZero(text: BinaryString): BinaryString {
   return end === -1 ? text : text.slice(0, end);
 }
 
-/** An error in place of which earlier releases give another. In a transaction it uses up the room of that one, so all releases agree. */
+/** An error whose text has changed. In a transaction it uses up the room of the former one, so that stored logs replay with the same effects. */
 export class RewordedError extends ErrorReply {
   constructor(
     message: `ERR ${string}`,

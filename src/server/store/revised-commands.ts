@@ -1,21 +1,20 @@
 /**
- * Some commands do something else since cluster version 4: SET has more conditions, and XADD and XTRIM trim where Redis does. An
- * entry must have the same effect on every release that ever applies it, so the node that takes such a command marks it once that
- * version is in force. Without the mark, it keeps its former meaning.
+ * A log entry must have the same effect whenever it is applied. So a command whose meaning was revised carries a mark, which the node that
+ * takes it always sets. Stored logs also have such commands without their marks, and there they keep their former meaning.
  *
- * Since version 5, commands with many elements in their reply count its true size against the limit, and no longer an estimate. That
- * decides whether a pop takes effect, and how much room a read leaves for the writes of its transaction.
+ * The first mark, `isRevised`:
+ * - SET has more conditions than IFEQ, and XADD and XTRIM trim where Redis does.
+ * - Commands with many elements in their reply count its true size against the limit, instead of an estimate. That decides whether a pop
+ *   takes effect, and how much room a read leaves for the writes of its transaction.
+ * - The commit of a rewind also takes back a hash from which its own entry sweeps a field.
  *
- * Since version 8, some commands act or answer as in Redis 8 and Valkey 9, and no longer as in Redis 7.0. Most of them had the mark
- * already, so they get a second one. Reads need it too, because the length of their replies decides about that room.
+ * With the second mark, `isNewer`, a command acts or answers as in Redis 8 and Valkey 9, instead of Redis 7.0. Reads need it too, because the
+ * length of their replies decides about that room.
  *
- * In version 8, a consumer that finds nothing is noted in its stream. Since version 9, a third mark makes such a request quiet: it
- * changes no key, and the nodes remember the consumer (`replica/contract/sightings.ts`).
- *
- * Since version 12, the commit of a rewind has the first mark, and then also takes back a hash from which its own entry sweeps a field.
+ * With only two marks, a consumer that finds nothing is noted in its stream. The third, `isQuiet`, makes such a request change no key, and
+ * the nodes remember the consumer (`replica/contract/sightings.ts`).
  */
 
-import { COMMON_COMMANDS_VERSION, NEWER_REDIS_VERSION } from '../../base/resp/catalog/description.js';
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import { replyBytes, replyBytesMax } from '../../base/resp/reply-size.js';
 import type { SingleCommand } from './command.js';
@@ -23,9 +22,7 @@ import { newerComparisonIn } from './commands/conditions.js';
 import { RewordedError } from './errors.js';
 import { RewindCommand } from './rewind/names.js';
 
-const TRUE_SIZES_VERSION = 5;
 export const QUIET_POLLS_VERSION = 9;
-const SWEPT_HASHES_VERSION = 12;
 const COUNTING_TRUE_SIZES: ReadonlySet<string> = new Set([
   ...['MGET', 'SORT', 'SORT_RO'],
   ...['HGETALL', 'HGETDEL', 'HGETEX', 'HKEYS', 'HMGET', 'HRANDFIELD', 'HSCAN', 'HVALS'],
@@ -44,14 +41,10 @@ const NEWER: ReadonlySet<string> = new Set([
 const POLLS: ReadonlySet<string> = new Set(['XAUTOCLAIM', 'XCLAIM', 'XREADGROUP']);
 
 /** The command for the words of a client, whose name is in upper case. */
-export function commandFor(
-  database: number,
-  words: readonly BinaryString[],
-  clusterVersion: number,
-): SingleCommand {
-  const isNewer = needsSecondMark(words, clusterVersion);
-  const isQuiet = isNewer && needsThirdMark(words, clusterVersion);
-  return markedCommand(database, words, needsMark(words, clusterVersion), isNewer, isQuiet);
+export function commandFor(database: number, words: readonly BinaryString[]): SingleCommand {
+  const isNewer = needsSecondMark(words);
+  const isQuiet = isNewer && needsThirdMark(words);
+  return markedCommand(database, words, needsMark(words), isNewer, isQuiet);
 }
 
 export function markedCommand(
@@ -68,20 +61,20 @@ export function markedCommand(
     : { kind: 'single', database, arguments: words };
 }
 
-export function needsThirdMark(words: readonly BinaryString[], clusterVersion: number): boolean {
-  return clusterVersion >= QUIET_POLLS_VERSION && POLLS.has(words[0] ?? '');
+export function needsThirdMark(words: readonly BinaryString[]): boolean {
+  return POLLS.has(words[0] ?? '');
 }
 
-export function needsSecondMark(words: readonly BinaryString[], clusterVersion: number): boolean {
-  return clusterVersion >= NEWER_REDIS_VERSION && NEWER.has(words[0] ?? '');
+export function needsSecondMark(words: readonly BinaryString[]): boolean {
+  return NEWER.has(words[0] ?? '');
 }
 
-export function needsMark(words: readonly BinaryString[], clusterVersion: number): boolean {
+export function needsMark(words: readonly BinaryString[]): boolean {
   const name = words[0] ?? '';
-  if (COUNTING_TRUE_SIZES.has(name)) return clusterVersion >= TRUE_SIZES_VERSION;
-  if (name === RewindCommand.Commit) return clusterVersion >= SWEPT_HASHES_VERSION;
-  const isRevised = name === 'SET' ? newerComparisonIn(words) !== null : name === 'XADD' || name === 'XTRIM';
-  return isRevised && clusterVersion >= COMMON_COMMANDS_VERSION;
+  if (name === 'SET') return newerComparisonIn(words) !== null;
+  return (
+    COUNTING_TRUE_SIZES.has(name) || name === 'XADD' || name === 'XTRIM' || name === RewindCommand.Commit
+  );
 }
 
 /** How much of the limit on replies the reply to a command uses up. */

@@ -72,7 +72,7 @@ class PastFiles {
     this.folder = join(options.dataFolder, PAST_FOLDER);
   }
 
-  /** A crash or an earlier release may have left files that are of no use. */
+  /** A crash may have left files that are of no use. */
   tidy(): Promise<void> {
     return this.queue.run(() => this.prune().catch((error: unknown) => this.abandon(error)));
   }

@@ -8,7 +8,6 @@ import type { StepPlan } from '../../contracts/faults/plan-fault.js';
 import type { OwnEngineName } from '../../contracts/report/engines.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
-import type { Offer } from '../../server/peers/handshake/offer.js';
 import type { PaxosReplicaSettings } from '../../server/replica/engines/paxos/paxos-parts.js';
 import { WORKLOAD_NAMES, type Workload } from '../workload/workload.js';
 
@@ -31,12 +30,8 @@ export type PaxosPlan = Omit<PaxosReplicaSettings['paxos'], 'requestTicks'>;
 
 export interface Plan {
   readonly seed: number;
-  /** As in plan files up to version 6: each node, the network and each kind of client has a single random stream. */
+  /** Each node, the network and each kind of client has a single random stream. */
   readonly sharesStreams?: true | undefined;
-  /** As in plan files up to version 10: the cluster keeps no receipts. */
-  readonly lacksReceipts?: true | undefined;
-  /** As in plan files up to version 11: shards are placed by algorithm 1. */
-  readonly lacksEvenPlacement?: true | undefined;
   readonly engine: OwnEngineName;
   readonly sharding?: PlannedSharding | undefined;
   /** How long faults and clients are active. After that, the cluster is left undisturbed. */
@@ -233,9 +228,8 @@ export interface LinkPlan {
 
 /** The connections between the nodes. */
 export interface PeerPlan {
-  /** The nodes that speak the protocol of an earlier release, until their first restart. */
-  readonly olderNodes: readonly NodeId[];
-  readonly olderOffer: Offer;
+  /** The nodes that offer their peers only what `FLOOR` has, until their first restart. */
+  readonly floorNodes: readonly NodeId[];
   /** At each of these times, a connection between two nodes is reset. */
   readonly resetsAtMs: readonly number[];
   /** At each of these times, a program that is no member connects to the peer port of a node. */
@@ -252,7 +246,7 @@ export interface PlannedOperation {
 }
 
 export interface ConnectionPlan {
-  /** Without it, as in older plan files, the messages between the nodes are not encoded. */
+  /** Without it, the messages between the nodes are not encoded. */
   readonly peers?: PeerPlan | undefined;
   /** What further programs do, by the names in `connections/programs/programs.ts`. */
   readonly programs?: readonly string[] | undefined;

@@ -25,7 +25,7 @@ export interface LeaderPeriod {
 export type Leader = Pick<LeaderPeriod, 'leader' | 'shard' | 'term'>;
 
 export interface RunFault extends FaultPeriod {
-  /** How many operations it met, and attempts to connect that failed. Earlier releases did not count them. */
+  /** How many operations it met, and attempts to connect that failed. A saved run may lack it. */
   readonly requests?: number | undefined;
 }
 

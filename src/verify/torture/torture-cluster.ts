@@ -10,7 +10,6 @@ import { type Backend, controlOf, countedNodesOf } from '../../cluster/api/backe
 import { type ClusterStatus, nodesAndProxyOf } from '../../cluster/api/status.js';
 import type { ScheduledStep } from '../../cluster/schedule/schedule.js';
 import { type ClusterEvent, isSample } from '../../contracts/trace/events.js';
-import { WRITE_IDS_VERSION } from '../../contracts/versions/write-ids.js';
 import { Load } from '../workload/clients/load.js';
 import { pipeliningLoad } from '../workload/clients/pipelining-load.js';
 import { Subscribers } from '../workload/clients/subscribers.js';
@@ -349,9 +348,6 @@ class Torture {
 
   private unavailability(first: ClusterStatus): readonly Finding[] {
     const nodes = nodesAndProxyOf(first);
-    // Earlier releases did not make this promise.
-    if (nodes.some(({ versions }) => versions !== undefined && versions.cluster < WRITE_IDS_VERSION))
-      return [];
     const { disturbances } = this.faults;
     const learners = nodes.filter(
       ({ id, role }) => role === 'learner' || id === first.endpoint?.proxy?.id,

@@ -4,10 +4,10 @@ import { History } from './histories.js';
 import { RewoundCluster } from './rewound-cluster.js';
 
 /** Rewinds to the first of two writes. Before each of the first two commits, a client writes, and one of its fields becomes due. */
-async function rewindBesideExpiry(first: string, meanwhile: string[], clusterVersion: number) {
+async function rewindBesideExpiry(first: string, meanwhile: string[], isMarked: boolean) {
   const history = new History().write(first, 'SET added 1');
   const cluster = new RewoundCluster(history);
-  cluster.clusterVersion = clusterVersion;
+  cluster.marksCommits = isMarked;
   let commits = 0;
   cluster.beforeRequest = (subcommand) => {
     if (subcommand !== 'COMMIT' || ++commits > 2) return;
@@ -20,12 +20,12 @@ async function rewindBesideExpiry(first: string, meanwhile: string[], clusterVer
 }
 
 test.each([
-  [11, 3],
-  [12, 2],
+  [false, 3],
+  [true, 2],
 ])(
-  'a field that expires just before each commit does not fail a rewind, in version %i',
-  async (version, commits) => {
-    expect(await rewindBesideExpiry('HSET hash kept 1', ['HSET hash later 1'], version)).toEqual({
+  'a field that expires just before each commit does not fail a rewind, with the mark: %s',
+  async (isMarked, commits) => {
+    expect(await rewindBesideExpiry('HSET hash kept 1', ['HSET hash later 1'], isMarked)).toEqual({
       keys: ['hash'],
       fields: ['kept'],
       commits,
@@ -34,9 +34,9 @@ test.each([
 );
 
 test('a hash that a client creates during a rewind is deleted, although the commit sweeps one of its fields', async () => {
-  expect((await rewindBesideExpiry('SET a 1', ['HSET hash later 1'], 12)).keys).toEqual(['a']);
+  expect((await rewindBesideExpiry('SET a 1', ['HSET hash later 1'], true)).keys).toEqual(['a']);
 });
 
-test('the commit of an earlier version keeps that hash, so that its log gives the same keys as ever', async () => {
-  expect((await rewindBesideExpiry('SET a 1', ['HSET hash later 1'], 11)).keys).toEqual(['a', 'hash']);
+test('an unmarked commit keeps that hash, so that its log gives the same keys as ever', async () => {
+  expect((await rewindBesideExpiry('SET a 1', ['HSET hash later 1'], false)).keys).toEqual(['a', 'hash']);
 });

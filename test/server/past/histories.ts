@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { Reply } from '../../../src/base/resp/reply.js';
 import type { PastRefusal, PastSource } from '../../../src/contracts/past/service.js';
-import { FORMATS } from '../../../src/contracts/versions/formats.js';
 import { newConfiguration } from '../../../src/protocols/consensus/configuration.js';
 import { EntryKind, GROUP_ID, LogEntry } from '../../../src/protocols/consensus/types.js';
 import { processPastHost } from '../../../src/server/past/process/process-host.js';
@@ -28,7 +27,6 @@ import type { Request } from './random-writes.js';
 
 const SEGMENT_BYTES = 64 * 1024;
 const DISK = unsyncedFileSystem(setImmediate);
-const clusterVersion = FORMATS.clusterVersion.version;
 
 /** Makes entries as a leader does. */
 export class History {
@@ -55,13 +53,13 @@ export class History {
     const singles = commands
       .filter((words) => words[0] === 'EVAL' || check(words) === null)
       .filter(([name]) => name !== 'MULTI' && name !== 'EXEC')
-      .map(([name = '', ...rest]) => commandFor(database, [name.toUpperCase(), ...rest], clusterVersion));
+      .map(([name = '', ...rest]) => commandFor(database, [name.toUpperCase(), ...rest]));
     const command =
       commands.length > 1 ? ({ kind: 'transaction', watched: [], commands: singles } as const) : singles[0];
     if (command === undefined) return;
     let payload = encodeCommand(command, nowMs);
     if (hasScripts(command)) {
-      const conditions = { interpreter: UNTIMED, isOutOfMemory: false, clusterVersion, keepsEvaluated: true };
+      const conditions = { interpreter: UNTIMED, isOutOfMemory: false, keepsEvaluated: true };
       ({ payload } = new Speculation(store.appliedKeys, this.revision, nowMs, () => 0.5).run(
         payload,
         nowMs,

@@ -1,4 +1,5 @@
 /** Runs the real `runRewind` in this process, on a `History` in place of the nodes. A test can act between its requests. */
+
 import { UserError } from '../../../src/base/errors/user-error.js';
 import { ErrorReply, type Reply } from '../../../src/base/resp/reply.js';
 import { processHost } from '../../../src/base/system/process-host.js';
@@ -11,10 +12,10 @@ import {
   type Rewound,
   runRewind,
 } from '../../../src/cluster/transfer/in-place/run-rewind.js';
-import { FORMATS } from '../../../src/contracts/versions/formats.js';
 import { RefusedError } from '../../../src/server/past/timeline.js';
 import { stageCommand } from '../../../src/server/redis/node-commands/stage.js';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
+import { singleCommand } from '../../../src/server/store/command.js';
 import { type History, NodeFiles } from './histories.js';
 
 const ADDRESS = { id: 'n1', host: '127.0.0.1', clientPort: 1 };
@@ -30,7 +31,8 @@ export class RewoundCluster {
   dataBytesMax = 2 ** 30;
   operations: Operation[] = [];
   syncsInBackground = false;
-  clusterVersion: number = FORMATS.clusterVersion.version;
+  /** Stored logs have commits without their mark. */
+  marksCommits = true;
   /** The subcommands of STAGE, the names of other commands, and the changes of operations. */
   readonly requests: string[] = [];
   readonly interruption = new AbortController();
@@ -61,13 +63,11 @@ export class RewoundCluster {
   /** As a node answers STAGE. */
   answer(words: readonly string[]): Reply {
     const { dataBytesMax, history } = this;
-    const command = stageCommand(
-      words,
-      { dataBytes: history.store.dataBytes, dataBytesMax },
-      this.clusterVersion,
-    );
+    const command = stageCommand(words, { dataBytes: history.store.dataBytes, dataBytesMax });
     if (command instanceof ErrorReply) return command;
-    const reply = history.append(encodeCommand(command, history.nowMs));
+    const reply = history.append(
+      encodeCommand(this.marksCommits ? command : singleCommand(command.arguments), history.nowMs),
+    );
     if (reply === history.revision) this.commit = { revision: reply, timeMs: history.nowMs };
     return reply;
   }

@@ -106,13 +106,6 @@ describe('a peer with a false identity', () => {
     await until('the deadline', () => a.hasLogged(/did not finish the handshake in time/));
   });
 
-  it('sends data on a send-only connection: closed', async () => {
-    const all = await members('n1', 'n2');
-    await listenAs(all[1], (socket) => welcome(socket, () => void sleep(1).then(() => socket.write('x'))));
-    const a = await start('n1', all);
-    await until('the close', () => a.hasLogged(/send-only/));
-  });
-
   it('has the name of a connected peer: the newer proven connection replaces the old one', async () => {
     const all = await members('n1', 'n2');
     const a = await start('n1', all);

@@ -3,14 +3,16 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { MemberAddress } from '../../../src/protocols/consensus/types.js';
 import { VersionFile } from '../../../src/server/node/cluster/version-file.js';
+import { encodeAnnouncement, encodedFrame } from '../../../src/server/peers/frames/frame-codec.js';
 import { REFUSALS } from '../../../src/server/peers/handshake/handshake.js';
-import { NO_OFFER, type Offer, OWN_OFFER } from '../../../src/server/peers/handshake/offer.js';
+import { FLOOR_OFFER, type Offer, OWN_OFFER } from '../../../src/server/peers/handshake/offer.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 import {
   forward,
   knockAs,
   listenAs,
   members,
+  proveAs,
   start,
   type TestTransport,
   transportOf,
@@ -18,6 +20,7 @@ import {
   welcome,
 } from './harness.js';
 
+const FLOOR = FLOOR_OFFER.clusterVersion;
 const NEWEST = OWN_OFFER.clusterVersion;
 
 interface VersionedNode extends TestTransport {
@@ -57,32 +60,52 @@ async function exchange(one: TestTransport, other: TestTransport): Promise<void>
   }
 }
 
-it('rises on no member while one holds it, unless that has no data', async () => {
-  const file = join(temporaryFolder(), 'hold');
-  writeFileSync(file, '');
+it.each([[[]], [['cluster-version-7']]])(
+  'is at least the floor, on disk, once a folder with %j is opened',
+  (files) => {
+    const folder = temporaryFolder();
+    for (const name of files) writeFileSync(join(folder, name), '');
+    expect(versionIn(folder).inForce).toBe(FLOOR);
+    expect(readdirSync(folder)).toContain(`cluster-version-${FLOOR}`);
+  },
+);
+
+it('stays at the floor beside a peer that announces less, whose writes without ids still arrive', async () => {
   const all = await members('n1', 'n2');
-  const [held, empty] = [versionIn(temporaryFolder()), versionIn(temporaryFolder())];
-  held.raise(NEWEST - 1);
-  held.holdWhile(file, () => a.transport.setMembers(all, []));
-  empty.holdWhile(file, () => undefined);
-  expect(empty.isHeld).toBe(false);
-  const [a, b] = [await node('n1', all, OWN_OFFER, held), await node('n2', all, OWN_OFFER, empty)];
-  await exchange(a, b);
-  await exchange(a, b);
-  expect([held.inForce, empty.inForce]).toEqual([NEWEST - 1, NEWEST - 1]);
-  rmSync(file);
-  await until('the new version', () => held.inForce === NEWEST && empty.inForce === NEWEST);
+  const announced: Buffer[] = [];
+  await listenAs(all[1], (socket) =>
+    welcome(socket, () => socket.on('data', (chunk) => announced.push(chunk))),
+  );
+  const a = await node('n1', all);
+  const { socket } = await proveAs(all[1], all[0]);
+  socket.write(Buffer.concat([encodeAnnouncement({ ready: 7, inForce: 7 }), encodedFrame(forward(1))]));
+  await until('a frame and an announcement', () => a.frames.length > 0 && announced.length > 0);
+  expect([a.frames[0]?.frame, a.version.inForce]).toEqual([forward(1), FLOOR]);
+  expect(Buffer.concat(announced)).toEqual(encodeAnnouncement({ ready: FLOOR, inForce: FLOOR }));
+});
+
+it.each([
+  { ...FLOOR_OFFER, protocol: FLOOR_OFFER.protocol - 1 },
+  { ...FLOOR_OFFER, clusterVersion: FLOOR - 1 },
+])('refuses a peer that offers %j in both directions, and says what to do', async (offer) => {
+  const all = await members('n1', 'n2');
+  await listenAs(all[1], (socket) => welcome(socket, () => expect.unreachable(), 0, offer));
+  const a = await node('n1', all);
+  const advice = (): string[] => a.log.filter((line) => /release before .* conclave down/.test(line));
+  await until('the refusal', () => advice().length === 1);
+  expect((await knockAs('n2', all[0], offer)).verdict).toBe(REFUSALS.wrongVersion);
+  expect([advice().length, a.changes]).toEqual([2, []]);
 });
 
 it('rises only once the last member runs the new version', async () => {
   const all = await members('n1', 'n2', 'n3');
   const [a, b] = [await node('n1', all), await node('n2', all)];
   await exchange(a, b);
-  const old = await node('n3', all, NO_OFFER);
+  const old = await node('n3', all, FLOOR_OFFER);
   await exchange(a, old);
   await exchange(b, old);
   await exchange(a, b);
-  expect([a.version.inForce, b.version.inForce]).toEqual([1, 1]);
+  expect([a.version.inForce, b.version.inForce]).toEqual([FLOOR, FLOOR]);
   await old.transport.close();
   const c = await node('n3', all);
   await until('the new version', () => [a, b, c].every(({ version }) => version.inForce === NEWEST));
@@ -92,19 +115,19 @@ it('is not raised by a node that has missed an old member, until that one is rem
   const all = await members('n1', 'n2', 'n3');
   const [a, b] = [await node('n1', all.slice(0, 2)), await node('n2', all)];
   await exchange(a, b);
-  expect(a.version.inForce).toBe(1);
+  expect(a.version.inForce).toBe(FLOOR);
   b.transport.setMembers(all.slice(0, 2), ['n3']);
   await until('the new version', () => a.version.inForce === NEWEST);
 });
 
 it('is not raised by a node that lost its data and takes itself for the only member', async () => {
   const all = await members('n1', 'n2');
-  const clusterVersion = versionIn(temporaryFolder());
-  const { transport } = transportOf('n1', all, { clusterVersion });
+  const version = versionIn(temporaryFolder());
+  const { transport } = transportOf('n1', all, { clusterVersion: version });
   transport.setMembers(all.slice(0, 1), [], true);
-  expect(clusterVersion.inForce).toBe(1);
+  expect(version.inForce).toBe(FLOOR);
   transport.setMembers(all.slice(0, 1), [], false);
-  expect(clusterVersion.inForce).toBe(NEWEST);
+  expect(version.inForce).toBe(NEWEST);
 });
 
 it('stays at what both support if a peer is newer', async () => {
@@ -118,7 +141,7 @@ it('is on disk, and old peers are gone, before a frame of a node that uses it is
   const all = await members('n1', 'n2', 'n3');
   const folder = temporaryFolder();
   const saved: number[] = [];
-  const old = await node('n3', all, NO_OFFER);
+  const old = await node('n3', all, FLOOR_OFFER);
   const b = await start('n2', all, {
     clusterVersion: versionIn(folder),
     frame: (_from, frame) => {
@@ -147,14 +170,14 @@ it('takes no frame from a peer whose version it cannot save', async () => {
     a.transport.flush();
     return b.hasLogged(/could not adopt/) && a.changes.includes('down n2');
   });
-  expect([b.frames, b.version.inForce]).toEqual([[], 1]);
+  expect([b.frames, b.version.inForce]).toEqual([[], FLOOR]);
 });
 
 it('refuses an old node in both directions once it has risen', async () => {
   const all = await members('n1', 'n2');
   await listenAs(all[1], (socket) => welcome(socket, () => undefined));
   const a = await node('n1', all, OWN_OFFER, raised());
-  await until('the refusal', () => a.hasLogged(/supports only cluster version 1.*conclave upgrade/));
+  await until('the refusal', () => a.hasLogged(/supports only cluster version \d+.*conclave upgrade/));
   expect(a.changes).toEqual([]);
   expect((await knockAs('n2', all[0])).verdict).toBe(REFUSALS.wrongVersion);
 });

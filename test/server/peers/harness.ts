@@ -8,12 +8,11 @@ import type { NodeId } from '../../../src/protocols/consensus/types.js';
 import {
   decodeChallenge,
   handshakeMessage,
-  NONCE_BYTES,
   proof,
   takeHandshakeMessage,
 } from '../../../src/server/peers/handshake/handshake.js';
 import { encodeHello } from '../../../src/server/peers/handshake/hello.js';
-import { type Offer, OWN_OFFER } from '../../../src/server/peers/handshake/offer.js';
+import { FLOOR_OFFER, nonceWith, type Offer, OWN_OFFER } from '../../../src/server/peers/handshake/offer.js';
 import { LinkFaults } from '../../../src/server/peers/link-faults.js';
 import { PeerTransport } from '../../../src/server/peers/peer-transport.js';
 import {
@@ -29,8 +28,8 @@ import { medium, nowMs, sleep } from './medium.js';
 export const SECRET = 'ab'.repeat(32);
 export const CLUSTER_ID = 'cluster-a';
 
-export function freshNonce(): Buffer {
-  return medium.host.randomBytes(NONCE_BYTES);
+export function freshNonce(offer = FLOOR_OFFER): Buffer {
+  return nonceWith(offer, medium.host.randomBytes);
 }
 
 export async function members<Ids extends readonly NodeId[]>(
@@ -55,6 +54,8 @@ export interface TestTransport {
   readonly roles: GroupRole[];
   /** `up n2`, `down n2`, and `removed by n2` if n2 reports that this node was removed. */
   readonly changes: string[];
+  /** The peers whose connection to this node has ended. */
+  readonly disconnected: NodeId[];
   /** The terms whose leaders are proven to have ended. */
   readonly endedTerms: number[];
   /** Each log entry: message and fields. */
@@ -87,6 +88,7 @@ export function transportOf(
   const partialFrames: NodeId[] = [];
   const roles: GroupRole[] = [];
   const changes: string[] = [];
+  const disconnected: NodeId[] = [];
   const endedTerms: number[] = [];
   const log: string[] = [];
   const note = (fields: unknown, message?: string): void => {
@@ -100,8 +102,8 @@ export function transportOf(
     secret: options.secret ?? SECRET,
     faults: new LinkFaults(medium.host.random, options.messageDelayMs),
     offer: options.offer ?? OWN_OFFER,
-    // Raw connections make no offer, so they are only welcome at the first version.
-    clusterVersion: options.clusterVersion ?? { inForce: 1, isHeld: false, raise: () => undefined },
+    // Raw connections offer only the floor, so the version stays there.
+    clusterVersion: options.clusterVersion ?? { inForce: FLOOR_OFFER.clusterVersion, raise: () => undefined },
     log: { error: note, warn: note },
     loop: new EventLoop(medium.host.scheduler.defer, nowMs),
     leaderDeaths: options.leaderDeaths,
@@ -113,7 +115,7 @@ export function transportOf(
     lifeSign: (_, received) => roles.push(...received),
     peerUp: (peer) => changes.push(`up ${peer}`),
     peerConnected: () => undefined,
-    peerDisconnected: () => undefined,
+    peerDisconnected: (peer) => disconnected.push(peer),
     peerDown: (peer) => changes.push(`down ${peer}`),
     removed: (peer) => changes.push(`removed by ${peer}`),
     leaderEnded: (term) => endedTerms.push(term),
@@ -122,7 +124,19 @@ export function transportOf(
   onTestFinished(() => transport.close());
   const hasLogged = (pattern: RegExp): boolean => log.some((line) => pattern.test(line));
   const listen = (): Promise<void> => transport.listen(handlers);
-  return { transport, address, frames, partialFrames, roles, changes, endedTerms, log, hasLogged, listen };
+  return {
+    transport,
+    address,
+    frames,
+    partialFrames,
+    roles,
+    changes,
+    disconnected,
+    endedTerms,
+    log,
+    hasLogged,
+    listen,
+  };
 }
 
 export async function start(
@@ -145,7 +159,13 @@ export async function until(what: string, condition: () => boolean): Promise<voi
 }
 
 export function forward(requestId: number, bytes = 1): ReplicaMessage {
-  return { type: 'forward', requestId, term: 1, payload: Buffer.alloc(bytes, requestId) };
+  return {
+    type: 'forward',
+    requestId,
+    term: 1,
+    order: { incarnation: 0, firstOpen: 1 },
+    payload: Buffer.alloc(bytes, requestId),
+  };
 }
 
 /** A connection to a peer port that sends only what the test sends. */
@@ -187,10 +207,10 @@ export async function connectTo(target: MemberAddress): Promise<RawConnection> {
 }
 
 /** A first message from a node that no one can dial back, unless `from` is its address. */
-export function helloOf(from: NodeId | MemberAddress, to: NodeId): Buffer {
+export function helloOf(from: NodeId | MemberAddress, to: NodeId, offer?: Offer): Buffer {
   const nowhere = { host: '127.0.0.1', clientPort: 1, peerPort: 1 };
   const address = typeof from === 'string' ? { id: from, ...nowhere } : from;
-  return encodeHello({ clusterId: CLUSTER_ID, from: address, to, nonce: freshNonce() });
+  return encodeHello({ clusterId: CLUSTER_ID, from: address, to, nonce: freshNonce(offer) });
 }
 
 export interface ProvenConnection extends RawConnection {
@@ -204,9 +224,10 @@ export interface ProvenConnection extends RawConnection {
 export async function knockAs(
   from: NodeId | MemberAddress,
   target: MemberAddress,
+  offer?: Offer,
 ): Promise<ProvenConnection> {
   const connection = await connectTo(target);
-  const hello = helloOf(from, target.id);
+  const hello = helloOf(from, target.id, offer);
   connection.socket.write(handshakeMessage(hello));
   const challenge = decodeChallenge(await connection.message());
   const answer = handshakeMessage(proof(SECRET, 'dialer', { hello, acceptorNonce: challenge.nonce }));
@@ -241,7 +262,7 @@ export async function listenAs(self: MemberAddress, accept: (socket: Link) => vo
 }
 
 /** Performs the acceptor's half of the handshake. `done` is called after the verdict was sent: 0 is the welcome. */
-export function welcome(socket: Link, done: () => void, verdict = 0): void {
+export function welcome(socket: Link, done: () => void, verdict = 0, offer?: Offer): void {
   let received: Buffer = Buffer.alloc(0);
   let messages = 0;
   const listen = (chunk: Buffer): void => {
@@ -251,7 +272,7 @@ export function welcome(socket: Link, done: () => void, verdict = 0): void {
     received = taken.rest;
     messages += 1;
     if (messages === 1) {
-      const acceptorNonce = freshNonce();
+      const acceptorNonce = freshNonce(offer);
       const transcript = { hello: taken.message, acceptorNonce };
       socket.write(handshakeMessage(acceptorNonce, proof(SECRET, 'acceptor', transcript)));
       return;

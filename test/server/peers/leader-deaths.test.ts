@@ -6,8 +6,7 @@ import { watchableIdentity, watchEnd } from '../../../src/base/process/proven-en
 import { processScheduler } from '../../../src/base/system/process-timeouts.js';
 import type { MemberAddress } from '../../../src/contracts/configuration/configuration.js';
 import type { RaftMessage } from '../../../src/protocols/raft/messages.js';
-import { OWN_OFFER } from '../../../src/server/peers/handshake/offer.js';
-import { IDENTITY_PROTOCOL, LeaderDeaths, Sender } from '../../../src/server/peers/leader-deaths.js';
+import { LeaderDeaths, Sender } from '../../../src/server/peers/leader-deaths.js';
 import { sleeper } from '../../base/process/sleeper.js';
 import { members, start, type TestTransport, until } from './harness.js';
 
@@ -20,9 +19,9 @@ async function follower() {
 }
 
 /** A process of n1 sends n2 a heartbeat of `term`. Its connections and its life can end separately. */
-async function lead(all: readonly MemberAddress[], n2: TestTransport, term: number, offer = OWN_OFFER) {
+async function lead(all: readonly MemberAddress[], n2: TestTransport, term: number) {
   const { child, identity } = sleeper();
-  const { transport } = await start('n1', all, { offer, leaderDeaths: leaderDeathsOf(identity) });
+  const { transport } = await start('n1', all, { leaderDeaths: leaderDeathsOf(identity) });
   await until('the connection', () => transport.connected('n2'));
   const addressed = { groupId: 1, from: 'n1', to: 'n2', term };
   const heartbeat = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, readRound: 0 };
@@ -62,14 +61,6 @@ it('the proof names the term of the process that has ended, not that of its succ
   await first.kill();
   await until('the proof', () => ended.length > 0);
   expect(ended).toEqual([3]);
-});
-
-it('a process does not name itself in an earlier version of the protocol', async () => {
-  const { all, ended, n2 } = await follower();
-  const leader = await lead(all, n2, 3, { ...OWN_OFFER, protocol: IDENTITY_PROTOCOL - 1 });
-  await leader.kill();
-  await leader.close();
-  expect(ended).toEqual([]);
 });
 
 it('the proof covers each group that the process has led, also through a bundle of heartbeats', () => {

@@ -33,8 +33,8 @@ it('counts messages and bytes at the sender and at the receiver', async () => {
   for (let id = 1; id <= 5; id += 1) a.transport.send('n2', forward(id));
   a.transport.flush();
   await until('all frames', () => b.frames.length === 5);
-  expect(a.transport.traffic).toMatchObject({ messagesSent: 5, bytesSent: 5 * 22, messagesReceived: 0 });
-  expect(b.transport.traffic).toMatchObject({ messagesSent: 0, messagesReceived: 5, bytesReceived: 5 * 22 });
+  expect(a.transport.traffic).toMatchObject({ messagesSent: 5, bytesSent: 5 * 38, messagesReceived: 0 });
+  expect(b.transport.traffic).toMatchObject({ messagesSent: 0, messagesReceived: 5, bytesReceived: 5 * 38 });
 });
 
 it('an isolated node exchanges no messages, but keeps its connections', async () => {
@@ -88,7 +88,13 @@ it.each(ENDS)('delays messages and keeps their order and content (%s of %s)', as
   faulty.transport.faults.set([linkFault(direction, peer, { type: 'delay', delayMs: 60, jitterMs: 20 })]);
   const sentMs = nowMs();
   const payload = Buffer.from('sent');
-  a.transport.send('n2', { type: 'forward', requestId: 1, term: 1, payload });
+  a.transport.send('n2', {
+    type: 'forward',
+    requestId: 1,
+    term: 1,
+    order: { incarnation: 0, firstOpen: 1 },
+    payload,
+  });
   // The sender may reuse its memory at once, whenever the message leaves.
   if (direction === 'out') payload.fill('x');
   for (let id = 2; id <= 50; id += 1) a.transport.send('n2', forward(id));

@@ -1,6 +1,8 @@
 /** The transport between nodes, on simulated links. */
+
 import { describe, expect, it } from 'vitest';
-import { forward, listenAs, members, start, transportOf, until, welcome } from './harness.js';
+import { encodedFrame } from '../../../src/server/peers/frames/frame-codec.js';
+import { forward, listenAs, members, proveAs, start, transportOf, until, welcome } from './harness.js';
 import { ISOLATED } from './link-fault.js';
 import { nowMs, runOnSimulatedLinks, sleep } from './medium.js';
 
@@ -15,12 +17,13 @@ describe('the transport between nodes', () => {
     );
     const a = await start('n1', all);
     await until('n2 to be up', () => a.transport.connected('n2'));
+    await until('the announcement', () => chunks.splice(0).length > 0);
     for (let id = 1; id <= 100; id += 1) a.transport.send('n2', forward(id));
     await sleep(20);
     expect(chunks).toEqual([]);
     a.transport.flush();
     await until('the bytes', () => chunks.length > 0);
-    expect(chunks.map((chunk) => chunk.length)).toEqual([100 * 22]);
+    expect(chunks.map((chunk) => chunk.length)).toEqual([100 * 38]);
   });
 
   it('reports that a peer is alive while a long frame arrives, unless the link is cut', async () => {
@@ -62,6 +65,21 @@ describe('the transport between nodes', () => {
     await start('n2', all);
     await until('n2 to be up again', () => a.transport.connected('n2'));
     expect(a.changes).toEqual(['up n2', 'down n2', 'up n2']);
+  });
+
+  it('does not take the end of a replaced connection for the loss of its peer', async () => {
+    const all = await members('n1', 'n2');
+    await listenAs(all[1], (socket) => welcome(socket, () => undefined));
+    const a = await start('n1', all);
+    const replaced = await proveAs(all[1], all[0]);
+    const present = await proveAs(all[1], all[0]);
+    await until('the first connection to end', () => replaced.closed() && a.transport.connected('n2'));
+    present.socket.write(encodedFrame(forward(1)));
+    await until('the frame', () => a.frames.length > 0);
+    expect([a.disconnected, a.transport.isLinked('n2')]).toEqual([[], true]);
+    present.socket.destroy();
+    await until('the loss', () => !a.transport.isLinked('n2'));
+    expect(a.disconnected).toEqual(['n2']);
   });
 
   it('dials a returning peer at once, however long it was down', async () => {

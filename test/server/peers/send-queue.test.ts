@@ -8,7 +8,13 @@ const LIMITS = { frameBytesMax: 1024 * 1024, queueBytesMax: 64 * 1024 * 1024 };
 const PAYLOAD_BYTES = 20_000;
 
 function frameOf(requestId: number): ReplicaMessage {
-  return { type: 'forward', requestId, term: 1, payload: Buffer.alloc(PAYLOAD_BYTES, requestId % 251) };
+  return {
+    type: 'forward',
+    requestId,
+    term: 1,
+    order: { incarnation: 0, firstOpen: 1 },
+    payload: Buffer.alloc(PAYLOAD_BYTES, requestId % 251),
+  };
 }
 
 /** Both ends of a connection. */
@@ -32,7 +38,7 @@ it('never overwrites bytes that a socket still holds, however slowly the peer re
     const queue = new SendQueue(LIMITS);
     let sentBytes = 0;
     for (let id = 1; id <= 1000; id += 1) {
-      expect(queue.add(frameOf(id), near, 4)).toBe('queued');
+      expect(queue.add(frameOf(id), near)).toBe('queued');
       sentBytes += queue.flush(near);
     }
     expect(near.writableLength).toBeGreaterThan(0);
@@ -67,7 +73,7 @@ it('reuses memory that the operating system has accepted at once', async () => {
       return write(bytes);
     }) as typeof near.write;
     for (let id = 1; id <= 20; id += 1) {
-      queue.add(frameOf(id), near, 4);
+      queue.add(frameOf(id), near);
       queue.flush(near);
       if (near.writableLength > 0) await once(near, 'drain');
     }

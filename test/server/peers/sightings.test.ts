@@ -1,18 +1,17 @@
 /** The sightings of consumers on their way to other nodes. */
 import { expect, test } from 'vitest';
 import { encodeSighting } from '../../../src/server/peers/frames/frame-codec.js';
-import { OWN_OFFER } from '../../../src/server/peers/handshake/offer.js';
-import { forward, members, start, until } from './harness.js';
+import { members, start, until } from './harness.js';
 
 const GROUP = { database: 3, key: 's\xff', group: 'g' };
 
-async function connect(offer = OWN_OFFER) {
+async function connect() {
   const all = await members('n1', 'n2');
   const { transport } = await start('n1', all);
   transport.sightings.see({ ...GROUP, consumer: 'early' }, 1000);
-  const peer = await start('n2', all, { offer });
+  const peer = await start('n2', all);
   await until('a link', () => transport.isLinked('n2'));
-  return { atPeer: () => Object.fromEntries(peer.transport.sightings.timesIn(GROUP)), peer, transport };
+  return { atPeer: () => Object.fromEntries(peer.transport.sightings.timesIn(GROUP)), transport };
 }
 
 test('a peer gets the sightings from before its start, later ones, and deletions', async () => {
@@ -22,14 +21,6 @@ test('a peer gets the sightings from before its start, later ones, and deletions
   transport.sightings.see({ ...GROUP, consumer: 'late' }, 3000);
   await until('the second', () => 'late' in atPeer());
   expect(atPeer()).toEqual({ late: 3000 });
-});
-
-test('a peer of cluster version 8 gets none', async () => {
-  const { atPeer, peer, transport } = await connect({ ...OWN_OFFER, clusterVersion: 8 });
-  transport.send('n2', forward(1));
-  transport.flush();
-  await until('the write', () => peer.frames.length > 0);
-  expect(atPeer()).toEqual({});
 });
 
 test('the frame keeps its layout', () => {

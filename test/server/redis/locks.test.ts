@@ -72,11 +72,6 @@ test('a waiter counts as blocked until it gets the lock or leaves, and keeps its
   expect(await waiter.next(1)).toEqual([expect.any(Number)]);
 });
 
-test('locks wait until all nodes know them', async () => {
-  const client = await (await startHost({ clusterVersion: () => 2 })).connect();
-  expect(await client.call('LOCK ACQUIRE a x 1000')).toMatch(/^-NOTSUPPORTED LOCK needs cluster version 3/);
-});
-
 test('a client knows how long a call may wait', () => {
   const lines = ['ACQUIRE WAIT 5 900 VALUE WAIT wait 70', 'OBSERVE a 1 80', 'ACQUIRE a WAIT 900', 'LIST'];
   expect(lines.map((line) => blockingMsOf(['LOCK', ...line.split(' ')]))).toEqual([70, 80, 0, 0]);

@@ -1,7 +1,6 @@
 /** A write that its client has left behind never lands on a newer one. Under Raft, n1 leads at first. */
 import { describe, expect, it } from 'vitest';
 import { OK } from '../../../src/base/resp/reply.js';
-import { WRITE_IDS_VERSION } from '../../../src/contracts/versions/write-ids.js';
 import type { ReplicaMessage } from '../../../src/server/replica/contract/replica-message.js';
 import type { Requester, SingleCommand } from '../../../src/server/store/command.js';
 import { ScriptCluster, script } from './script-cluster.js';
@@ -13,7 +12,6 @@ const SCRIPT = "return redis.call('SET', KEYS[1], 'paid')";
 
 async function start(engine: 'raft' | 'paxos'): Promise<ScriptCluster> {
   const cluster = new ScriptCluster(engine);
-  cluster.clusterVersion = WRITE_IDS_VERSION;
   await cluster.restart();
   await cluster.send('n3', 'SET order new');
   return cluster;

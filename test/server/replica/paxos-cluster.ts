@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { Random } from '../../../src/base/random/random.js';
 import type { Reply } from '../../../src/base/resp/reply.js';
 import type { ReplicaEvent } from '../../../src/contracts/trace/events.js';
-import { FORMATS } from '../../../src/contracts/versions/formats.js';
 import { newConfiguration } from '../../../src/protocols/consensus/configuration.js';
 import type { NodeId } from '../../../src/protocols/consensus/types.js';
 import type { Host } from '../../../src/server/replica/contract/host.js';
@@ -96,7 +95,6 @@ export class PaxosCluster {
       log: { info: () => {}, warn: () => {}, error: () => {} },
       nowMs: () => performance.now(),
       wallMs: () => Date.now() + this.wallAheadMs + (this.aheadMsOf.get(id) ?? 0),
-      clusterVersion: () => FORMATS.clusterVersion.version,
       random: this.random.next,
       randomBytes: (count) => Uint8Array.from({ length: count }, () => this.random.integer(0, 255)),
       defer: (action) => {

@@ -72,7 +72,6 @@ export function script(text: string, ...keys: string[]): SingleCommand {
 }
 
 export class ScriptCluster extends VirtualCluster {
-  override clusterVersion = 3;
   override interpreter = UNTIMED;
 
   /** Sends all as writes in one turn. The array fills as they are answered. */

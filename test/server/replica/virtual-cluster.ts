@@ -33,7 +33,6 @@ export const single = (text: string): SingleCommand => ({
 });
 
 export class VirtualCluster extends ScriptedCluster {
-  clusterVersion = 2;
   /** Applies from the next restart. */
   dataBytesMax = 1e9;
   leaseMs: number | undefined;
@@ -114,7 +113,6 @@ export class VirtualCluster extends ScriptedCluster {
     const { interpreter } = this;
     const host = {
       ...simulated,
-      clusterVersion: () => this.clusterVersion,
       isFenced: (node: string, generation: number) => generation < (this.generations.get(node) ?? 0),
       ...(interpreter && { interpreter }),
     };

@@ -63,18 +63,11 @@ describe.each(['raft', 'paxos'] as const)('under %s', (engine) => {
   });
 });
 
-it('a log that is ahead is set back only once all nodes support that, and keys expire meanwhile', async () => {
+it('a log that is ahead is set back, also from a snapshot', async () => {
   const cluster = new VirtualCluster('raft');
-  cluster.clusterVersion = 1;
   await writeWithWrongClock(await cluster.restart(), HOUR_MS);
   for (const { id } of cluster.nodes)
     await cluster.call<unknown>(id, (engine, done) => engine.takeSnapshot?.(done));
   await cluster.restart();
-  await cluster.ask('n1', 'SET k v PX 500');
-  const [atMs] = await cluster.ask('n1', 'PEXPIRETIME k');
-  expect(atMs).toBeGreaterThan(cluster.node('n1').clock.wallMs() + HOUR_MS / 2);
-  await cluster.pass(550);
-  expect(await cluster.ask('n1', 'GET k')).toEqual([null]);
-  cluster.clusterVersion = 2;
   await expectRightTime(cluster);
 });

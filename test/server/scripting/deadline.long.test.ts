@@ -71,7 +71,6 @@ test('a script is stopped within a long command, also if it catches the error', 
 test('without a leader, a stopped script changes nothing, and its next call is cut short', () => {
   const scripts = new LocalScripts({
     interpreter,
-    clusterVersion: () => 3,
     nowMs: clocks.nowMs,
     random: () => 0,
   });

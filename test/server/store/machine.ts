@@ -2,13 +2,17 @@
 
 import { DoubleReply, ErrorReply, MapReply, type Reply, SimpleString } from '../../../src/base/resp/reply.js';
 import { upperCase } from '../../../src/base/resp/upper-case.js';
-import { FORMATS } from '../../../src/contracts/versions/formats.js';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
 import { SnapshotLoader } from '../../../src/server/store/codec/snapshot-loader.js';
 import type { ClientCommand, SingleCommand, WatchedKey } from '../../../src/server/store/command.js';
 import { check, commandTable } from '../../../src/server/store/commands/command-table.js';
 import { finish } from '../../../src/server/store/long-task.js';
-import { commandFor } from '../../../src/server/store/revised-commands.js';
+import {
+  markedCommand,
+  needsMark,
+  needsSecondMark,
+  needsThirdMark,
+} from '../../../src/server/store/revised-commands.js';
 import { Store } from '../../../src/server/store/store.js';
 
 /** Some day in 2023. */
@@ -18,7 +22,8 @@ export class Machine {
   readonly log: Uint8Array[] = [];
   nowMs = START_MS;
   database = 0;
-  clusterVersion: number = FORMATS.clusterVersion.version;
+  /** How many of the three marks its commands may have. Stored logs have commands with fewer. */
+  marksMax = 3;
 
   constructor(readonly store = new Store()) {}
 
@@ -63,7 +68,11 @@ export class Machine {
 
   private single(request: readonly string[]): SingleCommand {
     const [name = '', ...rest] = request;
-    return commandFor(this.database, [upperCase(name), ...rest], this.clusterVersion);
+    const words = [upperCase(name), ...rest];
+    const [first = false, second = false, third] = [needsMark, needsSecondMark, needsThirdMark]
+      .slice(0, this.marksMax)
+      .map((needs) => needs(words));
+    return markedCommand(this.database, words, first, second, third);
   }
 
   private apply(command: ClientCommand): Reply {

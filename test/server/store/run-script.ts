@@ -6,13 +6,10 @@ import { commandFor } from '../../../src/server/store/revised-commands.js';
 import { UNTIMED } from '../replica/script-cluster.js';
 import type { Machine } from './machine.js';
 
-export function runScript(
-  { clusterVersion, database, nowMs, store }: Machine,
-  request: readonly string[],
-): Reply {
+export function runScript({ database, nowMs, store }: Machine, request: readonly string[]): Reply {
   const speculation = new Speculation(store.appliedKeys, store.lastApplied, nowMs, () => 0.5);
-  const encoded = encodeCommand(commandFor(database, [...request], clusterVersion), nowMs);
-  const conditions = { interpreter: UNTIMED, isOutOfMemory: false, clusterVersion, keepsEvaluated: true };
+  const encoded = encodeCommand(commandFor(database, [...request]), nowMs);
+  const conditions = { interpreter: UNTIMED, isOutOfMemory: false, keepsEvaluated: true };
   const { payload, reply } = speculation.run(encoded, nowMs, conditions);
   store.apply(store.lastApplied + 1, payload);
   return reply;

@@ -2,7 +2,7 @@
 
 import { VALUE_BYTES_MAX, valueBytes } from '../limits.js';
 import { upperCase } from '../upper-case.js';
-import { APPLICATIONS_VERSION, inGroup } from './description.js';
+import { inGroup } from './description.js';
 import { type KeyUse, keyAt, keysFrom } from './key-specification.js';
 
 export const bitCommands = inGroup({ group: 'bitmap' }, [
@@ -13,7 +13,6 @@ export const bitCommands = inGroup({ group: 'bitmap' }, [
     keys: [keyAt(1, 'RO access')],
     syntax: 'key [start end] [BYTE|BIT]',
     since: '2.6.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Counts the bits that are set',
   },
   {
@@ -24,7 +23,6 @@ export const bitCommands = inGroup({ group: 'bitmap' }, [
     keys: [{ ...keyAt(1, 'RW access update'), useIn: useInBitfield }],
     syntax: 'key [GET type offset] [SET type offset value] [INCRBY type offset increment] [OVERFLOW mode]',
     since: '3.2.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Reads and writes integers of any width within a value',
     effect: 'other',
     event: 'setbit',
@@ -38,7 +36,6 @@ export const bitCommands = inGroup({ group: 'bitmap' }, [
     keys: [keyAt(1, 'RO access')],
     syntax: 'key [GET type offset]',
     since: '6.0.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Reads integers of any width within a value',
   },
   {
@@ -49,7 +46,6 @@ export const bitCommands = inGroup({ group: 'bitmap' }, [
     keys: [keyAt(2, 'OW update'), keysFrom(3, 'RO access')],
     syntax: 'AND|OR|XOR|NOT destination key …',
     since: '2.6.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Combines values bit by bit',
     effect: 'other',
     event: 'set',
@@ -62,7 +58,6 @@ export const bitCommands = inGroup({ group: 'bitmap' }, [
     keys: [keyAt(1, 'RO access')],
     syntax: 'key bit [start] [end] [BYTE|BIT]',
     since: '2.8.7',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Finds the first bit that is set or clear',
   },
   {

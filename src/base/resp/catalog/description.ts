@@ -47,8 +47,6 @@ interface DescribedCommand extends Traits {
   readonly categories?: readonly string[];
   /** The version of Redis that introduced the command, or the version of conclave for its own commands. */
   readonly since: string;
-  /** The cluster version that introduced the command, if later than 1. Reads need it too, as they may enter the log. */
-  readonly clusterVersion?: number;
   readonly summary: string;
   /** Set if the command runs a script. */
   readonly script?: ScriptTraits;
@@ -62,7 +60,7 @@ export type MachineCommandDescription = DescribedCommand & Access;
 
 /** Completes each row with the fields that its group shares, unless the row has its own. Flags default to none. */
 export function inGroup<Name extends string>(
-  shared: Pick<DescribedCommand, 'categories' | 'clusterVersion' | 'group'>,
+  shared: Pick<DescribedCommand, 'categories' | 'group'>,
   rows: readonly (Row & Access & { readonly name: Name })[],
 ): readonly (MachineCommandDescription & { readonly name: Name })[] {
   return rows.map((row) => ({ flags: [], ...shared, ...row }));
@@ -99,10 +97,3 @@ export type NameIn<Descriptions extends readonly CommandDescription[]> = Descrip
 export const ADMINISTRATIVE: readonly string[] = ['admin', 'noscript', 'loading', 'stale'];
 export const ON_ALL_NODES: readonly Tip[] = ['request_policy:all_nodes', 'response_policy:all_succeeded'];
 export const ON_ALL_SHARDS: readonly Tip[] = ['request_policy:all_shards', 'response_policy:all_succeeded'];
-
-/** The cluster version that introduced collections, scripts and messages. */
-export const APPLICATIONS_VERSION = 3;
-/** The cluster version that introduced HyperLogLog, SORT, more conditions of SET, and the batches of streams. */
-export const COMMON_COMMANDS_VERSION = 4;
-/** The cluster version that introduced what Redis 8 and Valkey 9 add to Redis 7.0, such as hash fields that expire, and the geo commands. */
-export const NEWER_REDIS_VERSION = 8;

@@ -2,7 +2,7 @@
 
 import type { Words } from '../reply.js';
 import { upperCase } from '../upper-case.js';
-import { inGroup, NEWER_REDIS_VERSION } from './description.js';
+import { inGroup } from './description.js';
 import { keyAt } from './key-specification.js';
 
 const TIMES = 'EX seconds|PX milliseconds|EXAT unix-time-seconds|PXAT unix-time-milliseconds';
@@ -25,7 +25,7 @@ const READS_TIME = {
   since: '7.4.0',
 } as const;
 
-export const fieldExpiryCommands = inGroup({ group: 'hash', clusterVersion: NEWER_REDIS_VERSION }, [
+export const fieldExpiryCommands = inGroup({ group: 'hash' }, [
   {
     name: 'HEXPIRE',
     ...SETS_TIME,

@@ -2,7 +2,7 @@
 
 import type { Words } from '../reply.js';
 import { upperCase } from '../upper-case.js';
-import { inGroup, NEWER_REDIS_VERSION } from './description.js';
+import { inGroup } from './description.js';
 import { type KeySpecification, keyAfter, keyAt } from './key-specification.js';
 import type { WriteTraits } from './traits.js';
 
@@ -15,7 +15,7 @@ const SEARCH = `FROMMEMBER member|FROMLONLAT longitude latitude BYRADIUS radius|
 const READING = { kind: 'read', keys: [keyAt(1, 'RO access')] } as const;
 const STORING = { kind: 'write', flags: ['denyoom'], effect: 'combines', isLong: true } as const;
 
-export const geoCommands = inGroup({ group: 'geo', clusterVersion: NEWER_REDIS_VERSION }, [
+export const geoCommands = inGroup({ group: 'geo' }, [
   {
     name: 'GEOADD',
     kind: 'write',

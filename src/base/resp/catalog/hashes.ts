@@ -1,8 +1,8 @@
 /** Commands for hashes, which map fields to values. */
-import { APPLICATIONS_VERSION, inGroup } from './description.js';
+import { inGroup } from './description.js';
 import { keyAt } from './key-specification.js';
 
-const HASH = { group: 'hash', clusterVersion: APPLICATIONS_VERSION } as const;
+const HASH = { group: 'hash' } as const;
 
 export const hashCommands = inGroup(HASH, [
   {

@@ -1,10 +1,9 @@
 /** Commands that count distinct elements approximately. */
-import { COMMON_COMMANDS_VERSION, inGroup } from './description.js';
+import { inGroup } from './description.js';
 import { keyAt, keysFrom } from './key-specification.js';
 
 const HYPERLOGLOG = {
   group: 'hyperloglog',
-  clusterVersion: COMMON_COMMANDS_VERSION,
 } as const;
 
 /** A dense counter has a header of 16 bytes and 16,384 registers of 6 bits. */

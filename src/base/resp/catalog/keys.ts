@@ -1,5 +1,5 @@
 /** Commands for keys, whatever their values are. */
-import { APPLICATIONS_VERSION, inGroup } from './description.js';
+import { inGroup } from './description.js';
 import { keyAt, keysFrom } from './key-specification.js';
 
 export const keyCommands = inGroup({ group: 'generic' }, [
@@ -57,7 +57,6 @@ export const keyCommands = inGroup({ group: 'generic' }, [
     syntax: 'USAGE|STATS [key] [SAMPLES count]',
     group: 'server',
     since: '4.0.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Estimates the bytes that a key takes, or shows the memory of this node',
   },
   {

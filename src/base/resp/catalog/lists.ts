@@ -1,10 +1,10 @@
 /** Commands for lists. The blocking ones answer at once in the store; the node does the waiting. */
 
 import type { Words } from '../reply.js';
-import { APPLICATIONS_VERSION, inGroup } from './description.js';
+import { inGroup } from './description.js';
 import { countedKeys, keyAt, keysFrom } from './key-specification.js';
 
-const LIST = { group: 'list', clusterVersion: APPLICATIONS_VERSION } as const;
+const LIST = { group: 'list' } as const;
 
 export const listCommands = inGroup(LIST, [
   {

@@ -1,5 +1,5 @@
 /** Locks with leases and fencing tokens. They are not keys, and a node may wait before it answers. */
-import { APPLICATIONS_VERSION, onNode } from './description.js';
+import { onNode } from './description.js';
 
 export const lockCommands = onNode('server', [
   {
@@ -9,7 +9,6 @@ export const lockCommands = onNode('server', [
     changesNothing: true,
     syntax: 'name token',
     since: '0.2.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Makes EXEC do nothing unless the token is that of the holder of a lock',
   },
   {
@@ -21,7 +20,6 @@ export const lockCommands = onNode('server', [
     changesNothing: ['INFO', 'OBSERVE', 'LIST', 'FLOOR'],
     syntax: 'ACQUIRE|RENEW|RELEASE|BREAK|INFO|OBSERVE|LIST|FLOOR [argument …]',
     since: '0.2.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Acquires, renews, releases and shows locks',
   },
 ]);

@@ -1,5 +1,5 @@
 /** Commands of publish/subscribe. Messages go through the cluster like writes; each node keeps its own subscriptions. */
-import { APPLICATIONS_VERSION, inGroup, onNode } from './description.js';
+import { inGroup, onNode } from './description.js';
 import { keyAt, keysFrom } from './key-specification.js';
 
 const PUBLISHING = ['pubsub', 'loading', 'stale', 'fast', 'may_replicate'];
@@ -11,7 +11,6 @@ export const publishCommands = inGroup({ group: 'pubsub' }, [
     kind: 'write',
     arity: 3,
     flags: PUBLISHING,
-    clusterVersion: APPLICATIONS_VERSION,
     syntax: 'channel message',
     since: '2.0.0',
     summary: 'Sends a message to the subscribers on all nodes',
@@ -23,7 +22,6 @@ export const publishCommands = inGroup({ group: 'pubsub' }, [
     arity: 3,
     flags: PUBLISHING,
     keys: [keyAt(1, 'not_key')],
-    clusterVersion: APPLICATIONS_VERSION,
     syntax: 'shardchannel message',
     since: '7.0.0',
     summary: 'Sends a message to the subscribers of a sharded channel',

@@ -2,7 +2,7 @@
  * Commands for Lua scripts. All count as writes, because on Raft only the leader runs scripts, and it answers once their
  * place in the log is committed.
  */
-import { APPLICATIONS_VERSION, type CommandDescription, ON_ALL_NODES } from './description.js';
+import { type CommandDescription, ON_ALL_NODES } from './description.js';
 import { countedKeys } from './key-specification.js';
 import type { ScriptTraits } from './traits.js';
 
@@ -15,7 +15,6 @@ const RUNS_SCRIPT = {
   flags: [...SCRIPT_FLAGS, 'may_replicate'],
   keys: [countedKeys(2, 'RW access update')],
   group: 'scripting',
-  clusterVersion: APPLICATIONS_VERSION,
 } as const;
 
 const RUNS_READING_SCRIPT = {
@@ -77,7 +76,6 @@ export const scriptCommands = [
     syntax: 'LOAD|EXISTS|FLUSH|KILL [argument …]',
     group: 'scripting',
     since: '2.6.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Manages the cache of Lua scripts',
     effect: 'other',
   },

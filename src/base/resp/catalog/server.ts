@@ -302,7 +302,6 @@ export const serverCommands = onNode('server', [
     flags: ['admin', 'noscript', 'no_multi'],
     subcommands: { BEGIN: 5, BEGINDB: 5, PART: -5, COMMIT: 5, CANCEL: 3, HOLD: 3 },
     changesNothing: ['HOLD'],
-    clusterVersion: 7,
     syntax: 'BEGIN|BEGINDB|PART|COMMIT|CANCEL|HOLD id [number] [bytes]',
     since: '0.8.0',
     summary: 'Collects keys in a hidden area and puts them in place at once, for conclave rewind',

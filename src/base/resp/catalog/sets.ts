@@ -1,8 +1,8 @@
 /** Commands for sets. */
-import { APPLICATIONS_VERSION, inGroup } from './description.js';
+import { inGroup } from './description.js';
 import { countedKeys, keyAt, keysFrom } from './key-specification.js';
 
-const SET = { group: 'set', clusterVersion: APPLICATIONS_VERSION } as const;
+const SET = { group: 'set' } as const;
 
 export const setCommands = inGroup(SET, [
   {

@@ -1,12 +1,11 @@
 /** Commands that sort the elements of a list, a set or a sorted set. */
 import { upperCase } from '../upper-case.js';
-import { COMMON_COMMANDS_VERSION, inGroup } from './description.js';
+import { inGroup } from './description.js';
 import { keyAt, searchedKeys } from './key-specification.js';
 
 const SORTING = {
   group: 'generic',
   categories: ['set', 'sortedset', 'list', 'dangerous'],
-  clusterVersion: COMMON_COMMANDS_VERSION,
 } as const;
 const SYNTAX = 'key [BY pattern] [LIMIT offset count] [GET pattern] [ASC|DESC] [ALPHA]';
 /** The keys of BY and GET depend on the elements, so no argument names them. */

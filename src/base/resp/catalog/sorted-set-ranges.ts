@@ -1,8 +1,8 @@
 /** Commands on ranges of a sorted set, and those that combine several sorted sets. */
-import { APPLICATIONS_VERSION, inGroup } from './description.js';
+import { inGroup } from './description.js';
 import { countedKeys, keyAt } from './key-specification.js';
 
-export const sortedSetRangeCommands = inGroup({ group: 'sorted-set', clusterVersion: APPLICATIONS_VERSION }, [
+export const sortedSetRangeCommands = inGroup({ group: 'sorted-set' }, [
   {
     name: 'ZCOUNT',
     kind: 'read',

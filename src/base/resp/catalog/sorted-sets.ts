@@ -2,11 +2,11 @@
 
 import type { Words } from '../reply.js';
 import { upperCase } from '../upper-case.js';
-import { APPLICATIONS_VERSION, inGroup } from './description.js';
+import { inGroup } from './description.js';
 import { countedKeys, keyAt, keysFrom } from './key-specification.js';
 import { poppedEnd } from './lists.js';
 
-export const sortedSetCommands = inGroup({ group: 'sorted-set', clusterVersion: APPLICATIONS_VERSION }, [
+export const sortedSetCommands = inGroup({ group: 'sorted-set' }, [
   {
     name: 'BZMPOP',
     kind: 'write',

@@ -1,8 +1,8 @@
 /** Commands on streams and their consumer groups. */
-import { APPLICATIONS_VERSION, inGroup } from './description.js';
+import { inGroup } from './description.js';
 import { keyAt, streamKeys } from './key-specification.js';
 
-export const streamCommands = inGroup({ group: 'stream', clusterVersion: APPLICATIONS_VERSION }, [
+export const streamCommands = inGroup({ group: 'stream' }, [
   {
     name: 'XACK',
     kind: 'write',

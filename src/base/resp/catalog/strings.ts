@@ -1,6 +1,6 @@
 /** Commands that read, write and replace whole values. */
 import { upperCase } from '../upper-case.js';
-import { COMMON_COMMANDS_VERSION, inGroup, NEWER_REDIS_VERSION } from './description.js';
+import { inGroup } from './description.js';
 import { countedKeys, type KeyUse, keyAt, keysFrom } from './key-specification.js';
 
 export const stringCommands = inGroup({ group: 'string' }, [
@@ -12,7 +12,6 @@ export const stringCommands = inGroup({ group: 'string' }, [
     keys: [{ ...keyAt(1, 'RW delete'), useIn: useInDelex }],
     syntax: 'key [IFEQ old|IFNE old|IFDEQ digest|IFDNE digest]',
     since: '8.4.0',
-    clusterVersion: COMMON_COMMANDS_VERSION,
     summary: 'Deletes a key if its value meets a condition',
     effect: 'updates',
   },
@@ -24,7 +23,6 @@ export const stringCommands = inGroup({ group: 'string' }, [
     keys: [keyAt(1, 'RO access')],
     syntax: 'key',
     since: '8.4.0',
-    clusterVersion: COMMON_COMMANDS_VERSION,
     summary: 'Returns the hash of a value, for the conditions IFDEQ and IFDNE',
   },
   {
@@ -115,7 +113,6 @@ export const stringCommands = inGroup({ group: 'string' }, [
     tips: ['request_policy:multi_shard', 'response_policy:all_succeeded'],
     syntax: 'numkeys key value … [NX|XX] [EX seconds|PX milliseconds|EXAT unix-time|PXAT unix-time|KEEPTTL]',
     since: '8.4.0',
-    clusterVersion: NEWER_REDIS_VERSION,
     summary: 'Writes several values atomically, with one time to live',
     effect: 'replaces',
     optionsIn: (words) => words.slice(2 + 2 * Number(words[1])),

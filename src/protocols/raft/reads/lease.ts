@@ -23,7 +23,7 @@
  *   afterwards, and a later process of its node can only lead a later term. If not, it led a later term before this vote, so the
  *   candidate is not the first later leader. Each voter needs the proof itself: it takes no candidate's word for it.
  *
- * So there is no such voter, and no such leader. Nodes that do not promise, such as those of earlier releases, are never counted.
+ * So there is no such voter, and no such leader. Nodes that do not promise are never counted.
  * Beyond what the proof needs, leases begin only once every member has promised, and end as soon as one answers without doing so.
  */
 import { isQuorum, isVoter, quorumValue } from '../../consensus/quorum.js';

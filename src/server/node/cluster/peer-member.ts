@@ -1,8 +1,6 @@
 /** A node with data of its own, which exchanges messages with its peers. */
 
-import { join } from 'node:path';
 import { watchableIdentity, watchEnd } from '../../../base/process/proven-end.js';
-import { VERSION_HOLD_FILE } from '../../../contracts/configuration/configuration.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import { OWN_OFFER } from '../../peers/handshake/offer.js';
 import { LeaderDeaths } from '../../peers/leader-deaths.js';
@@ -38,7 +36,6 @@ export async function openPeerMember(runtime: Runtime, open: OpenReplica): Promi
   });
   const wiring = new ReplicaWiring(transport);
   const replica = await open({
-    clusterVersion: () => version.inForce,
     send: (to, message) => {
       const left = transport.send(to, message);
       steps.messageSent(to, message, left);
@@ -62,7 +59,7 @@ class PeerMember implements ClusterMember {
     private readonly runtime: Runtime,
     readonly replica: NodeReplica,
     private readonly wiring: ReplicaWiring,
-    private readonly version: VersionFile,
+    version: VersionFile,
   ) {
     const { transport } = wiring;
     this.sightings = transport.sightings;
@@ -70,10 +67,8 @@ class PeerMember implements ClusterMember {
   }
 
   listen(removed: () => void): Promise<void> {
-    const { replica, version, wiring } = this;
-    const { clusterFolder, lifeSigns, self, steps, teardown } = this.runtime;
-    version.holdWhile(join(clusterFolder, VERSION_HOLD_FILE), () => wiring.connectMembers());
-    teardown.add(() => version.close());
+    const { replica, wiring } = this;
+    const { lifeSigns, self, steps } = this.runtime;
     lifeSigns.send = (isStalled) => wiring.sendLifeSign(isStalled);
     return openPort(self.peerPort, () =>
       wiring.listen({

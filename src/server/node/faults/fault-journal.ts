@@ -22,8 +22,6 @@ interface JournalOptions {
   /** See `JOURNALS_FOLDER`. */
   readonly journalsFolder: string;
   readonly log: Pick<Log, 'warn'>;
-  /** False while a node runs that knows only the first segment. */
-  readonly maySeal: () => boolean;
 }
 
 /** After an error of the disk, its methods do nothing. */
@@ -52,7 +50,7 @@ export class FaultJournal implements Journal {
         const isStruck = this.write(segment, record);
         if (isStruck !== null) return isStruck;
         // The record came after a seal, or the file is damaged. What this node has read so far is still right.
-        if (segment.isSealed || !this.options.maySeal()) continue;
+        if (segment.isSealed) continue;
         this.write(segment, { type: 'seal' });
         segment.isSealed = true;
       }
@@ -99,8 +97,7 @@ export class FaultJournal implements Journal {
     for (;;) {
       const segment = this.segment ?? this.open();
       this.summary = segment.summary;
-      if (!segment.isSealed && segment.recordBytes >= RECORD_BYTES_MAX && this.options.maySeal())
-        this.write(segment, { type: 'seal' });
+      if (!segment.isSealed && segment.recordBytes >= RECORD_BYTES_MAX) this.write(segment, { type: 'seal' });
       if (!segment.isSealed) return segment;
       this.create(segment.number + 1);
       this.leaveSegment();

@@ -34,7 +34,7 @@ export function markAsDrained(folder: string, pid: number): void {
   mark(join(folder, PROCESS_FILE), pid, { isDrained: true });
 }
 
-/** The other nodes of the cluster whose processes are stopping. One of an earlier release never says that it has drained. */
+/** The other nodes of the cluster whose processes are stopping. */
 export function stoppingNodes(
   folder: string,
 ): readonly { readonly id: string; readonly isDrained: boolean }[] {
@@ -63,16 +63,6 @@ function mark(file: string, pid: number, marks: Recorded): void {
     // The disk is full, or read-only. Without the file, no process is expected.
     attempt(() => rmSync(file));
   }
-}
-
-/** Whether a node of the cluster, running or paused, knows only version 1 of fault journals. Gateways to etcd have no peers to ask. */
-export function hasFirstJournalWriter(clusterFolder: string): boolean {
-  return readdirSync(clusterFolder).some((node) => {
-    const configuration = readRecorded(join(clusterFolder, node, CONFIGURATION_FILE));
-    if (configuration === null || 'faultJournal' in configuration) return false;
-    const identity = readRecorded(join(clusterFolder, node, PROCESS_FILE));
-    return isProcessIdentity(identity) && stateOf(identity) !== 'ended';
-  });
 }
 
 export function markProgress(folder: string): void {

@@ -9,20 +9,18 @@ import { MalformedBytesError, PayloadReader } from '../../../base/bytes/payload-
 import { countItems } from '../../../base/bytes/runs.js';
 import { attempt } from '../../../base/errors/user-error.js';
 import { isProcessIdentity, type ProcessIdentity } from '../../../base/host/identity.js';
-import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import {
-  type Forward,
-  type ForwardGap,
-  type ForwardOrder,
-  type ForwardOutcome,
-  type ForwardReminder,
-  type ForwardReply,
-  type GroupMessage,
-  type ProgressAnswer,
-  type ReadReply,
-  type ReplicaMessage,
-  unbatched,
+import type {
+  Forward,
+  ForwardGap,
+  ForwardOrder,
+  ForwardOutcome,
+  ForwardReminder,
+  ForwardReply,
+  GroupMessage,
+  ProgressAnswer,
+  ReadReply,
+  ReplicaMessage,
 } from '../../replica/contract/replica-message.js';
 import { packSighting, type Sighting, unpackSighting } from '../../replica/contract/sightings.js';
 import { SUBSCRIPTION_KINDS, type SubscriberCount } from '../../replica/contract/subscriber-counts.js';
@@ -30,14 +28,7 @@ import { decodeReply, encodeReply } from '../../store/codec/reply-codec.js';
 import { DamagedRecordError } from '../../wal/errors.js';
 import type { Announcement } from '../cluster-version.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
-import {
-  ADAPTIVE_PROTOCOL,
-  decodeMessage,
-  encodeMessage,
-  RUNS_PROTOCOL,
-  readInteger,
-  readRequestId,
-} from './message-codec.js';
+import { decodeMessage, encodeMessage, readInteger, readRequestId } from './message-codec.js';
 import { decodeNotice, encodeNotice } from './notice-codec.js';
 import { decodePaxosMessage, encodePaxosMessage } from './paxos-message-codec.js';
 import {
@@ -50,47 +41,35 @@ import {
 } from './shard-codec.js';
 import { decodeSurveyMessage, encodeSurveyMessage } from './survey-codec.js';
 
-/** The numbers are on the wire: never renumber. */
+/** The numbers are on the wire: never renumber, and never use 2 or 15 again. */
 const RAFT = 1;
-const FORWARD = 2;
 const FORWARD_REPLY = 3;
 const PAXOS = 4;
 const SURVEY = 5;
 const PROGRESS_QUESTION = 6;
 const PROGRESS_ANSWER = 7;
 const ANNOUNCEMENT = 8;
-// Only the nodes of a cluster with shards send these.
+// Only the nodes of a cluster with shards send these six.
 const SHARD = 9;
 const HEARTBEATS = 10;
 const NEWS = 11;
 const READ = 12;
 const READ_REPLY = 13;
 const STREAM = 14;
-// From version 4 of the protocol.
-const FORWARD_BATCH = 15;
 const FORWARD_REPLIES = 16;
-// From version 5.
 const ORDERED_FORWARD = 17;
 const ORDERED_FORWARD_BATCH = 18;
 const FORWARD_GAP = 19;
-// Only between nodes that support cluster version 8.
 const SUBSCRIBER_COUNT = 20;
-// Likewise for version 9.
 const SIGHTING = 21;
-// Likewise for version 10.
 const IDENTIFIED_FORWARD = 22;
 const IDENTIFIED_FORWARD_BATCH = 23;
 const FORWARD_REMINDER = 24;
-// From version 7 of the protocol.
 const IDENTITY = 25;
-// From version 8. A frame with forwarded writes follows the generation.
+// A frame with forwarded writes follows the generation.
 const GENERATION = 26;
-// From version 9.
 const NOTICE = 27;
 
-export const ORDER_PROTOCOL = 5;
-const GENERATION_PROTOCOL = 8;
-const NOTICE_PROTOCOL = 9;
 const ANNOUNCEMENT_BYTES = 3;
 /** The kinds of the frame and of the subscription, and the count. The name follows. */
 const COUNT_HEAD_BYTES = 6;
@@ -100,27 +79,18 @@ const ANSWERED = 1;
 
 export const FRAME_LENGTH_BYTES = 4;
 
-/** Appends a frame for a peer that reads this version of the protocol. Decoding needs no version: a new layout has a new number. */
-export function encodeFrame(output: OutputBuffer, frame: ReplicaMessage, protocol: number): void {
-  // The gap is in the writes of a process that has ended, and an earlier release has taken its place.
-  if (protocol < ORDER_PROTOCOL && (frame.type === 'shard' ? frame.message : frame).type === 'forwardGap')
-    return;
-  // An earlier release never waits out a silence, so it needs no waking.
-  if (protocol < ADAPTIVE_PROTOCOL && frame.type === 'raft' && 'wakes' in frame.message) return;
-  // In an earlier release, a Paxos node is without a vote only while it joins.
-  if (protocol < NOTICE_PROTOCOL && frame.type === 'notice') return;
-  for (const each of protocol < RUNS_PROTOCOL ? unbatched(frame) : [frame]) {
-    const start = output.length;
-    output.writeUint32(0);
-    writeContent(output, each, protocol);
-    output.patchUint32(start, output.length - start - FRAME_LENGTH_BYTES);
-  }
+/** Appends a frame. Neither this nor decoding needs the version of the protocol: a new layout has a new number. */
+export function encodeFrame(output: OutputBuffer, frame: ReplicaMessage): void {
+  const start = output.length;
+  output.writeUint32(0);
+  writeContent(output, frame);
+  output.patchUint32(start, output.length - start - FRAME_LENGTH_BYTES);
 }
 
 /** One frame in a buffer of its own. */
-export function encodedFrame(frame: ReplicaMessage, protocol: number = FORMATS.peerProtocol.version): Buffer {
+export function encodedFrame(frame: ReplicaMessage): Buffer {
   const output = new OutputBuffer();
-  encodeFrame(output, frame, protocol);
+  encodeFrame(output, frame);
   return Buffer.concat(output.take());
 }
 
@@ -181,14 +151,14 @@ function frameOf(kind: number, content: Buffer): Buffer {
   return frame;
 }
 
-function writeContent(output: OutputBuffer, frame: ReplicaMessage, protocol: number): void {
+function writeContent(output: OutputBuffer, frame: ReplicaMessage): void {
   switch (frame.type) {
     case 'raft':
       output.writeByte(RAFT);
-      encodeMessage(output, frame.message, protocol);
+      encodeMessage(output, frame.message);
       return;
     case 'forward':
-      writeForward(output, frame, protocol);
+      writeForward(output, frame);
       return;
     case 'forwardGap':
     case 'forwardReminder':
@@ -222,11 +192,11 @@ function writeContent(output: OutputBuffer, frame: ReplicaMessage, protocol: num
     case 'shard':
       output.writeByte(SHARD);
       output.writeByte(frame.shard);
-      writeContent(output, frame.message, protocol);
+      writeContent(output, frame.message);
       return;
     case 'heartbeats':
       output.writeByte(HEARTBEATS);
-      encodeHeartbeats(output, frame.messages, protocol);
+      encodeHeartbeats(output, frame.messages);
       return;
     case 'news':
       output.writeByte(NEWS);
@@ -245,15 +215,13 @@ function writeContent(output: OutputBuffer, frame: ReplicaMessage, protocol: num
   }
 }
 
-function writeForward(output: OutputBuffer, forward: Forward, protocol: number): void {
+function writeForward(output: OutputBuffer, forward: Forward): void {
   const { count, generation, order, payload, requestId, term } = forward;
-  if (generation !== undefined && protocol >= GENERATION_PROTOCOL) {
+  if (generation !== undefined) {
     output.writeByte(GENERATION);
     output.writeFloat64(generation);
   }
-  if (order === undefined || protocol < ORDER_PROTOCOL)
-    output.writeByte(count === undefined ? FORWARD : FORWARD_BATCH);
-  else if (order.wantsIds)
+  if (order.wantsIds)
     writeOrder(output, count === undefined ? IDENTIFIED_FORWARD : IDENTIFIED_FORWARD_BATCH, order);
   else writeOrder(output, count === undefined ? ORDERED_FORWARD : ORDERED_FORWARD_BATCH, order);
   output.writeFloat64(requestId);
@@ -341,16 +309,13 @@ function readFrame(reader: PayloadReader, from: NodeId, to: NodeId): ReplicaMess
 
 function readGroupMessage(kind: number, reader: PayloadReader): GroupMessage {
   switch (kind) {
-    case FORWARD:
-    case FORWARD_BATCH:
-      return readForward(reader, kind === FORWARD_BATCH);
     case ORDERED_FORWARD:
     case ORDERED_FORWARD_BATCH:
     case IDENTIFIED_FORWARD:
     case IDENTIFIED_FORWARD_BATCH: {
       const order = readOrder(reader, kind >= IDENTIFIED_FORWARD);
       const isBatch = kind === ORDERED_FORWARD_BATCH || kind === IDENTIFIED_FORWARD_BATCH;
-      return Object.assign(readForward(reader, isBatch), { order });
+      return readForward(reader, order, isBatch);
     }
     case GENERATION:
       return readWithGeneration(reader);
@@ -410,11 +375,12 @@ function readWithGeneration(reader: PayloadReader): Forward {
   return Object.assign(message, { generation });
 }
 
-function readForward(reader: PayloadReader, isBatch: boolean): Forward {
+function readForward(reader: PayloadReader, order: ForwardOrder, isBatch: boolean): Forward {
   const forward = {
     type: 'forward',
     requestId: readRequestId(reader),
     term: readInteger(reader),
+    order,
     payload: readRest(reader),
   } as const;
   return isBatch ? { ...forward, count: countCommands(forward.payload) } : forward;

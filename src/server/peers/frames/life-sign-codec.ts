@@ -4,9 +4,6 @@
  */
 import type { GroupRole } from '../../replica/contract/node-replica.js';
 
-/** Earlier versions of the peer protocol close a connection on which anything comes back. */
-export const LIFE_SIGNS_PROTOCOL = 5;
-
 /** Every sign begins with this byte, which is the id of no group. */
 const WORKING = 0;
 /** Added to the id of a group, which is always smaller. */

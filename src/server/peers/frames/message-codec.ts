@@ -1,6 +1,6 @@
 /**
  * Raft messages as bytes. Sender and receiver are omitted, since the connection has proved both. Entries are
- * sent in the same format as on disk: as runs, followed by one checksum, or as records for a peer with an earlier protocol.
+ * sent in the same format as on disk: as runs, followed by one checksum.
  */
 import { crc32 } from 'node:zlib';
 import { asBuffer } from '../../../base/bytes/as-buffer.js';
@@ -19,13 +19,7 @@ import type {
   Writable,
 } from '../../../protocols/raft/messages.js';
 import { decodeRuns, forEachPiece } from '../../wal/log/entry-runs.js';
-import { decodeRecords, encodeRecords } from '../../wal/log/record.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
-
-/** The first version of the peer protocol that carries runs. */
-export const RUNS_PROTOCOL = 4;
-/** The first version with the fields of the adaptive heartbeat. Without them, a leader learns that the peer lacks it. */
-export const ADAPTIVE_PROTOCOL = 6;
 
 /** The numbers are on the wire: never renumber. */
 const TYPES = [
@@ -40,7 +34,7 @@ const TYPES = [
   'readIndexResponse',
   'appendEntries',
 ] as const satisfies readonly RaftMessage['type'][];
-/** The second `appendEntries`. The first has records, or no entries. */
+/** The second `appendEntries`. The first has no entries. */
 const APPEND_RUNS = 9;
 const CHECKSUM_BYTES = 4;
 
@@ -54,16 +48,13 @@ const REFUSALS = [
 /** Followers at the same index are sent the same array of entries, so its checksum is computed once. */
 const checksums = new WeakMap<readonly LogEntry[], number>();
 
-/** Appends a message for a peer with this version of the protocol. */
-export function encodeMessage(output: OutputBuffer, message: RaftMessage, protocol: number): void {
+export function encodeMessage(output: OutputBuffer, message: RaftMessage): void {
   const hasEntries = message.type === 'appendEntries' && message.entries.length > 0;
-  const hasRuns = hasEntries && protocol >= RUNS_PROTOCOL;
-  output.writeByte(hasRuns ? APPEND_RUNS : TYPES.indexOf(message.type));
+  output.writeByte(hasEntries ? APPEND_RUNS : TYPES.indexOf(message.type));
   output.writeCount(message.groupId);
   output.writeFloat64(message.term);
-  writeFields(output, message, protocol >= ADAPTIVE_PROTOCOL);
-  if (hasRuns) writeRuns(output, message.entries);
-  else if (hasEntries) output.writeLastingBytes(encodeRecords(message.groupId, message.entries));
+  writeFields(output, message);
+  if (hasEntries) writeRuns(output, message.entries);
 }
 
 function writeRuns(output: OutputBuffer, entries: readonly LogEntry[]): void {
@@ -77,7 +68,7 @@ function writeRuns(output: OutputBuffer, entries: readonly LogEntry[]): void {
   output.writeUint32(checksum);
 }
 
-function writeFields(output: OutputBuffer, message: RaftMessage, mayAdapt: boolean): void {
+function writeFields(output: OutputBuffer, message: RaftMessage): void {
   switch (message.type) {
     case 'requestVote':
       writeFlags(output, message.preVote, message.leadershipTransfer);
@@ -89,16 +80,10 @@ function writeFields(output: OutputBuffer, message: RaftMessage, mayAdapt: boole
       writeProcess(output, message.recovering);
       return;
     case 'appendEntries':
-      writeAppendEntries(output, message, mayAdapt ? message.idleTicks : undefined);
+      writeAppendEntries(output, message);
       return;
     case 'appendEntriesResponse':
-      writeFlags(
-        output,
-        message.success,
-        message.promises === true,
-        mayAdapt && message.adapts,
-        message.wakes,
-      );
+      writeFlags(output, message.success, message.promises === true, message.adapts, message.wakes);
       output.writeFloat64(message.matchIndex);
       output.writeFloat64(message.rejectedIndex);
       output.writeFloat64(message.hintIndex);
@@ -135,11 +120,8 @@ function writeFields(output: OutputBuffer, message: RaftMessage, mayAdapt: boole
   }
 }
 
-function writeAppendEntries(
-  output: OutputBuffer,
-  message: AppendEntries,
-  idleTicks: number | undefined,
-): void {
+function writeAppendEntries(output: OutputBuffer, message: AppendEntries): void {
+  const { idleTicks } = message;
   output.writeFloat64(message.prevLogIndex);
   output.writeFloat64(message.prevLogTerm);
   output.writeFloat64(message.leaderCommit);
@@ -245,11 +227,9 @@ function decodeAppendEntries(reader: PayloadReader, addressed: Addressed, hasRun
   const [announcesSilence, usesLeases, adapts] = readFlags(reader, 3);
   const idleTicks = adapts ? reader.readCount() : undefined;
   const count = reader.readCount();
+  if (!hasRuns) reader.expectEnd();
   // Entries stay in the bytes of the frame, which contains little else.
-  const bytes = asBuffer(reader.bytes);
-  const entries = hasRuns
-    ? readRuns(bytes, reader.position)
-    : decodeRecords(bytes, reader.position, bytes.length, addressed.groupId, false);
+  const entries = hasRuns ? readRuns(asBuffer(reader.bytes), reader.position) : [];
   if (entries.length !== count) throw new MalformedFrameError(`it does not have ${count} entries`);
   for (let place = 0; place < count; place += 1) {
     const { index, term } = entries[place] as LogEntry;
@@ -292,7 +272,6 @@ function decodeInstallSnapshot(reader: PayloadReader, addressed: Addressed): Ins
   return { ...addressed, type: 'installSnapshot', done, offset, metadata, data };
 }
 
-/** Releases without read leases ignore the flags about them and never set them, so those need no version of the protocol. */
 function writeFlags(
   output: OutputBuffer,
   first: boolean,

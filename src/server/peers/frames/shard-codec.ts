@@ -23,15 +23,11 @@ import {
 
 const LENGTH_BYTES = 4;
 
-export function encodeHeartbeats(
-  output: OutputBuffer,
-  messages: readonly RaftMessage[],
-  protocol: number,
-): void {
+export function encodeHeartbeats(output: OutputBuffer, messages: readonly RaftMessage[]): void {
   for (const message of messages) {
     const start = output.length;
     output.writeUint32(0);
-    encodeMessage(output, message, protocol);
+    encodeMessage(output, message);
     output.patchUint32(start, output.length - start - LENGTH_BYTES);
   }
 }

@@ -13,7 +13,7 @@ import {
   WELCOME,
 } from './handshake.js';
 import { decodeHello, type Hello } from './hello.js';
-import { agreeOn, NO_OFFER, nonceWith, type Offer, refusalOf } from './offer.js';
+import { agreeOn, FLOOR_OFFER, nonceWith, type Offer, refusalOf } from './offer.js';
 
 const SHOWN_CHARACTERS_MAX = 40;
 
@@ -26,12 +26,13 @@ export interface AcceptorStep {
 /** A dialer that has yet to prove that it knows the secret. */
 interface Claim {
   readonly peer: MemberAddress;
+  readonly nonce: Buffer;
   readonly transcript: Transcript;
 }
 
 export class AcceptorHandshake {
   /** What both sides support; valid once the peer is proven. */
-  agreed: Offer = NO_OFFER;
+  agreed: Offer = FLOOR_OFFER;
   private received: Buffer = Buffer.alloc(0);
   private claim: Claim | null = null;
 
@@ -55,12 +56,11 @@ export class AcceptorHandshake {
   private challenge(message: Buffer): AcceptorStep {
     const hello = decodeHello(message);
     this.checkNames(hello);
-    this.agreed = agreeOn(this.options.offer, hello.nonce);
     const transcript = {
       hello: message,
       acceptorNonce: nonceWith(this.options.offer, this.options.host.randomBytes),
     };
-    this.claim = { peer: hello.from, transcript };
+    this.claim = { peer: hello.from, nonce: hello.nonce, transcript };
     const answer = proof(this.options.secret, 'acceptor', transcript);
     return { reply: handshakeMessage(transcript.acceptorNonce, answer), proven: null };
   }
@@ -78,11 +78,12 @@ export class AcceptorHandshake {
     }
   }
 
-  private check({ peer, transcript }: Claim, message: Buffer): AcceptorStep {
+  private check({ nonce, peer, transcript }: Claim, message: Buffer): AcceptorStep {
     if (!sameProof(proof(this.options.secret, 'dialer', transcript), message)) {
       throw new HandshakeError('has the wrong cluster secret', REFUSALS.wrongSecret);
     }
     this.admit(peer.id);
+    this.agreed = agreeOn(this.options.offer, nonce);
     const refusal = refusalOf(this.agreed, this.options.clusterVersion.inForce);
     if (refusal !== null) throw refusal;
     return { reply: handshakeMessage(Uint8Array.of(WELCOME)), proven: peer };

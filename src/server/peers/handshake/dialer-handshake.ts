@@ -11,11 +11,11 @@ import {
   takeHandshakeMessage,
 } from './handshake.js';
 import { encodeHello, type Hello } from './hello.js';
-import { agreeOn, NO_OFFER, nonceWith, type Offer } from './offer.js';
+import { agreeOn, FLOOR_OFFER, nonceWith, type Offer } from './offer.js';
 
 export class DialerHandshake {
   /** What both sides support; valid once the peer is proven. */
-  agreed: Offer = NO_OFFER;
+  agreed: Offer = FLOOR_OFFER;
   private readonly hello: Buffer;
   private received: Buffer = Buffer.alloc(0);
   private answered = false;

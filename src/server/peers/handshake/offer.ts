@@ -1,14 +1,12 @@
-/**
- * What each side of a handshake supports. The offer is the start of its nonce, so the proofs cover it, and a node with version 2
- * of the protocol, which rejects any further field, takes it for random bytes.
- */
+/** What each side of a handshake supports. The offer is the start of its nonce, so the proofs cover it. */
 import { FORMATS } from '../../../contracts/versions/formats.js';
-import { HANDSHAKE_VERSION, HandshakeError, NONCE_BYTES, REFUSALS } from './handshake.js';
+import { FLOOR } from '../../../contracts/versions/releases.js';
+import { HandshakeError, NONCE_BYTES, REFUSALS } from './handshake.js';
 
 /** Too long to occur by chance, and short enough to leave 22 random bytes. */
 const MARK = Buffer.from('versions', 'latin1');
 
-/** The newest versions that a node supports. It supports the earlier ones too. */
+/** The newest versions that a node supports. It supports all down to `FLOOR` too. */
 export interface Offer {
   readonly protocol: number;
   readonly clusterVersion: number;
@@ -19,8 +17,7 @@ export const OWN_OFFER: Offer = {
   clusterVersion: FORMATS.clusterVersion.version,
 };
 
-/** What a node supports that makes no offer. */
-export const NO_OFFER: Offer = { protocol: HANDSHAKE_VERSION, clusterVersion: 1 };
+export const FLOOR_OFFER: Offer = { protocol: FLOOR.peerProtocol, clusterVersion: FLOOR.clusterVersion };
 
 export function nonceWith(
   { clusterVersion, protocol }: Offer,
@@ -31,13 +28,15 @@ export function nonceWith(
   return nonce;
 }
 
-/** What both sides support, given the nonce of the other one. */
+/** What both sides support, given the nonce of the other one. Throws HandshakeError if that offers less than the floor, or nothing. */
 export function agreeOn(own: Offer, nonce: Buffer): Offer {
-  if (!nonce.subarray(0, MARK.length).equals(MARK)) return NO_OFFER;
-  return {
-    protocol: Math.min(own.protocol, nonce.readUInt8(MARK.length)),
-    clusterVersion: Math.min(own.clusterVersion, nonce.readUInt8(MARK.length + 1)),
-  };
+  const protocol = Math.min(own.protocol, nonce.readUInt8(MARK.length));
+  const clusterVersion = Math.min(own.clusterVersion, nonce.readUInt8(MARK.length + 1));
+  const hasOffer = nonce.subarray(0, MARK.length).equals(MARK);
+  if (hasOffer && protocol >= FLOOR.peerProtocol && clusterVersion >= FLOOR.clusterVersion)
+    return { protocol, clusterVersion };
+  const reason = `runs a release before ${FLOOR.release}, which cannot run beside this one; run conclave down, then conclave up`;
+  throw new HandshakeError(reason, REFUSALS.wrongVersion);
 }
 
 /** Why a peer must not be connected, because it might get entries that it cannot understand; null if it may. */

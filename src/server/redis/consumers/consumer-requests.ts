@@ -14,7 +14,7 @@ import { askEach } from '../../replica/shared/ask-all.js';
 import type { SingleCommand } from '../../store/command.js';
 import type { ConsumerCall } from '../../store/commands/scripts/interpreter.js';
 import { concernsConsumers, pollRead } from '../../store/commands/streams/polls.js';
-import { commandFor, QUIET_POLLS_VERSION } from '../../store/revised-commands.js';
+import { commandFor } from '../../store/revised-commands.js';
 import { singleKeyOf } from '../../store/single-key.js';
 import type { Request } from '../context/request.js';
 import type { Uses } from '../context/server-context.js';
@@ -26,7 +26,7 @@ export class ConsumerRequests {
   private isBusy = false;
   private followedCount = 0;
 
-  constructor(private readonly client: Uses<'stale', 'engine' | 'information' | 'sightings'>) {}
+  constructor(private readonly client: Uses<'stale', 'engine' | 'sightings'>) {}
 
   /** A script changes sightings as it runs, and other commands when they are answered. So it must wait for those before it. */
   holdsBack(request: Request): boolean {
@@ -105,11 +105,7 @@ export class ConsumerRequests {
 
   /** `timesMs` has the times of the first calls. The others are timed now. */
   private complete(calls: readonly ConsumerCall[], timesMs: readonly number[], done: Done): void {
-    const { information, sightings } = this.client.server;
-    if (information.clusterVersion() < QUIET_POLLS_VERSION) {
-      done(calls.map(({ reply }) => reply));
-      return;
-    }
+    const { sightings } = this.client.server;
     const timed = calls.map((call, at) => ({ call, timeMs: timesMs[at] ?? this.timeOf(call.words) }));
     const finish = (): void =>
       this.askStore(calls, (read) => {
@@ -133,9 +129,7 @@ export class ConsumerRequests {
     const idOf = (database: number, words: readonly BinaryString[]): string =>
       JSON.stringify([database, words]);
     const reads = calls.flatMap((call) =>
-      questionsFor(server.sightings, call).map((words) =>
-        commandFor(call.database, words, QUIET_POLLS_VERSION),
-      ),
+      questionsFor(server.sightings, call).map((words) => commandFor(call.database, words)),
     );
     askEach<SingleCommand, readonly [string, Reply]>(
       reads,

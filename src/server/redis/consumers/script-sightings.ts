@@ -7,15 +7,13 @@ import {
   type StreamName,
 } from '../../replica/contract/sightings.js';
 import type { ScriptRun, WithSightings } from '../../store/commands/scripts/interpreter.js';
-import { QUIET_POLLS_VERSION } from '../../store/revised-commands.js';
 import type { ClientServerOptions } from '../context/server-context.js';
 import { withSightings } from './sighted-replies.js';
 
 export function sightingsForScripts({
-  information,
   scheduler,
   sightings,
-}: Pick<ClientServerOptions, 'information' | 'scheduler' | 'sightings'>): WithSightings {
+}: Pick<ClientServerOptions, 'scheduler' | 'sightings'>): WithSightings {
   const drafts = new WeakMap<ScriptRun['request'], Draft>();
   /** By the words of a script. One that loses a race runs again, and must then find the consumers that it has deleted. */
   const forgotten = new WeakMap<object, readonly Sighting[]>();
@@ -26,10 +24,8 @@ export function sightingsForScripts({
     request.onFinish = () => forgotten.set(commandArguments, draft.apply());
     return draft;
   };
-  return (call, run, read) => {
-    if (information.clusterVersion() < QUIET_POLLS_VERSION) return call.reply;
-    return withSightings(drafts.get(run.request) ?? begin(run), call, sightings.nextMs(), read);
-  };
+  return (call, run, read) =>
+    withSightings(drafts.get(run.request) ?? begin(run), call, sightings.nextMs(), read);
 }
 
 /** Holds only the changes, and shows them on top of the node's sightings. */

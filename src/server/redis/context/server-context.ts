@@ -59,7 +59,7 @@ export interface NodeInformation {
   readonly startedMs: number;
   /** Version of conclave. */
   readonly version: string;
-  /** See `Host.clusterVersion`. */
+  /** The version in force, which opens the `GATES`. Nodes learn of it at different moments, so it must not affect how an entry is applied. */
   clusterVersion(): number;
   /** Where this node listens. */
   readonly address: MemberAddress;

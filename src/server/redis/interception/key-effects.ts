@@ -107,8 +107,7 @@ export class KeyEffect {
     earlier: KeySnapshot,
   ): Promise<Reply> {
     const { client } = this;
-    const forEngine = ({ database, words }: CountedCommand): SingleCommand =>
-      commandFor(database, words, client.server.information.clusterVersion());
+    const forEngine = ({ database, words }: CountedCommand): SingleCommand => commandFor(database, words);
     const writes = before.filter(({ words: [name = ''] }) => commandTable.get(name)?.kind === 'write');
     const subject: ClientCommand =
       writes.length === 0
@@ -189,6 +188,6 @@ function readRecord(
 }
 
 function write({ server }: Client, database: number, words: readonly BinaryString[]): Promise<Reply> {
-  const command = commandFor(database, words, server.information.clusterVersion());
+  const command = commandFor(database, words);
   return new Promise((answer) => server.engine.write(command, answer));
 }

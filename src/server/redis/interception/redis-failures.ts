@@ -1,6 +1,5 @@
 /** What the imitated failures of Redis do to one connection. Replicas never learn of them. */
 import { sha1Of } from '../../../base/bytes/sha1.js';
-import { COMMON_COMMANDS_VERSION } from '../../../base/resp/catalog/description.js';
 import { scriptTraits } from '../../../base/resp/catalog/scripts.js';
 import type { CommandSpecification } from '../../../base/resp/catalog/specification.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
@@ -71,9 +70,7 @@ export class RedisFailures implements ShownFailures {
     const served = [called, ...queued.map(({ specification }) => specification)].filter(
       ({ description: { name } }) => !isToolCommand(name) && name !== 'SENTINEL',
     );
-    const isRefused = ({ description, flags }: CommandSpecification): boolean =>
-      flags.includes('write') || (description.script !== undefined && !this.canMarkScripts);
-    if (this.isOnReplica && served.some(isRefused)) return READ_ONLY_REPLICA;
+    if (this.isOnReplica && served.some(({ flags }) => flags.includes('write'))) return READ_ONLY_REPLICA;
     return this.loading !== null && served.some(({ flags }) => !flags.includes('loading')) ? LOADING : null;
   }
 
@@ -113,14 +110,7 @@ export class RedisFailures implements ShownFailures {
    */
   private get mayStayWithReplica(): boolean {
     const { endpoint, server } = this.client;
-    if (endpoint === null && (server.notes.has('sentinel-in-use') || server.notes.has('cluster-in-use')))
-      return false;
-    return this.canMarkScripts;
-  }
-
-  /** A node of an earlier release would take the mark of a script for a part of its database number. */
-  private get canMarkScripts(): boolean {
-    return this.client.server.information.clusterVersion() >= COMMON_COMMANDS_VERSION;
+    return endpoint !== null || !(server.notes.has('sentinel-in-use') || server.notes.has('cluster-in-use'));
   }
 
   /** A sentinel is another server than the one that fails. */

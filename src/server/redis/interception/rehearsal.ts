@@ -75,7 +75,6 @@ export function dryRunContext(client: Client, write: ClientCommand): DryRunConte
   return {
     engine,
     interpreter,
-    clusterVersion: information.clusterVersion(),
     shard: shardFor(client, write),
     wallMs: () => client.server.scheduler.wallMs() + information.clockAheadMs(),
     random: client.server.random,

@@ -4,12 +4,11 @@
  * `backup-hold.ts` has the other subcommands.
  */
 
-import { APPLICATIONS_VERSION } from '../../../base/resp/catalog/description.js';
 import { BytesReply, ErrorReply, OK } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { BACKUP_FIELDS, WRITTEN_FIELDS } from '../../../contracts/report/backup-report.js';
 import { writeFields } from '../../../contracts/report/fields.js';
-import type { Answer, Engine } from '../../replica/contract/engine.js';
+import type { Answer } from '../../replica/contract/engine.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import type { Uses } from '../context/server-context.js';
 import { type ScopedClient, scopedEngine } from '../shards/shard-scope.js';
@@ -74,7 +73,7 @@ function begin(client: Caller, answer: Answer): void {
     // The connection may have ended while the copy was being opened.
     if (client.isClosed) copy.end();
     else client.heldCopy = copy;
-    readHighestToken(client, engine, (token) => {
+    engine.locks.run({ type: 'floor', token: 0 }, (token) => {
       if (token instanceof ErrorReply) {
         endCopy(client);
         answer(token);
@@ -88,11 +87,6 @@ function begin(client: Caller, answer: Answer): void {
       }
     });
   });
-}
-
-function readHighestToken({ server }: Caller, { locks }: Engine, answer: Answer): void {
-  if (server.information.clusterVersion() < APPLICATIONS_VERSION) answer(0);
-  else locks.run({ type: 'floor', token: 0 }, answer);
 }
 
 /** The number of keys and their records; null after the last ones. */

@@ -4,13 +4,13 @@
  */
 
 import { KEEPALIVE_SECONDS } from '../../../base/host/keepalive.js';
+import { REDIS_VERSION } from '../../../base/resp/redis-version.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { KEEPALIVE_FIELD, PAUSED_FIELD } from '../../../contracts/report/probe-name.js';
 import { parseInteger } from '../../store/commands/integers.js';
 import { upToZero } from '../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
-import { reportedVersion } from '../context/reported-version.js';
 import type { Uses, Viewer } from '../context/server-context.js';
 import { isMaster, modeOf } from '../endpoint/identity.js';
 import { checkPassword } from './auth.js';
@@ -72,7 +72,7 @@ function describe(client: Caller): Reply {
   const { seconds } = client.server.keepalive;
   return new MapReply([
     ['server', 'redis'],
-    ['version', reportedVersion(client.server.engine, client.server.information.clusterVersion())],
+    ['version', REDIS_VERSION],
     ['proto', client.protocol],
     ['id', client.id],
     ['mode', modeOf(client)],

@@ -3,6 +3,7 @@
  * or `# Etcd`.
  */
 
+import { REDIS_VERSION } from '../../../base/resp/redis-version.js';
 import { type BinaryString, VerbatimReply } from '../../../base/resp/reply.js';
 import { isLedReport } from '../../../contracts/report/engines.js';
 import { ETCD_FIELDS, isServing } from '../../../contracts/report/etcd-report.js';
@@ -12,7 +13,6 @@ import { RAFT_FIELDS } from '../../../contracts/report/raft-report.js';
 import { clusterHash, connectedMembers } from '../cluster/masters.js';
 import type { WritingClient } from '../context/catch-up.js';
 import type { NodeBehaviour } from '../context/node-command.js';
-import { reportedVersion } from '../context/reported-version.js';
 import type { Uses, UsesServer, Viewer } from '../context/server-context.js';
 import { isMaster, isSoleMaster, isStandalone, modeOf, portOf } from '../endpoint/identity.js';
 import type { ScopedClient } from '../shards/shard-scope.js';
@@ -127,7 +127,7 @@ function serverFields(client: InfoViewer): readonly Field[] {
   const { information } = server;
   const uptimeSeconds = Math.floor((server.scheduler.nowMs() - information.startedMs) / 1000);
   return [
-    ['redis_version', reportedVersion(server.engine, information.clusterVersion())],
+    ['redis_version', REDIS_VERSION],
     ['redis_mode', modeOf(client)],
     ['conclave_version', information.version],
     ['conclave_id', clusterHash(client)],

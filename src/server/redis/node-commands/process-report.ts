@@ -47,7 +47,7 @@ export function processReport({ server }: Reporter): ProcessReport {
     faults: faults.names,
     conclaveVersion: information.version,
     clusterVersion: information.clusterVersion(),
-    // The horizon is ahead of the clock if that was set back, or if a client of 0.11.0 had a wrong one.
+    // The horizon is ahead of the clock if that was set back, or if a client had a wrong one.
     writeNumberMin: receipts
       ? Math.max(server.scheduler.wallMs() * NUMBERS_PER_MILLISECOND, receipts.clientHorizon + 1)
       : null,

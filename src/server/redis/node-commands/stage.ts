@@ -1,7 +1,9 @@
 /** STAGE BEGIN | BEGINDB | PART | COMMIT | CANCEL | HOLD, for `conclave rewind`. The store does the work: see `store/rewind/handlers.ts`. */
+
 import { type BinaryString, ErrorReply, OK } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { ENGINES, hasPast } from '../../../contracts/report/engines.js';
+import { GATES } from '../../../contracts/versions/releases.js';
 import type { DataMemory } from '../../replica/contract/engine.js';
 import { type SingleCommand, singleCommand } from '../../store/command.js';
 import { commandFor } from '../../store/revised-commands.js';
@@ -11,6 +13,8 @@ import type { UsesServer } from '../context/server-context.js';
 
 /** If the tool is killed, the clients of this node can write again after this time. */
 const HOLD_MS = 2000;
+
+const DATABASE_GATE = GATES.databaseRewind.clusterVersion;
 
 const NO_PAST = new ErrorReply('NOTSUPPORTED only Raft without shards keeps a key history');
 const TOO_MUCH = new ErrorReply("OOM after the rewind, the keys would take more than 'maxmemory'");
@@ -22,9 +26,13 @@ export const stage: NodeBehaviour<UsesServer<'engine' | 'information' | 'pause' 
       answer(OK);
       return;
     }
+    if (upperCase(words[1] ?? '') === 'BEGINDB' && information.clusterVersion() < DATABASE_GATE) {
+      answer(needsUpgrade(information.clusterVersion()));
+      return;
+    }
     const { kind, memory, shards } = engine;
     const canStage = hasPast({ traits: ENGINES[kind], sharding: shards }) && memory !== null;
-    const command = canStage ? stageCommand(words, memory, information.clusterVersion()) : NO_PAST;
+    const command = canStage ? stageCommand(words, memory) : NO_PAST;
     if (command instanceof ErrorReply) answer(command);
     else
       engine.write(command, (reply) => {
@@ -35,6 +43,12 @@ export const stage: NodeBehaviour<UsesServer<'engine' | 'information' | 'pause' 
   },
 };
 
+function needsUpgrade(inForce: number): ErrorReply {
+  return new ErrorReply(
+    `NOTSUPPORTED STAGE with BEGINDB needs cluster version ${DATABASE_GATE}, but this cluster has ${inForce}; nothing was done. Start all its nodes, then run: conclave upgrade`,
+  );
+}
+
 /**
  * The stage does not count as data, or a full cluster could not take back the writes that have filled it. So the limit on memory is
  * checked here: for the keys that the rewind will leave, and once more for the stage by itself. A plan has at most the keys of the point
@@ -43,7 +57,6 @@ export const stage: NodeBehaviour<UsesServer<'engine' | 'information' | 'pause' 
 export function stageCommand(
   [, subcommand = '', id = '', number = '', ...rest]: readonly BinaryString[],
   { dataBytes, dataBytesMax }: DataMemory,
-  clusterVersion: number,
 ): SingleCommand | ErrorReply {
   switch (upperCase(subcommand)) {
     // The plan for one database has a subcommand of its own, so that it never reaches a node that cannot read it.
@@ -57,7 +70,7 @@ export function stageCommand(
       return singleCommand([RewindCommand.Part, id, number, String(stageBytesMax), rest.join('')]);
     }
     case 'COMMIT':
-      return commandFor(0, [RewindCommand.Commit, id, number, ...rest], clusterVersion);
+      return commandFor(0, [RewindCommand.Commit, id, number, ...rest]);
     default:
       return singleCommand([RewindCommand.Cancel, id]);
   }

@@ -71,26 +71,18 @@ export class AllShardNotices {
 
   private follow(shard: Shard): Stream {
     const { joining, reader, unopened } = this;
-    /** Up to where the present source has reported. */
+    /** Up to where the sources have reported. */
     let revision: number | null = null;
     let request: readonly Reply[] = NOTICES_REQUEST;
     const progress = new NoticeProgress(shard, this.scheduler);
     shard.delayReply = (reply) => (reader.needsOrder() ? progress.afterEvents(reply) : reply());
-    // A source names a revision as it opens, unless it is of a release that cannot continue.
-    const checkSource = (): void => {
-      if (revision !== null) return;
-      request = NOTICES_REQUEST;
-      reader.missed();
-    };
     return shard.follow({
       request: () => {
         if (revision !== null) request = [...NOTICES_REQUEST, revision];
-        revision = null;
         return request;
       },
       opened: () => {
         if (request === NOTICES_REQUEST) reader.missed();
-        else this.scheduler.defer(checkSource);
         if (unopened.delete(shard) && unopened.size === 0) for (const catchUp of joining) catchUp();
       },
       item: (item) => {
@@ -98,7 +90,7 @@ export class AllShardNotices {
         else if (typeof item === 'number') {
           revision = item;
           progress.reached(item);
-        } else if (isNotice(item)) reader.notice(item);
+        } else reader.notice(item as KeyNotice);
       },
     });
   }
@@ -112,9 +104,4 @@ export class AllShardNotices {
     this.streams = [];
     for (const shard of this.shards.all) shard.delayReply = null;
   }
-}
-
-/** A source of an earlier release sends lists of keys instead. */
-function isNotice(item: Reply): item is KeyNotice {
-  return Array.isArray(item) && typeof item[0] === 'number';
 }

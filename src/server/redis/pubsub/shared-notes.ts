@@ -1,14 +1,12 @@
 /**
  * A few values that all running nodes agree on, although they are no data: they end with the last process, as what CONFIG SET has
  * changed does in Redis. They travel as messages, so they are ordered with the writes. The channel is a sharded one, which no
- * pattern matches, so a node of an earlier release ignores them.
+ * pattern matches, so clients do not come across them.
  */
 
 import type { Scheduler } from '../../../base/host/scheduler.js';
 import type { Engine } from '../../replica/contract/engine.js';
 import type { EventFeed } from '../../replica/services/feeds/event-feed.js';
-import { checkVersion } from '../../store/commands/command-checks.js';
-import { commandTable } from '../../store/commands/command-table.js';
 import type { Audience } from '../../store/publication.js';
 
 const CHANNEL = '__conclave__:notes';
@@ -30,7 +28,6 @@ interface Note {
 interface NoteDependencies {
   readonly engine: Engine;
   readonly events: EventFeed;
-  readonly information: { clusterVersion(): number };
   readonly scheduler: Scheduler;
 }
 
@@ -93,15 +90,8 @@ export class SharedNotes {
   }
 
   private send(name: NoteName, { value, writtenMs }: Note, done: () => void): void {
-    const { engine, information } = this.node;
-    const command = commandTable.get('SPUBLISH');
     const words = ['SPUBLISH', CHANNEL, `${name} ${this.node.scheduler.wallMs()} ${writtenMs} ${value}`];
-    if (
-      command === undefined ||
-      checkVersion(command.specification, words, information.clusterVersion()) !== null
-    )
-      done();
-    else engine.write({ kind: 'single', database: 0, arguments: words }, done);
+    this.node.engine.write({ kind: 'single', database: 0, arguments: words }, done);
   }
 
   private receive(payload: string): void {

@@ -1,6 +1,6 @@
 /** The node's end of `RAFT ONCE` and `RAFT OUTCOME`: see `contracts/versions/write-ids.ts`. */
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
-import { ID_WORDS, ONCE, OUTCOME, WRITE_IDS_VERSION } from '../../../contracts/versions/write-ids.js';
+import { ID_WORDS, ONCE, OUTCOME } from '../../../contracts/versions/write-ids.js';
 import type { Answer } from '../../replica/contract/engine.js';
 import { slotOfCommand } from '../../replica/shared/command-shard.js';
 import type { SingleCommand, TransactionCommand, WriteId } from '../../store/command.js';
@@ -23,7 +23,7 @@ export const NO_RECEIPT = new ErrorReply(
 export function identityIn({ server }: Client, words: readonly BinaryString[]): Identity | null {
   if (words[0] !== 'RAFT' || words.length <= ID_WORDS || (words[1] !== ONCE && words[1] !== OUTCOME))
     return null;
-  if (server.engine.kind !== 'raft' || server.information.clusterVersion() < WRITE_IDS_VERSION) return null;
+  if (server.engine.kind !== 'raft') return null;
   const [sender = 0, number = 0, firstOpen = 0] = words.slice(2, ID_WORDS).map(Number);
   if (![sender, number, firstOpen].every((each) => Number.isSafeInteger(each) && each > 0)) return null;
   return firstOpen > number ? null : { id: { sender, number, firstOpen }, isInquiry: words[1] === OUTCOME };

@@ -13,7 +13,7 @@ import type { Answer } from '../../replica/contract/engine.js';
 import { Dispatcher, type Route } from '../../replica/services/dispatch.js';
 import type { WatchedKey, WriteId } from '../../store/command.js';
 import { checkArity, unknownCommand } from '../../store/commands/arity.js';
-import { checkSizes, checkVersion } from '../../store/commands/command-checks.js';
+import { checkSizes } from '../../store/commands/command-checks.js';
 import { EXACT_VERSION, VERSION_READ } from '../../store/commands/internal-reads.js';
 import { NO_MESSAGES } from '../../store/commands/publish.js';
 import { transactionCommands } from '../catalog/transaction-commands.js';
@@ -66,8 +66,8 @@ export class RequestInterpreter {
   constructor(private readonly client: Client) {
     this.consumers = new ConsumerRequests(client);
     this.blocking = new BlockingRequests(client, this.consumers);
-    const { engine, information } = client.server;
-    this.dispatcher = new Dispatcher(engine, information);
+    const { engine } = client.server;
+    this.dispatcher = new Dispatcher(engine);
     this.hasTransactions = engine.hasTransactions;
     const { shards } = engine;
     this.sharded = shards === null ? null : new ShardRequests(client, shards);
@@ -170,11 +170,7 @@ export class RequestInterpreter {
     if (name === 'DISCARD' && this.refused !== null) return null;
     if (!this.hasTransactions && isAboutTransactions(name)) return noTransactions(name);
     if (specification.description.group === 'pubsub' && server.engine.messages === null) return NO_MESSAGES;
-    return (
-      checkSubscriberMode(this.client, specification, words) ??
-      checkVersion(specification, words, server.information.clusterVersion()) ??
-      checkSizes(specification, words)
-    );
+    return checkSubscriberMode(this.client, specification, words) ?? checkSizes(specification, words);
   }
 
   private nodeRequest(command: NodeCommand, commandArguments: readonly BinaryString[]): Request {
@@ -300,11 +296,7 @@ export class RequestInterpreter {
       run: (answer) =>
         runWith((written, done) => {
           if (!record.isFollowed) writer.write(written, done);
-          else
-            writer.write(
-              { ...written, commands: written.commands.map((each) => askingForCalls(client, each)) },
-              done,
-            );
+          else writer.write({ ...written, commands: written.commands.map(askingForCalls) }, done);
         }, answer),
       runWith,
     };

@@ -5,7 +5,7 @@ import { type CommandSpecification, calledIn } from '../../../base/resp/catalog/
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { isOwnRequest } from '../../../contracts/faults/tool-commands.js';
 import type { SingleCommand } from '../../store/command.js';
-import { type Calls, SHOWN_CALLS_VERSION, takeCalls } from '../../store/commands/scripts/shown-calls.js';
+import { type Calls, takeCalls } from '../../store/commands/scripts/shown-calls.js';
 import { knownCommand } from '../catalog/command-catalog.js';
 import { nodeSubcommand } from '../catalog/node-commands.js';
 import type { NodeCommand } from '../context/node-command.js';
@@ -84,11 +84,9 @@ export function isKnown(record: RequestRecord): record is KnownRecord {
 }
 
 /** The command for the engine, of a request that `isFollowed`. Pass its reply through `withoutCalls`. */
-export function askingForCalls({ server }: Client, command: SingleCommand): SingleCommand {
+export function askingForCalls(command: SingleCommand): SingleCommand {
   const isScript = scriptTraits(command.arguments[0] ?? '') !== undefined;
-  return isScript && server.information.clusterVersion() >= SHOWN_CALLS_VERSION
-    ? { ...command, showsCalls: true }
-    : command;
+  return isScript ? { ...command, showsCalls: true } : command;
 }
 
 /** Moves the calls of a script from its reply into the record. */

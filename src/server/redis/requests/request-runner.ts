@@ -273,9 +273,7 @@ export class RequestRunner {
   ): void {
     const { engine } = this.client.server;
     if (request.type === 'write' && request.isScript && record.isFollowed)
-      this.write(askingForCalls(this.client, request.command), (reply) =>
-        answer(withoutCalls(record, reply)),
-      );
+      this.write(askingForCalls(request.command), (reply) => answer(withoutCalls(record, reply)));
     else if (request.type === 'write') this.write(request.command, answer);
     else if (request.type !== 'read') request.run(answer);
     else if (followsWrites && engine.readInOrder !== null) engine.readInOrder(request.command, answer);

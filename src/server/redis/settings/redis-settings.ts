@@ -30,7 +30,7 @@ function because(instead: string, groups: readonly Group[]): readonly (readonly 
   );
 }
 
-/** Earlier releases accept any number for these settings, so that must keep working. */
+/** These settings have no effect, so any number is accepted for them. */
 function hint(parse: Parser): Parser {
   return (text) => (/^-?\d+([kmg]b?)?$/i.test(text) ? text : parse(text));
 }

@@ -23,11 +23,8 @@ export interface Host {
   readonly machineMs?: (() => number) | undefined;
   /** Milliseconds since the epoch; may jump. */
   wallMs(): number;
-  /**
-   * A kind of entry, register state or message may be created only once this has reached the version that introduced it. It
-   * never falls. Nodes learn of it at different moments, so it must not affect how an entry is applied.
-   */
-  clusterVersion(): number;
+  /** No replica reads it. */
+  readonly clusterVersion?: () => number;
   /** Uniform in [0, 1). The simulator has a stream for each purpose, so that one more draw does not shift the others. */
   random(purpose?: string): number;
   randomBytes(count: number): Uint8Array;

@@ -23,9 +23,8 @@ export interface Forward {
   /** Encoded by `encodeCommand`. With `count`, it is a run of that many commands. */
   readonly payload: Uint8Array;
   readonly count?: number;
-  /** Nodes before version 5 of the peer protocol neither send nor get it. */
-  readonly order?: ForwardOrder;
-  /** See `Requester`. Nodes before version 8 of the peer protocol neither send nor get it. */
+  readonly order: ForwardOrder;
+  /** See `Requester`. */
   readonly generation?: number;
 }
 
@@ -35,7 +34,7 @@ export interface ForwardOrder {
   readonly incarnation: number;
   /** The sender waits for no write with a lower number. */
   readonly firstOpen: number;
-  /** The leader puts the incarnation and the number of each write into its entry, as its id. From cluster version 10. */
+  /** The leader puts the incarnation and the number of each write into its entry, as its id. */
   readonly wantsIds?: true;
 }
 
@@ -67,7 +66,7 @@ export type ForwardOutcome = { readonly value: Reply } | null;
 
 /**
  * With this request number, which no other question has, it is the leader that asks a follower. The `commitIndex` of the answer is then the
- * last entry that the follower has applied. Earlier releases do not answer.
+ * last entry that the follower has applied.
  */
 export const APPLIED_QUESTION = -1;
 
@@ -197,7 +196,7 @@ export function unbatched(message: ReplicaMessage): readonly ReplicaMessage[] {
       requestId: requestId + at,
       term,
       payload,
-      ...(order && { order }),
+      order,
     }));
   }
   if (message.type !== 'forwardReply') return [message];

@@ -49,7 +49,7 @@ export type KeyItem = readonly [database: number, key: BinaryString];
 
 /**
  * Each item is a `KeyNotice`, null if some were missed, or the revision up to which all were reported. That revision may follow in
- * the request, to continue after it. A node before 0.12.0 neither sends nor takes revisions, and one before 0.3.0 takes this for `KEYS_REQUEST`.
+ * the request, to continue after it.
  */
 export const NOTICES_REQUEST = ['notices'] as const;
 

@@ -4,8 +4,6 @@
  *
  * A connection between peers begins with all counts, and then carries each change. These frames are never dropped or delayed, so they
  * arrive before any script that is forwarded later.
- *
- * While the leader or the client's node runs a release without these counts, PUBLISH in a script answers 0.
  */
 import { compileGlob, type Glob } from '../../../base/resp/glob.js';
 import type { BinaryString } from '../../../base/resp/reply.js';

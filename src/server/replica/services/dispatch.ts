@@ -78,10 +78,7 @@ export class Dispatcher {
   private readonly hasLeader: boolean;
   private readonly hasOwnData: boolean;
 
-  constructor(
-    engine: Engine,
-    private readonly versions: { clusterVersion(): number },
-  ) {
+  constructor(engine: Engine) {
     this.hasLeader = engine.transferLeadership !== null;
     this.hasOwnData = engine.memory !== null;
   }
@@ -89,7 +86,7 @@ export class Dispatcher {
   commandOf(database: number, words: Words, requester?: Requester): SingleCommand {
     // Without a leader, a read costs as much as a write.
     const cheapest = this.hasLeader ? asReadIfPossible(words) : words;
-    const command = commandFor(database, cheapest, this.versions.clusterVersion());
+    const command = commandFor(database, cheapest);
     if (requester === undefined) return command;
     // A field that follows a spread gives each command a shape of its own, which makes a pipeline of writes a third slower.
     if (command.isRevised) return { requester, ...command };
@@ -123,7 +120,6 @@ export class Dispatcher {
     queued: readonly Words[],
     watched: readonly WatchedKey[],
   ): TransactionCommand {
-    const clusterVersion = this.versions.clusterVersion();
     const fences: SingleCommand[] = [];
     const commands: SingleCommand[] = [];
     let database = firstDatabase;
@@ -133,7 +129,7 @@ export class Dispatcher {
       else if (words[0] === 'SELECT') {
         const chosen = databaseNumberOf(words[1] ?? '');
         if (typeof chosen === 'number') database = chosen;
-      } else commands.push(commandFor(database, words, clusterVersion));
+      } else commands.push(commandFor(database, words));
     }
     return { kind: 'transaction', watched, commands: fences.concat(commands) };
   }

@@ -1,7 +1,9 @@
 /** The library `redis`. */
+
 import { sha1Of } from '../../../base/bytes/sha1.js';
 import { formatDouble } from '../../../base/resp/double.js';
 import { REQUEST_BYTES_MAX, STRING_TOO_LONG, VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
+import { REDIS_VERSION } from '../../../base/resp/redis-version.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { ScriptAborted } from '../../store/commands/scripts/interpreter.js';
 import { LuaType } from '../machine/c-api.js';
@@ -134,7 +136,6 @@ function answer(lua: Stack, value: boolean): number {
 }
 
 export function redisLibrary(run: RunState): Library {
-  const version = run.surroundings.redisVersion();
   return {
     call: (lua) => call(lua, run, true),
     pcall: (lua) => call(lua, run, false),
@@ -151,7 +152,7 @@ export function redisLibrary(run: RunState): Library {
     debug: () => 0,
     ...{ LOG_DEBUG: 0, LOG_VERBOSE: 1, LOG_NOTICE: 2, LOG_WARNING: 3 },
     ...{ REPL_NONE: 0, REPL_AOF: 1, REPL_SLAVE: 2, REPL_REPLICA: 2, REPL_ALL: 3 },
-    REDIS_VERSION: version,
-    REDIS_VERSION_NUM: version.split('.').reduce((number, part) => 256 * number + Number(part), 0),
+    REDIS_VERSION,
+    REDIS_VERSION_NUM: REDIS_VERSION.split('.').reduce((number, part) => 256 * number + Number(part), 0),
   };
 }

@@ -3,11 +3,10 @@
  * one byte for the kind, then the body. Lengths and counts are base-128 varints, low part first. The leader
  * writes the time last, in place, so a forwarded command does not have to be encoded again.
  *
- * From cluster version 2, a time may be negated: it then sets the machine's clock even if that is later. From version 4, the
- * high bit of a database marks a revised command (see `revised-commands.ts`). Another bit marks a script that runs as on a
- * replica of Redis. It is only forwarded, and only under a fault that all nodes know. From version 6, a third bit asks for the calls of a
- * forwarded script. From version 8, that bit together with the high one is the second mark of a revised command. From version 9,
- * all three bits are the third mark. From version 10, the body may be followed by a trailer (`entry-trailer.ts`).
+ * A time may be negated: it then sets the machine's clock even if that is later. The high bit of a database marks a revised command (see
+ * `revised-commands.ts`). Another bit marks a script that runs as on a replica of Redis, and a third asks for the calls of a script; both are
+ * only forwarded. That third bit together with the high one is the second mark of a revised command, and all three bits are the third mark.
+ * The body may be followed by a trailer (`entry-trailer.ts`).
  */
 
 import { readList } from '../../../base/bytes/composite-fields.js';

@@ -1,5 +1,5 @@
 /**
- * From cluster version 10, an encoded command may end with a trailer, whose parts are announced by the high bits of its kind. In this order:
+ * An encoded command may end with a trailer, whose parts are announced by the high bits of its kind. In this order:
  *
  * 1. The reply of a request with scripts, and its length in 4 bytes. The command is then the effects of that request.
  * 2. The id that conclave's own client gave the write.

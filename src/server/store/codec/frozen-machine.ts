@@ -2,7 +2,6 @@
 
 import type { FrozenTable } from '../keyspace/frozen-table.js';
 import { INTERNAL_DATABASE, type Keyspace } from '../keyspace/keyspace.js';
-import { markFor } from './snapshot-format.js';
 
 export interface FrozenDatabase {
   readonly number: number;
@@ -14,7 +13,6 @@ export interface FrozenDatabase {
 export interface FrozenMachine {
   readonly lastApplied: number;
   readonly timeMs: number;
-  readonly snapshotMark: string;
   /** Those that were ever used. */
   readonly databases: readonly FrozenDatabase[];
 }
@@ -35,12 +33,7 @@ export function freeze(
     const records = keys.freeze(lastApplied);
     databases.push({ number, swappedAtVersion, deletionVersions: deletionVersions.slice(), records });
   }
-  return {
-    lastApplied,
-    timeMs,
-    snapshotMark: markFor(keyspace, databases.at(-1)?.number),
-    databases,
-  };
+  return { lastApplied, timeMs, databases };
 }
 
 /** The keys of a database that were deleted, as pairs of a position and a version. */

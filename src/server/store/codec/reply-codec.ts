@@ -44,7 +44,6 @@ const TAGS = {
   set: 12,
   push: 13,
   map: 14,
-  // Only commands of cluster version 3 have these replies.
   pairs: 15,
   nestedMap: 16,
 } as const;

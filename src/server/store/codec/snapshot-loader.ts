@@ -2,6 +2,7 @@
  * Restores a machine from a snapshot that arrives in pieces, so that other work can be done between them.
  * Rejects bytes that no machine would have written.
  */
+
 import {
   MalformedBytesError,
   PayloadReader,
@@ -15,22 +16,23 @@ import { isCollection } from '../keyspace/key-record.js';
 import type { NewRecord } from '../keyspace/key-table.js';
 import { INTERNAL_DATABASE, Keyspace } from '../keyspace/keyspace.js';
 import { Receipts } from '../receipts/receipts.js';
+import { MARKS_WITHOUT_RECEIPTS } from './migrations/earlier-snapshots.js';
 import { encodingIn, expiresIn } from './record-head.js';
-import { END_OF_DATABASES, markFor, RECEIPTS_MARK, SNAPSHOT_MARKS } from './snapshot-format.js';
+import { END_OF_DATABASES, SNAPSHOT_MARK } from './snapshot-format.js';
 
 export interface RestoredMachine {
   readonly keyspace: Keyspace;
   readonly lastApplied: number;
   readonly timeMs: number;
-  /** Left out if there are none. */
+  /** Default: none. */
   readonly receipts?: Receipts;
 }
 
 export class SnapshotLoader {
   private readonly pieces = new PiecewiseReader((reader) => this.readNext(reader));
   private readonly keyspace = new Keyspace();
-  private receipts: Receipts | null = null;
-  private mark = '';
+  private receipts = new Receipts();
+  private hasReceipts = true;
   private lastApplied = 0;
   private timeMs = 0;
   private number = -1;
@@ -48,10 +50,7 @@ export class SnapshotLoader {
     const { keyspace, lastApplied, pieces, receipts, timeMs } = this;
     if (this.readPart !== null) throw new TruncatedBytesError(pieces.undecodedBytes);
     if (pieces.undecodedBytes > 0) throw new MalformedBytesError('unexpected bytes after the end', 0);
-    if (receipts !== null) return { keyspace, lastApplied, timeMs, receipts };
-    if (markFor(keyspace, this.number) !== this.mark)
-      throw new MalformedBytesError('the format does not match the content', 0);
-    return { keyspace, lastApplied, timeMs };
+    return { keyspace, lastApplied, timeMs, receipts };
   }
 
   private readNext(reader: PayloadReader): boolean {
@@ -61,8 +60,8 @@ export class SnapshotLoader {
 
   private readBeginning(reader: PayloadReader): void {
     const mark = reader.readString();
-    if (!SNAPSHOT_MARKS.includes(mark)) reader.fail('it is not a snapshot of this machine');
-    this.mark = mark;
+    this.hasReceipts = !MARKS_WITHOUT_RECEIPTS.includes(mark);
+    if (this.hasReceipts && mark !== SNAPSHOT_MARK) reader.fail('it is not a snapshot of this machine');
     this.lastApplied = readWhole(reader);
     this.timeMs = readWhole(reader);
     this.readPart = this.readDatabase;
@@ -71,7 +70,7 @@ export class SnapshotLoader {
   private readonly readDatabase = (reader: PayloadReader): void => {
     const number = reader.readByte();
     if (number === END_OF_DATABASES) {
-      this.readPart = this.mark === RECEIPTS_MARK ? this.readReceipts : null;
+      this.readPart = this.hasReceipts ? this.readReceipts : null;
       return;
     }
     if (number > INTERNAL_DATABASE || number <= this.number)

@@ -6,7 +6,7 @@ import type { RecordMemory } from '../keyspace/record-memory.js';
 import type { Address } from '../keyspace/slabs.js';
 import { deletionsOf, type FrozenDatabase, type FrozenMachine } from './frozen-machine.js';
 import { recordHead } from './record-head.js';
-import { END_OF_DATABASES, RECEIPTS_MARK } from './snapshot-format.js';
+import { END_OF_DATABASES, SNAPSHOT_MARK } from './snapshot-format.js';
 
 const SLICE_BYTES = 64 * 1024;
 
@@ -20,10 +20,10 @@ export type SliceLifetime = 'lasting' | 'borrowed';
 export function* serialise(
   machine: FrozenMachine,
   lifetime: SliceLifetime,
-  receipts: Uint8Array | null = null,
+  receipts: Uint8Array,
 ): Generator<Uint8Array, void, undefined> {
   const output = new OutputBuffer();
-  output.writeString(receipts === null ? machine.snapshotMark : RECEIPTS_MARK);
+  output.writeString(SNAPSHOT_MARK);
   output.writeFloat64(machine.lastApplied);
   output.writeFloat64(machine.timeMs);
   try {
@@ -35,10 +35,8 @@ export function* serialise(
     for (const { records } of machine.databases) records.end();
   }
   output.writeByte(END_OF_DATABASES);
-  if (receipts !== null) {
-    output.writeCount(receipts.length);
-    output.writeLastingBytes(receipts);
-  }
+  output.writeCount(receipts.length);
+  output.writeLastingBytes(receipts);
   yield* slicesOf(output, lifetime);
 }
 

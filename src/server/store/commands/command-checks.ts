@@ -6,7 +6,6 @@ import { checkPattern } from '../../../base/resp/glob.js';
 import { KEY_BYTES_MAX, PATTERN_REST_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, type Words } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
-import { NEWER_OPTIONS } from './newer-options.js';
 import { scanOptionsIn } from './scan.js';
 
 /** The glob patterns among the arguments, by command. PSUBSCRIBE has stricter limits of its own, and checks them itself. */
@@ -24,22 +23,6 @@ const PATTERNS = new Map<string, (words: Words) => Words>([
 const TOO_MANY_PATTERNS = new ErrorReply(
   `ERR the patterns of one command may have at most ${PATTERN_REST_BYTES_MAX} bytes in total; split it up`,
 );
-
-/** Null, or the error if some member might not understand the command. */
-export function checkVersion(
-  { description, name }: CommandSpecification,
-  words: Words,
-  inForce: number,
-): ErrorReply | null {
-  const newer = NEWER_OPTIONS.get(name);
-  const option = newer !== undefined && newer.clusterVersion > inForce ? newer.find(words) : null;
-  const clusterVersion = (option === null ? description : newer)?.clusterVersion ?? 1;
-  if (clusterVersion <= inForce) return null;
-  const subject = option === null ? name : `${name} with ${option}`;
-  return new ErrorReply(
-    `NOTSUPPORTED ${subject} needs cluster version ${clusterVersion}, but this cluster has ${inForce}; nothing was done. Start all its nodes, then run: conclave upgrade`,
-  );
-}
 
 /** Null, or the error if a key is too long or a pattern too expensive. */
 export function checkSizes(

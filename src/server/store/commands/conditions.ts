@@ -42,7 +42,7 @@ function* digestOf(bytes: Buffer): LongTask<BinaryString> {
   return (yield* xxh3(bytes)).toString(16).padStart(DIGEST_LENGTH, '0');
 }
 
-/** The comparison of a SET, unless it is IFEQ alone: the others were syntax errors before cluster version 4. */
+/** The comparison of a SET, unless it is IFEQ alone: the others are syntax errors in an unmarked SET. */
 export function newerComparisonIn(words: readonly BinaryString[]): string | null {
   let hasIfEqual = false;
   for (let at = 3; at < words.length; at += 1) {

@@ -12,12 +12,11 @@ import { readSupply, SUPPLY_READ } from './supply.js';
 
 /**
  * Used by WATCH: the version of a key. It may have a fraction (see `Database`), which an integer reply cannot carry. With `EXACT_VERSION`
- * after the key, the reply is a double. Nodes of 0.2.0 do not send that, and get the version rounded down: their transaction may abort
- * without need, but misses no change. They also ignore it, and answer with an integer.
+ * after the key, the reply is a double. Without it, the version is rounded down.
  */
 export const VERSION_READ = '#VERSION';
 export const EXACT_VERSION = 'EXACT';
-/** With this after the key, a store answers with the index of its newest entry. A node that ignores it answers with a lower number. */
+/** With this after the key, a store answers with the index of its newest entry. */
 export const APPLIED_REVISION = 'APPLIED';
 
 /**

@@ -20,10 +20,7 @@ const SLICE_BYTES = 64 * 1024;
 /** Arguments handled between two pauses. */
 export const SLICE_ARGUMENTS = 256;
 
-/**
- * Used by CLUSTER COUNTKEYSINSLOT. With a limit after the slot, for GETKEYSINSLOT, the reply lists the keys. Nodes of 0.2.0 ignore
- * the limit, and answer with the count.
- */
+/** Used by CLUSTER COUNTKEYSINSLOT. With a limit after the slot, for GETKEYSINSLOT, the reply lists the keys. */
 export const COUNT_KEYS_IN_SLOT_READ = '#COUNTKEYSINSLOT';
 
 export type LongHandler = (

@@ -86,10 +86,6 @@ export class ReceiptTable {
     return table;
   }
 
-  get isUnused(): boolean {
-    return this.horizon === 0 && this.records.size === 0;
-  }
-
   get isEmpty(): boolean {
     return this.records.size === 0;
   }

@@ -56,9 +56,8 @@ export class Receipts {
     return this.tables.some((table) => table.withValues().length > 0);
   }
 
-  /** For a snapshot; null if no write ever had an id. */
-  encoded(): Buffer | null {
-    if (this.ofNodes.isUnused && this.ofClients.isUnused) return null;
+  /** For a snapshot. */
+  encoded(): Buffer {
     const output = new OutputBuffer();
     this.ofNodes.write(output);
     this.ofClients.write(output);

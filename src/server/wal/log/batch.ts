@@ -26,9 +26,9 @@ import { readInteger, writeInteger } from '../../../base/bytes/integers.js';
 import { countStep } from '../../../base/progress/work-meter.js';
 import type { GroupId, HardState, LogEntry } from '../../../protocols/consensus/types.js';
 import { DamagedRecordError } from '../errors.js';
+import { decodeRecords, encodeRecords } from '../migrations/record.js';
 import { decodeRuns, encodeRuns } from './entry-runs.js';
 import type { LogPosition } from './log-checks.js';
-import { decodeRecords, encodeRecords } from './record.js';
 
 const BATCH_HEADER_BYTES = 64;
 export const SALT_BYTES = 8;
@@ -148,7 +148,7 @@ function decodeEntries(bytes: Buffer, start: number, { groupId, version }: Batch
   try {
     const entries =
       version === 1
-        ? decodeRecords(bytes, start, bytes.length, groupId, true)
+        ? decodeRecords(bytes, start, bytes.length, groupId)
         : decodeRuns(bytes, start, bytes.length);
     return entries.length === count
       ? entries

@@ -89,19 +89,6 @@ export function readDurableMark(segment: Buffer, salt: Buffer): DurableMark | nu
   };
 }
 
-/**
- * A mark of version 1: CRC-32 of the rest (4), `DRBL`, salt (8), end (4), continued (1). It was written only while the log was
- * idle, so it may be outdated or missing. Null if there is none.
- */
-export function readFirstMark(segment: Buffer, salt: Buffer): DurableMark | null {
-  const bytes = segment.subarray(DURABLE_MARK_POSITION, DURABLE_MARK_POSITION + 21);
-  if (bytes.toString('latin1', 4, 8) !== 'DRBL' || !salt.equals(bytes.subarray(8, 8 + SALT_BYTES)))
-    return null;
-  if (crc32(bytes.subarray(4)) !== bytes.readUInt32LE(0)) return null;
-  const end = bytes.readUInt32LE(16);
-  return { start: end, end, continued: bytes.readUInt8(20) === 1, bootId: null, isBackground: false };
-}
-
 /** Whether the segment was synced in the background until the machine went down. `bootId` is the current one. */
 export function showsPowerLoss(segment: Buffer, salt: Buffer, bootId: string | null): boolean {
   if (!hasBackgroundMagic(segment) || !hasMarkFrame(segment, salt)) return false;

@@ -8,17 +8,16 @@
  * record look alike, and the node must assume the worst. If the mark itself is damaged, as in a wiped
  * segment, nothing shows how many batches followed.
  *
- * Marks of version 1 were optional. Such a log is judged as its release did: an incomplete batch beyond the mark was never
- * acknowledged. `repairTail` then migrates it with a single write of the new mark.
- *
  * A log that is synced in the background may have many batches that are not fsynced, and a power loss may keep any of their pages. It
  * ends at the first batch that is incomplete. That is no loss in the sense of `loss.ts`, because Raft does not rely on such batches after a
  * power loss (`server/replica/engines/raft/background-sync.ts`). Within one boot, they count like any others.
  */
+
 import { DamagedLogError } from '../errors.js';
 import { attemptCallback } from '../files/disk-attempt.js';
 import type { DiskFile } from '../files/file-system.js';
 import type { Loss } from '../loss.js';
+import { readFirstMark } from '../migrations/first-mark.js';
 import { BATCH_MAGIC, BATCH_MAGIC_OFFSET, frameDamage } from './batch.js';
 import {
   BATCHES_START,
@@ -27,7 +26,6 @@ import {
   type DurableMarkEncoder,
   hasMarkFrame,
   readDurableMark,
-  readFirstMark,
   showsPowerLoss,
 } from './durable-mark.js';
 import type { SegmentHeader } from './segment-header.js';

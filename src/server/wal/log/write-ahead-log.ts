@@ -9,11 +9,11 @@ import type { HardState, LogEntry, LogIndex } from '../../../protocols/consensus
 import { type Clock, nodeClock } from '../clock.js';
 import { DiskFailureError, isOutOfRoom } from '../errors.js';
 import type { GroupLog } from '../group-log.js';
+import { recordsBytes } from '../migrations/record.js';
 import { batchBytes, encodeBatch } from './batch.js';
 import { frameRuns } from './entry-runs.js';
 import { assertAfterSnapshot, type LogPosition, type LogState, stateAfter } from './log-checks.js';
 import { type OpenedLog, openLog, type RecoveredLog, type WriteAheadLogOptions } from './open-log.js';
-import { recordsBytes } from './record.js';
 import type { Segments } from './segments.js';
 
 /**

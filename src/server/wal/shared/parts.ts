@@ -21,12 +21,11 @@ import type { GroupId, HardState, LogEntry } from '../../../protocols/consensus/
 import { DamagedRecordError } from '../errors.js';
 import { decodeRuns, encodeRuns, frameRuns } from '../log/entry-runs.js';
 import type { LogPosition } from '../log/log-checks.js';
-import { decodeRecords } from '../log/record.js';
+import { decodeRecords } from '../migrations/record.js';
 
 /**
  * The numbers are on disk: never reorder. `create` begins an empty group, and `drop` ends one. `covered` is only in checkpoints: the
- * group must have a snapshot up to the position. The first `append` has records and is only read. The second has runs: with a
- * number of its own, earlier releases take it for newer data and not for damage.
+ * group must have a snapshot up to the position. The first `append` has records and is only read. The second has runs.
  */
 const ACTIONS = ['append', 'reset', 'create', 'drop', 'covered', 'append'] as const;
 const APPEND_WITH_RECORDS = 0;
@@ -119,6 +118,6 @@ export function decodePart(data: Uint8Array, start: number): Part {
     action === 'reset' || action === 'covered' ? { index: readNumber(), term: readNumber() } : null;
   const group = bytes.readUInt32LE(start + 4);
   const entries =
-    code === APPEND_WITH_RECORDS ? decodeRecords(bytes, at, end, group, true) : decodeRuns(bytes, at, end);
+    code === APPEND_WITH_RECORDS ? decodeRecords(bytes, at, end, group) : decodeRuns(bytes, at, end);
   return { group, action, hardState, reset, entries };
 }

@@ -7,7 +7,7 @@ import { clusterOption } from '../../../cluster/api/clusters.js';
 import type { ClusterStatus } from '../../../cluster/api/status.js';
 import { explainedMoves, type ShardMove } from '../../../contracts/shards/moves.js';
 import {
-  algorithmForNewVoters,
+  PLACEMENT_ALGORITHM,
   placeShards,
   reasonAgainstWeight,
 } from '../../../contracts/shards/placement.js';
@@ -55,9 +55,7 @@ export function shardChange(
     throw usageError('NO_NODES', 'No node would be left for the shards.', 'Remove fewer nodes.');
   const before = shards.map(({ replicas }) => replicas);
   const changed = [...added.map(({ name }) => name), ...removed.filter((name) => !isLearner(name))];
-  const clusterVersion = Math.max(...nodes.map(({ versions }) => versions?.cluster ?? 1));
-  const algorithm =
-    changed.length === 0 ? placementAlgorithm : algorithmForNewVoters(placementAlgorithm, clusterVersion);
+  const algorithm = changed.length === 0 ? placementAlgorithm : PLACEMENT_ALGORITHM;
   const after = placeShards(holders, sharding, algorithm);
   const moves = explainedMoves(before, after, { holders, changed });
   const figures = moveFiguresOf({ before, after, formerNodes: present.map(({ name }) => name), holders });

@@ -8,12 +8,10 @@ import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { Plan } from '../../../verify/sim/plan.js';
 import { findBug } from './find-bug.js';
+import { migratePlanFile } from './migrations/earlier-plans.js';
 import { planSchema } from './plan-schema.js';
 
 const VERSION = FORMATS.plan.version;
-const OWN_STREAMS_VERSION = 7;
-const RECEIPTS_VERSION = 11;
-const EVEN_PLACEMENT_VERSION = 12;
 const FILE = fields({
   version: v.picklist(Array.from({ length: VERSION }, (_, at) => at + 1)),
   plan: planSchema,
@@ -43,46 +41,12 @@ export function readPlanFile(file: string): PlanInFile {
   };
   const content = parseJson(readUserFile(file, 'FILE_FAILED'), source);
   checkFormat('plan', file, content, 'usage');
-  const converted = convertFirstReleasePlan(content);
-  const { version, plan, bug, invariant } = checkShape(FILE, converted ?? content, source);
+  const { current, isConverted } = migratePlanFile(content);
+  const { plan, bug, invariant } = checkShape(FILE, current, source);
   return {
-    plan: {
-      ...plan,
-      ...(version < OWN_STREAMS_VERSION && { sharesStreams: true }),
-      ...(version < RECEIPTS_VERSION && { lacksReceipts: true }),
-      ...(version < EVEN_PLACEMENT_VERSION && plan.sharding && { lacksEvenPlacement: true }),
-    },
+    plan,
     bug: bug === null ? null : findBug(bug).name,
     invariant,
-    ...(converted === null ? {} : { isConverted: true }),
-  };
-}
-
-type Fields = Readonly<Record<string, unknown>>;
-
-/** By engine and former name. */
-const RENAMED_INVARIANTS: Readonly<Record<string, string>> = {
-  'raft acknowledged is durable': 'acknowledged entries are durable',
-  'raft commit index and term never go back': 'commit index and term never decrease',
-  'raft committed is kept': 'committed entries are kept',
-  'raft committed is on a quorum': 'committed entries are on a majority',
-  'paxos acknowledged is durable': 'accepted values are durable',
-  'paxos chosen stays chosen': 'chosen values stay chosen',
-  'paxos promises never go back': 'promises are kept',
-};
-
-/**
- * The plan files of release 2cb29b9 say version 1 like later ones, but have no `founders`. Returns the content as it is written today,
- * still unchecked; null if it is not from that release.
- */
-function convertFirstReleasePlan(content: unknown): Fields | null {
-  const file: Fields = Object(content);
-  const plan: Fields = Object(file.plan);
-  const { cachedMax, ...paxos }: Fields = Object(plan.paxos);
-  if ('founders' in plan || typeof cachedMax !== 'number' || !Array.isArray(plan.nodes)) return null;
-  return {
-    ...file,
-    plan: { ...plan, founders: plan.nodes.length, paxos: { ...paxos, preparesAhead: cachedMax > 0 } },
-    invariant: RENAMED_INVARIANTS[`${plan.engine} ${file.invariant}`] ?? file.invariant,
+    ...(isConverted && { isConverted }),
   };
 }

@@ -5,7 +5,6 @@ import { fields } from '../../../base/input/schema.js';
 import { LOCK_TTL_MS_MAX, LOCK_TTL_MS_MIN } from '../../../base/resp/lock-limits.js';
 import { canShard, OWN_ENGINE_NAMES } from '../../../contracts/report/engines.js';
 import { SHARDS_MAX } from '../../../contracts/shards/slots.js';
-import { FORMATS } from '../../../contracts/versions/formats.js';
 import { OPERATION_NAMES } from '../../../verify/sim/connections/operations/operations.js';
 import { PROGRAM_NAMES } from '../../../verify/sim/connections/programs/programs.js';
 import { DRAWN_NAMES } from '../../../verify/sim/faults/variants.js';
@@ -46,11 +45,7 @@ const links = fields({
   stallChance: number(0, 1),
 });
 const peers = fields({
-  olderNodes: names,
-  olderOffer: fields({
-    protocol: whole(2, FORMATS.peerProtocol.version),
-    clusterVersion: whole(1, FORMATS.clusterVersion.version),
-  }),
+  floorNodes: names,
   resetsAtMs: few(moment),
   strangersAtMs: few(moment),
   links,
@@ -134,8 +129,6 @@ const anyPlan: v.GenericSchema<unknown, Plan> = fields({
   expiryClients: v.optional(whole(1, 1000)),
   inquirers: v.optional(whole(1, 1000)),
   keepsMajority: v.optional(v.literal(true)),
-  lacksReceipts: v.optional(v.literal(true)),
-  lacksEvenPlacement: v.optional(v.literal(true)),
   connections: v.optional(connections),
   caches: v.optional(whole(1, 1000)),
   faults: v.array(v.lazy((fault) => ('words' in Object(fault) ? scheduledFault : drawnFault))),

@@ -82,8 +82,7 @@ export class EndpointProcess {
       sharding: plan.sharding && { ...plan.sharding, redirects: false },
       nodes: deployedAddressesOf(this.machine),
       proxy: plan.proxy,
-      // The endpoint of an older plan did not know, and that plan must take the same steps.
-      adaptiveHeartbeat: plan.idleHeartbeatMs !== undefined && plan.sleeps === true,
+      adaptiveHeartbeat: plan.idleHeartbeatMs !== undefined,
       password: null,
       electionTimeoutMs: plan.electionTimeoutTicks * plan.tickMs,
       requestTimeoutMs: plan.requestTimeoutMs,

@@ -8,6 +8,7 @@ import type { NodeConfiguration } from '../../../contracts/configuration/configu
 import { PeerTraffic } from '../../../contracts/report/peer-traffic.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
+import { OWN_OFFER } from '../../../server/peers/handshake/offer.js';
 import { peerInformation } from '../../../server/peers/replica-wiring.js';
 import { ClientServer } from '../../../server/redis/connections/client-server.js';
 import type { ClientServerOptions, NodeInformation } from '../../../server/redis/context/server-context.js';
@@ -216,7 +217,7 @@ export class NodeServer implements Server {
       runId: '0'.repeat(40),
       startedMs: host.nowMs(),
       version: '0.0.0',
-      clusterVersion: host.clusterVersion,
+      clusterVersion: () => this.peers?.version.inForce ?? OWN_OFFER.clusterVersion,
       address,
       members,
       peers: () =>

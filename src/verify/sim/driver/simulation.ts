@@ -35,8 +35,7 @@ import { EventQueue } from '../world/event-queue.js';
 import { FrontEnd } from '../world/front-end.js';
 import { Network, type SimulatedLink } from '../world/network.js';
 import { RandomStreams } from '../world/random-streams.js';
-import type { OpenReplica, Sabotage } from '../world/replicas.js';
-import { withoutReceipts } from '../world/simulated-host.js';
+import type { Sabotage } from '../world/replicas.js';
 import { type NodePorts, SimulatedNode } from '../world/simulated-node.js';
 import { digestStep, TraceDigest } from './digest.js';
 import type { SimulatedEngine } from './engines/engine.js';
@@ -237,8 +236,7 @@ export class Simulation {
     const { sabotage = {} } = this.options;
     const founders = newConfiguration(foundersOf(plan));
     const open = withPastFiles(plan, id, () => this.nodes, this.engine.openReplica(plan, id, sabotage));
-    const openOlder: OpenReplica = (host, ...rest) => open(withoutReceipts(host), ...rest);
-    return new SimulatedNode(id, founders, plan.lacksReceipts ? openOlder : open, ports, sabotage);
+    return new SimulatedNode(id, founders, open, ports, sabotage);
   }
 
   /** As on a real node, a peer behind a cut link is not seen. */

@@ -21,7 +21,7 @@ export class FrontEnd {
     /** Lets a checker see the reply to each request. */
     private readonly watch: (answer: Answer) => Answer = (answer) => answer,
   ) {
-    this.dispatcher = new Dispatcher(engine, host);
+    this.dispatcher = new Dispatcher(engine);
   }
 
   run(sent: HistoryCommand, given: Answer): void {

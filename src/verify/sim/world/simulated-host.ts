@@ -1,8 +1,6 @@
 /** What a replica gets from a simulated process in place of Node.js: virtual timers, seeded chance and a silent log. */
 
 import { Timeouts, type Witness } from '../../../base/progress/timeouts.js';
-import { FORMATS } from '../../../contracts/versions/formats.js';
-import { WRITE_IDS_VERSION } from '../../../contracts/versions/write-ids.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Host } from '../../../server/replica/contract/host.js';
 import { StepFeed } from '../../../server/replica/contract/step-feed.js';
@@ -35,15 +33,6 @@ interface SimulatedProcess extends Pick<Host, 'failed' | 'fileSystem' | 'record'
   readonly sleeps?: boolean | undefined;
 }
 
-/** The same host in the last cluster version without receipts, in which what older releases saved takes the same steps as then. */
-export function withoutReceipts(host: Host): Host {
-  return atMostVersion(host, WRITE_IDS_VERSION - 1);
-}
-
-export function atMostVersion(host: Host, clusterVersion: number): Host {
-  return { ...host, clusterVersion: () => Math.min(host.clusterVersion(), clusterVersion) };
-}
-
 export function simulatedHost({
   clock,
   id,
@@ -67,7 +56,6 @@ export function simulatedHost({
     timeouts,
     machineMs: clock.trueMs,
     wallMs: clock.wallMs,
-    clusterVersion: () => FORMATS.clusterVersion.version,
     random: (purpose = 'commands') => random.of(purpose).next(),
     randomBytes: (count) => Uint8Array.from({ length: count }, () => random.of('salts').integer(0, 255)),
     defer: (action) => plan(TURN_MS, action),

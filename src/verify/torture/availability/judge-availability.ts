@@ -5,7 +5,7 @@
  * error nor leave conclave's own clients in doubt about a write. These are no findings:
  * - What happens at the node that is lost, or at one that joins.
  * - A request that its client gives up. An election of etcd may take longer than a client waits.
- * - Anything on a cluster with nodes of a release before 0.11.0, or with a fault that was in force before the run.
+ * - Anything on a cluster with a fault that was in force before the run.
  * - Anything after a fault that could not be ended, a failed change of the members, or a failed restart, since a node may still be down.
  */
 

@@ -66,8 +66,6 @@ export class CoordinationLoad {
     const acknowledged = new Map(this.acknowledged);
     const goalOf = ({ counters }: Watcher): number => acknowledged.get(counters) ?? 0;
     const endMs = context.nowMs() + CATCH_UP_MS_MAX;
-    // Nodes of an earlier release serve no watcher at all.
-    if (watchers.every(({ hasBegun }) => !hasBegun)) return;
     while (watchers.some((watcher) => watcher.count < goalOf(watcher)) && context.nowMs() < endMs) {
       await pause(LOOK_MS, signal);
       signal.throwIfAborted();

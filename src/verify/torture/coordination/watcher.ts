@@ -23,8 +23,6 @@ export interface Counters {
 export class Watcher {
   /** The value that it saw last. */
   count = 0;
-  /** Whether a node has ever served it. */
-  hasBegun = false;
   private readonly random: Random;
   private watches = 1;
   /** Up to which the present watch has all changes; null before the first. */
@@ -74,9 +72,6 @@ export class Watcher {
       // One that stays watches all shards at once, as long as it does not have to name a revision.
       prefix: roams || this.revision !== null ? prefix : commonPrefix,
       signal,
-      onState: () => {
-        this.hasBegun = true;
-      },
     };
     let changes: KeyChange[] = [];
     try {

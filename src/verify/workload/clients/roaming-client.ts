@@ -144,8 +144,8 @@ export class RoamingClient {
 
 /** Whether the error answers the command itself. All others say why the cluster did not run it. */
 function isAnswer(error: ErrorReply): boolean {
-  // Nodes of an earlier release do not know every command, and a script may run out of time on a node that is paused.
-  if (/^unknown command|was stopped and changed nothing$/.test(error.detail)) return false;
+  // A script may run out of time on a node that is paused.
+  if (error.detail.endsWith('was stopped and changed nothing')) return false;
   return error.code === null || isErrorOfCommand(error);
 }
 

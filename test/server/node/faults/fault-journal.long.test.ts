@@ -26,8 +26,7 @@ function cluster(choice = ALWAYS) {
   return {
     home,
     file: join(journalsFolder, name),
-    start: (maySeal = true) =>
-      new FaultJournal(name, choice, { journalsFolder, log, maySeal: () => maySeal }),
+    start: () => new FaultJournal(name, choice, { journalsFolder, log }),
     report: () => readJournal(home, 'c', FAULT),
     bytes: () =>
       readdirSync(journalsFolder).reduce((sum, each) => sum + statSync(join(journalsFolder, each)).size, 0),
@@ -70,14 +69,12 @@ it('counts the repeats of any number of different writes in bounded room', () =>
   expect(summary.encode().length).toBeLessThan(1_000_000);
 });
 
-it('shares a journal of version 1 with older nodes, and shortens it once they are gone', () => {
-  const { bytes, file, report, start } = cluster({ ...ALWAYS, times: 20_003 });
+it('continues a journal of version 1, and shortens it', () => {
+  const { bytes, file, report, start } = cluster({ ...ALWAYS, times: 20_001 });
   writeFileSync(file, FIRST_VERSION.repeat(20_000));
-  expect(send(start(false))).toBe(true);
-  appendFileSync(file, FIRST_VERSION);
   const node = start();
   expect([send(node), send(node)]).toEqual([true, false]);
-  expect(report()).toMatchObject({ strikes: 20_003, details: { length: 1000, 0: { keys: ['k'] } } });
+  expect(report()).toMatchObject({ strikes: 20_001, details: { length: 1000, 0: { keys: ['k'] } } });
   expect(bytes()).toBeLessThan(100_000);
 });
 

@@ -1,7 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { OutputBuffer } from '../../../../src/base/bytes/output-buffer.js';
-import { itemsOf } from '../../../../src/base/bytes/runs.js';
 import {
   DoubleReply,
   ErrorReply,
@@ -25,12 +24,9 @@ import {
 import { FrameReader } from '../../../../src/server/peers/frames/frame-reader.js';
 import { MalformedFrameError } from '../../../../src/server/peers/frames/malformed-frame-error.js';
 import {
-  type ForwardReply,
-  outcomesIn,
   type ReplicaMessage,
   STREAM_STEPS,
   type SurveyMessage,
-  unbatched,
 } from '../../../../src/server/replica/contract/replica-message.js';
 
 /** Entries are equal if their content is, wherever they are stored. */
@@ -43,8 +39,8 @@ expect.addEqualityTesters([
 ]);
 
 /** A frame without its length prefix. */
-function bodyOf(frame: ReplicaMessage, protocol?: number): Buffer {
-  return encodedFrame(frame, protocol).subarray(4);
+function bodyOf(frame: ReplicaMessage): Buffer {
+  return encodedFrame(frame).subarray(4);
 }
 
 function decode(body: Buffer): ReplicaMessage {
@@ -331,7 +327,14 @@ const outcomes = fc.option(replies.map((value): { readonly value: Reply } => ({ 
 const batches: fc.Arbitrary<ReplicaMessage> = fc.oneof(
   fc.array(fc.uint8Array({ maxLength: 40 }), { minLength: 1, maxLength: 4 }).map((items) => {
     const payload = Buffer.concat(items.flatMap((item) => [Uint8Array.of(item.length, 0, 0, 0), item]));
-    return { type: 'forward', requestId: 7, term: 3, payload, count: items.length } as const;
+    return {
+      type: 'forward',
+      requestId: 7,
+      term: 3,
+      order: { incarnation: 0, firstOpen: 1 },
+      payload,
+      count: items.length,
+    } as const;
   }),
   fc.record({
     type: fc.constant('forwardReply' as const),
@@ -373,7 +376,6 @@ const frames: fc.Arbitrary<ReplicaMessage> = fc.oneof(
     term: integer,
     order: orderWithIds,
   }),
-  fc.record({ type: fc.constant('forward' as const), requestId: integer, term: integer, payload: bytes }),
   fc.record({
     type: fc.constant('stream' as const),
     step: fc.constantFrom(...STREAM_STEPS),
@@ -435,13 +437,6 @@ describe('optional fields', () => {
   ])('are carried: %#', (message) => {
     expect(decode(bodyOf({ type: 'raft', message }))).toEqual({ type: 'raft', message });
   });
-
-  it('of the adaptive heartbeat never reach a release that would reject them', () => {
-    const forEarlier = (message: RaftMessage): Buffer => encodedFrame({ type: 'raft', message }, 5);
-    expect(forEarlier({ ...heartbeat, idleTicks: 100 })).toEqual(forEarlier(heartbeat));
-    expect(forEarlier({ ...response, adapts: true })).toEqual(forEarlier(response));
-    expect(forEarlier({ ...response, wakes: true })).toHaveLength(0);
-  });
 });
 
 /** Decoding must return a frame or throw MalformedFrameError; any other error fails the test. */
@@ -457,7 +452,13 @@ describe('a frame', () => {
   it('does not copy a large forwarded write, neither when sending nor when receiving', () => {
     const payload = Buffer.alloc(1_000_000, 'x');
     const output = new OutputBuffer();
-    encodeFrame(output, { type: 'forward', requestId: 1, term: 1, payload }, 4);
+    encodeFrame(output, {
+      type: 'forward',
+      requestId: 1,
+      term: 1,
+      order: { incarnation: 0, firstOpen: 1 },
+      payload,
+    });
     const pieces = output.take();
     expect(pieces.at(-1)?.buffer === payload.buffer).toBe(true);
     const body = Buffer.concat(pieces).subarray(FRAME_LENGTH_BYTES);
@@ -498,17 +499,17 @@ describe('a frame', () => {
     expect(received?.recordsTo(received)).toEqual(Buffer.from(sent.recordsTo(sent)));
   });
 
-  it('carries the same entries to each peer, whatever its protocol', async () => {
+  it('carries the same entries to each peer, also from the checksum that it has kept', async () => {
     await fc.assert(
       fc.property(appendEntries, (message) => {
         const frame: ReplicaMessage = { type: 'raft', message };
-        for (const protocol of [3, 4, 4, 2]) expect(decode(bodyOf(frame, protocol))).toEqual(frame);
+        expect([decode(bodyOf(frame)), decode(bodyOf(frame))]).toEqual([frame, frame]);
       }),
     );
   });
 
-  it.each([3, 4])('is malformed in protocol %i if any bit of its entries changed', (protocol) => {
-    const body = bodyOf({ type: 'raft', message: command }, protocol);
+  it('is malformed if any bit of its entries changed', () => {
+    const body = bodyOf({ type: 'raft', message: command });
     for (let bit = 8 * 46; bit < 8 * body.length; bit += 1) {
       const changed = Buffer.from(body);
       changed[bit >> 3] = changed[bit >> 3]! ^ (1 << (bit % 8));
@@ -516,32 +517,20 @@ describe('a frame', () => {
     }
   });
 
-  it('is malformed if its records belong to another group', () => {
-    const body = bodyOf({ type: 'raft', message: command }, 3);
-    body.writeUInt8(2, 2);
-    expect(() => decode(body)).toThrow(/belongs to group 1, not 2/);
-  });
-
-  it('with a forwarded batch or its answers becomes a frame for each write in protocol 3', async () => {
-    await fc.assert(
-      fc.property(batches, (frame) => {
-        const singles = itemsOf(encodedFrame(frame, 3)).map((body) => decode(Buffer.from(body)));
-        const count = frame.type === 'forward' ? frame.count : outcomesIn(frame as ForwardReply).length;
-        expect(singles).toHaveLength(count!);
-        expect(singles).toEqual(unbatched(frame));
-        for (const single of singles)
-          expect(Object.keys(single)).not.toEqual(
-            expect.arrayContaining([expect.stringMatching(/count|following/)]),
-          );
-      }),
-    );
-  });
-
   it('is malformed if its forwarded batch is empty or ends within a write', () => {
     for (const payload of [Buffer.alloc(0), Buffer.from([2, 0, 0, 0, 1])])
-      expect(() => decode(bodyOf({ type: 'forward', requestId: 1, term: 1, payload, count: 1 }))).toThrow(
-        /no run/,
-      );
+      expect(() =>
+        decode(
+          bodyOf({
+            type: 'forward',
+            requestId: 1,
+            term: 1,
+            order: { incarnation: 0, firstOpen: 1 },
+            payload,
+            count: 1,
+          }),
+        ),
+      ).toThrow(/no run/);
   });
 
   it('keeps no views of received bytes, except for entries', async () => {
@@ -677,11 +666,6 @@ describe('a frame', () => {
     ],
   ])('about keys is malformed if it %s', (_, message, reason) => {
     expect(() => decode(bodyOf({ type: 'survey', message }))).toThrow(reason);
-  });
-
-  it('with a notice is not sent to an earlier release', () => {
-    const message = { type: 'listExpired', nowMs: 1, takesAll: false } as const;
-    expect(encodedFrame({ type: 'notice', message }, 8)).toHaveLength(0);
   });
 
   const progress = {

@@ -15,13 +15,13 @@ const POLLS = [
   ['XCLAIM s g c 0 1-1', []],
 ] as const;
 
-async function start(clusterVersion = 9) {
+async function start() {
   const clock = { aheadMs: 0 };
   const sightings = new Sightings(
     () => Date.now() + clock.aheadMs,
     () => undefined,
   );
-  const host = await startHost({ sightings, clusterVersion: () => clusterVersion });
+  const host = await startHost({ sightings });
   const [client, other] = [await host.connect(), await host.connect()];
   await client.ask('HELLO 3', 'XGROUP CREATE s g $ MKSTREAM');
   const consumers = async () =>
@@ -115,12 +115,6 @@ test('a busy consumer needs no read before its writes, and survives a full disk 
   expect(await client.ask(poll, poll)).toEqual([null, null]);
   write({ kind: 'single', database: 0, arguments: ['XADD', 's', '3', 'f', 'v'] }, () => undefined);
   expect(await client.call(poll)).toMatch(/^-MISCONF/);
-});
-
-test('while a node of cluster version 8 takes part, the stream stores the consumer for it', async () => {
-  const { client, names, sightings } = await start(8);
-  await client.call('XREADGROUP GROUP g c STREAMS s >');
-  expect([await names(), [...sightings.all()]]).toEqual([['c'], []]);
 });
 
 test('with shards, a script polls without a write, and its janitor deletes only the dead', async () => {

@@ -14,7 +14,6 @@ async function start(engine: 'raft' | 'paxos') {
   const shared: string[] = [];
   const sightings = new Sightings(Date.now, ({ consumer }) => shared.push(consumer));
   const nodes = new ScriptCluster(engine);
-  nodes.clusterVersion = 9;
   nodes.interpreter = { ...UNTIMED, withSightings: (...call) => host.server.withSightings(...call) };
   await nodes.restart();
   const host = await startHost({ sightings, realEngine: nodes.node('n1').replica!.engine });

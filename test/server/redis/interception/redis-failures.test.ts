@@ -1,5 +1,5 @@
 /** The failures of Redis, as a client sees them. `test/process/redis-failures` compares them with a real one. */
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { ErrorReply } from '../../../../src/base/resp/reply.js';
 import { planFault } from '../../../../src/contracts/faults/plan-fault.js';
 import { TOOL_NAME } from '../../../../src/contracts/faults/tool-commands.js';
@@ -63,15 +63,6 @@ it.each(['SENTINEL GET-MASTER-ADDR-BY-NAME test', 'CLUSTER SLOTS'])(
     expect(await (await accepted(host)).call('INCR n')).toBe(1);
   },
 );
-
-it('beside nodes of an earlier release, a failover closes the connection, and marks no script', async () => {
-  const host = await startHost({ clusterVersion: () => 3 });
-  const client = await accepted(host);
-  const write = vi.spyOn(host.engine, 'write');
-  await begin(host, 'command EVAL failover --times 1');
-  expect(await client.ask('EVAL return 0')).toEqual([]);
-  expect(write).not.toHaveBeenCalled();
-});
 
 it('a failover unblocks a command that had not begun to wait yet', async () => {
   const engine = new LocalEngine('manually');

@@ -37,7 +37,17 @@ it.each<[string, keyof typeof RULES, ReplicaMessage]>([
   ['read index?', 'readIndex', raft({ type: 'readIndex' })],
   ['read index', 'readIndex', raft({ type: 'readIndexResponse', refused: null })],
   ['refused', 'readIndex', raft({ type: 'readIndexResponse', refused: 'noLeader' })],
-  ['forward', 'forward', { type: 'forward', requestId: 1, term: 2, payload: new Uint8Array(0) }],
+  [
+    'forward',
+    'forward',
+    {
+      type: 'forward',
+      requestId: 1,
+      term: 2,
+      order: { incarnation: 0, firstOpen: 1 },
+      payload: new Uint8Array(0),
+    },
+  ],
   ['reply', 'forward', { type: 'forwardReply', requestId: 1, reply: null }],
   ['prepare 7.n2', 'prepare', paxos('prepare')],
   ['promise 7.n2', 'prepare', paxos('promise')],

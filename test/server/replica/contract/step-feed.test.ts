@@ -20,7 +20,13 @@ it('everything passed to the engine during a request is attributed to it, and no
   };
   expect(() => feed.request('here:1', GET, ignore, failing)).toThrow('broken');
   look();
-  const forward = { type: 'forward', requestId: 7, term: 1, payload: new Uint8Array(0) } as const;
+  const forward = {
+    type: 'forward',
+    requestId: 7,
+    term: 1,
+    order: { incarnation: 0, firstOpen: 1 },
+    payload: new Uint8Array(0),
+  } as const;
   feed.receive('n2', forward, { receive: look });
   look();
   expect(seen).toEqual(['n1/1', null, null, 'n2>7', null]);
@@ -39,7 +45,13 @@ it('a step is recorded before the steps that it causes', () => {
       answer(null);
     },
   );
-  const forward = { type: 'forward', requestId: 7, term: 1, payload: new Uint8Array(0) } as const;
+  const forward = {
+    type: 'forward',
+    requestId: 7,
+    term: 1,
+    order: { incarnation: 0, firstOpen: 1 },
+    payload: new Uint8Array(0),
+  } as const;
   feed.receive('n2', forward, { receive: () => order.push('received') });
   expect(order).toEqual([
     'requestReceived',

@@ -1,14 +1,13 @@
 /** The counts of subscribers on their way to other nodes. */
 import { expect, test } from 'vitest';
-import { OWN_OFFER } from '../../../../src/server/peers/handshake/offer.js';
 import { forward, members, start, until } from '../../peers/harness.js';
 import { ISOLATED } from '../../peers/link-fault.js';
 
-async function connect(offer = OWN_OFFER) {
+async function connect() {
   const all = await members('n1', 'n2');
   const { transport } = await start('n1', all);
   transport.subscribersOf().add('pattern', 'n*', 2);
-  const peer = await start('n2', all, { offer });
+  const peer = await start('n2', all);
   await until('a link', () => transport.isLinked('n2'));
   const countAtPeer = async () => {
     peer.frames.length = 0;
@@ -28,9 +27,4 @@ test('a peer has the counts before the next write, also those from before its st
   transport.subscribersOf().add('channel', 'news', 1);
   transport.faults.set([]);
   expect(await countAtPeer()).toBe(1);
-});
-
-test('a peer of an earlier release gets none', async () => {
-  const { countAtPeer } = await connect({ ...OWN_OFFER, clusterVersion: 7 });
-  expect(await countAtPeer()).toBe(0);
 });

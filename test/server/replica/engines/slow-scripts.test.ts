@@ -9,7 +9,6 @@ const SLOW = script("redis.call('incr', KEYS[1]) -- slow", 'k');
 async function behindScript(engine: 'raft' | 'paxos', id: string, slow: Sent, ...writes: Sent[]) {
   const cluster = new ScriptCluster(engine);
   const clocks = { passedMs: 0, endedMs: 0 };
-  cluster.clusterVersion = 8;
   cluster.interpreter = withSlowScripts(() => {
     clocks.passedMs += SLOW_MS;
     clocks.endedMs = cluster.hosts.get(id)!.wallMs();

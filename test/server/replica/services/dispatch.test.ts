@@ -1,12 +1,9 @@
 import { expect, it } from 'vitest';
-import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { Dispatcher, routeOf } from '../../../../src/server/replica/services/dispatch.js';
 import { FENCE_CHECK } from '../../../../src/server/store/locks/handlers.js';
 import { LocalEngine } from '../../redis/local-engine.js';
 
-const dispatcher = new Dispatcher(new LocalEngine(), {
-  clusterVersion: () => FORMATS.clusterVersion.version,
-});
+const dispatcher = new Dispatcher(new LocalEngine());
 
 it.each([
   ['GET k', { type: 'read', mayBeLogged: true }],

@@ -8,7 +8,6 @@ import { IS_CAMPAIGN, TEST_SEED } from '../../../seed.js';
 import { single, VirtualCluster } from '../virtual-cluster.js';
 
 class ObservedCluster extends VirtualCluster {
-  override clusterVersion = 3;
   readonly history: string[] = [];
   sleeps = true;
   alarms = 0;

@@ -110,13 +110,14 @@ it('rejects every truncated snapshot', () => {
 
 it('either rejects a damaged snapshot with its own error or restores another machine', async () => {
   const bytes = snapshotOf(example().store);
-  const digest = digestOf(restored(bytes));
+  const stateOf = (store: Store): string => digestOf(store) + store.receipts.encoded().toString('hex');
+  const state = stateOf(restored(bytes));
   await fc.assert(
     fc.property(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }), (at, flip) => {
       const damaged = Buffer.from(bytes);
       damaged[at] = (damaged[at] ?? 0) ^ flip;
       try {
-        expect(digestOf(restored(damaged))).not.toBe(digest);
+        expect(stateOf(restored(damaged))).not.toBe(state);
       } catch (error) {
         if (!(error instanceof MalformedBytesError)) throw error;
       }
@@ -137,10 +138,10 @@ it('rejects a duplicate key, a wrong mark and a version later than the snapshot'
   const marked = Buffer.from(bytes);
   marked[1] = 0;
   expect(() => restored(marked)).toThrow('it is not a snapshot of this machine');
-  const later = Buffer.from(bytes.toString('latin1').replace('machine 1', 'machine 2'), 'latin1');
-  expect(() => restored(later)).toThrow('the format does not match the content');
+  const mislabelled = Buffer.from(bytes.toString('latin1').replace('machine 4', 'machine 2'), 'latin1');
+  expect(() => restored(mislabelled)).toThrow('unexpected bytes after the end');
   const early = Buffer.from(bytes);
-  early.writeDoubleBE(1, early.indexOf('machine 1') + 'machine 1'.length);
+  early.writeDoubleBE(1, early.indexOf('machine 4') + 'machine 4'.length);
   expect(() => restored(early)).toThrow('a version is later than the snapshot');
 });
 

@@ -31,10 +31,3 @@ test('the digest covers every element', () => {
   other.run('LSET list 2000 b');
   expect(digestOf(one.store)).not.toBe(digestOf(other.store));
 });
-
-test('a snapshot has the first format while the store has only strings', () => {
-  const machine = filled();
-  expect(snapshotOf(machine.store).includes('conclave machine 2')).toBe(true);
-  machine.run('SET list text');
-  expect(snapshotOf(machine.store).includes('conclave machine 1')).toBe(true);
-});

@@ -78,7 +78,7 @@ describe('SORT', () => {
   });
 });
 
-describe('entries from before cluster version 4', () => {
+describe('entries without marks', () => {
   /** Like the events of BullMQ, whose fields vary. */
   function addEvents(machine: Machine, count: number): void {
     for (const id of numbers(count)) {
@@ -89,7 +89,7 @@ describe('entries from before cluster version 4', () => {
 
   function olderMachine(): Machine {
     const machine = new Machine();
-    machine.clusterVersion = 3;
+    machine.marksMax = 0;
     return machine;
   }
 
@@ -103,7 +103,7 @@ describe('entries from before cluster version 4', () => {
   it('leave a stream that is trimmed on, and then in batches', () => {
     const machine = olderMachine();
     for (const id of numbers(450)) machine.run(`XADD x * f ${id}`);
-    machine.clusterVersion = 4;
+    machine.marksMax = 3;
     for (const id of numbers(150)) machine.run(`XADD x * f ${id}`);
     const trimmed = ['450', '100', '50'].map((length) => machine.run(`XTRIM x MAXLEN ~ ${length}`));
     expect(trimmed).toEqual([100, 350, 100]);

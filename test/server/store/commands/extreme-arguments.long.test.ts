@@ -8,7 +8,6 @@ import { OutputBuffer } from '../../../../src/base/bytes/output-buffer.js';
 import { Random } from '../../../../src/base/random/random.js';
 import { calledIn } from '../../../../src/base/resp/catalog/specification.js';
 import { ErrorReply, type Reply } from '../../../../src/base/resp/reply.js';
-import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { createInterpreter } from '../../../../src/server/scripting/interpreter.js';
 import { encodeCommand, setCommandTime } from '../../../../src/server/store/codec/command-codec.js';
 import { encodeReply } from '../../../../src/server/store/codec/reply-codec.js';
@@ -22,7 +21,6 @@ import { digestOf, Machine, restored, START_MS, snapshotOf } from '../machine.js
 
 const ROUNDS = Number(process.env.RANDOM_ROUNDS || (IS_CAMPAIGN ? 40 : 15));
 const COMMANDS_PER_ROUND = 40;
-const VERSION = FORMATS.clusterVersion.version;
 
 /** Of each type, a packed key and a tree. */
 const KEYS: Readonly<Record<string, readonly string[]>> = {
@@ -124,7 +122,7 @@ function drawCommand(random: Random): SingleCommand {
     .split(' ')
     .filter((word) => word !== '')
     .map((word) => fill(random.pick(word.split('|'))));
-  const command = commandFor(0, [name, ...words], VERSION);
+  const command = commandFor(0, [name, ...words]);
   // A node answers some subcommands itself, such as MEMORY STATS, so they never reach the store.
   const isForStore =
     check(command.arguments) === null &&
@@ -143,7 +141,7 @@ it(`commands do the same alone, in a paused transaction and in a script (seed ${
   const random = new Random(TEST_SEED);
   const snapshot = filled();
   const interpreter = createInterpreter();
-  const conditions = { interpreter, isOutOfMemory: false, clusterVersion: VERSION, keepsEvaluated: false };
+  const conditions = { interpreter, isOutOfMemory: false, keepsEvaluated: false };
   for (let round = 0; round < ROUNDS; round += 1) {
     const [alone, paused, scripted] = [restored(snapshot), restored(snapshot), restored(snapshot)];
     const speculation = new Speculation(scripted.appliedKeys, scripted.lastApplied, START_MS, () => 0);

@@ -165,13 +165,10 @@ it('a hash ends with its last field, which is not its time to live', () => {
 it('a hash keeps its own time to live, and is stored as before once no field expires', () => {
   const plain = machineWith('HSET h a 1', 'PEXPIRE h 50');
   const machine = machineWith('HSET h a 1', 'PEXPIRE h 50', expiring(10, 2));
-  const version = () => /conclave machine (\d)/.exec(snapshotOf(machine.store).toString())?.[1];
-  expect(version()).toBe('3');
   machine.nowMs += 10;
   machine.tick();
   const recordOf = ({ store }: Machine) => store.read(singleCommand(['#RECORD', 'h']), 0, Math.random);
   expect(recordOf(machine)).toEqual(recordOf(plain));
-  expect(version()).toBe('2');
 });
 
 it.each(['DEL h', 'SET h v', 'FLUSHALL', `HPERSIST h FIELDS 600 ${names(600).join(' ')}`])(

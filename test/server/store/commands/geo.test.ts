@@ -95,7 +95,7 @@ describe('a search', () => {
   it('pauses, and does not see later writes', () => {
     const machine = scattered(2000, 1);
     const measure = vi.spyOn(Area.prototype, 'distanceTo');
-    const task = machine.store.readLong(commandFor(0, 'GEORADIUS_RO g 0 0 900 km'.split(' '), 8), START_MS);
+    const task = machine.store.readLong(commandFor(0, 'GEORADIUS_RO g 0 0 900 km'.split(' ')), START_MS);
     task.next();
     expect(measure.mock.calls.length).toBeLessThan(1100);
     machine.run('ZREMRANGEBYRANK g 1 -1');

@@ -18,13 +18,13 @@ describe('SORT', () => {
 });
 
 it.each([
-  [4, 20_000],
-  [5, 0],
+  [0, 20_000],
+  [1, 0],
 ])(
-  'under cluster version %i, a pop that fits only by its true size leaves %i members, also in a replay',
-  (version, left) => {
+  'with %i marks, a pop that fits only by its true size leaves %i members, also in a replay',
+  (marks, left) => {
     const machine = new Machine();
-    machine.clusterVersion = version;
+    machine.marksMax = marks;
     machine.call('SET', 'text', 'v'.repeat(1024 * 1024));
     machine.call('ZADD', 'z', ...numbers(20_000).flatMap((each) => [each, each]));
     // These leave less than a mebibyte of the transaction's reply.

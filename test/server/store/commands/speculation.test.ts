@@ -1,7 +1,6 @@
 /** When a leader may keep its speculation from one turn to the next. */
 import { expect, it } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
-import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { EntryKind, LogEntry } from '../../../../src/protocols/consensus/types.js';
 import { encodeCommand, setCommandTime } from '../../../../src/server/store/codec/command-codec.js';
 import { ScriptAborted } from '../../../../src/server/store/commands/scripts/interpreter.js';
@@ -14,7 +13,6 @@ import { digestOf, Machine, plain, replayed, START_MS } from '../machine.js';
 const CONDITIONS = {
   interpreter: UNTIMED,
   isOutOfMemory: false,
-  clusterVersion: FORMATS.clusterVersion.version,
   keepsEvaluated: true,
 };
 const encoded = (text: string): Uint8Array => encodeCommand(words(...text.split(' ')), 0);

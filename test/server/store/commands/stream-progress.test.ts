@@ -5,9 +5,9 @@ import { Machine } from '../machine.js';
 const read = (count: number): string => `XREADGROUP GROUP g c COUNT ${count} STREAMS x >`;
 
 /** The stream has the entries 1 to 5, and the counter of its group is unknown at first. */
-function progressAfter(commands: readonly string[], clusterVersion = 8): unknown[] {
+function progressAfter(commands: readonly string[], marksMax = 2): unknown[] {
   const machine = new Machine();
-  machine.clusterVersion = clusterVersion;
+  machine.marksMax = marksMax;
   for (const id of [1, 2, 3, 4, 5]) machine.run(`XADD x ${id} f v`);
   for (const text of ['XGROUP CREATE x g 0', ...commands]) machine.run(text);
   const [group = []] = machine.run('XINFO GROUPS x') as [string, unknown][][];
@@ -32,6 +32,6 @@ it.each([
   expect(progressAfter(commands)).toEqual(expected);
 });
 
-it('a read of cluster version 7 does not count the removed entries that it passes', () => {
-  expect(progressAfter([read(2), 'XDEL x 3', read(1)], 7)).toEqual([3, 2]);
+it('a read without the second mark does not count the removed entries that it passes', () => {
+  expect(progressAfter([read(2), 'XDEL x 3', read(1)], 1)).toEqual([3, 2]);
 });

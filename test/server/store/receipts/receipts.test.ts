@@ -160,9 +160,3 @@ describe('the stores of a node share one bound', () => {
     expect([log.inquire(idOf(1, 5, 1)), log.inquire(idOf(2, 4000))]).toMatchObject([EXPIRED, 3001]);
   });
 });
-
-it('a store without receipts writes a snapshot that earlier releases read', () => {
-  const log = new Log(false);
-  log.write(null, 'SET', 'k', 'v');
-  expect(snapshotOf(log.store).toString('latin1')).toContain('conclave machine 1');
-});

@@ -221,18 +221,26 @@ describe('a plan file', () => {
     expect(readPlanFile(file)).toEqual(saved);
   });
 
-  it.each([1, 2, 3, 4, 5, 6])(
-    'of version %i keeps its shared random streams, and has no receipts',
-    (version) => {
-      writeFileSync(file, JSON.stringify({ version, plan, bug: null, invariant: 'x' }));
-      expect(readPlanFile(file).plan).toEqual({ ...plan, sharesStreams: true, lacksReceipts: true });
-    },
-  );
+  it.each([1, 2, 3, 4, 5, 6])('of version %i keeps its shared random streams', (version) => {
+    writeFileSync(file, JSON.stringify({ version, plan, bug: null, invariant: 'x' }));
+    expect(readPlanFile(file).plan).toEqual({ ...plan, sharesStreams: true });
+  });
 
-  it('of version 11 keeps the earlier placement of its shards', () => {
-    const sharded = drawPlan(1, { sharding: { shards: 4, replicas: 2 } });
-    writeFileSync(file, JSON.stringify({ version: 11, plan: sharded, bug: null, invariant: 'x' }));
-    expect(readPlanFile(file).plan).toEqual({ ...sharded, lacksEvenPlacement: true });
+  it('that asks for the nodes of an earlier release gets those of today', () => {
+    const drawn = drawPlan(1, { workload: 'connections' });
+    const links = { bufferBytes: 2048, splitChance: 0, stallChance: 0 };
+    const rest = { resetsAtMs: [], strangersAtMs: [], links, queueBytesMax: 1000 };
+    const withPeers = (peers: object): object => ({
+      ...drawn,
+      connections: { ...drawn.connections, peers: { ...rest, ...peers } },
+    });
+    const stored = {
+      ...withPeers({ olderNodes: ['n1'], olderOffer: { protocol: 3, clusterVersion: 3 } }),
+      lacksReceipts: true,
+      lacksEvenPlacement: true,
+    };
+    writeFileSync(file, JSON.stringify({ version: 14, plan: stored, bug: null, invariant: 'x' }));
+    expect(readPlanFile(file).plan).toEqual(withPeers({ floorNodes: [] }));
   });
 
   it('may have shards only under Raft', async () => {

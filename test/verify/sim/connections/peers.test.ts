@@ -1,6 +1,6 @@
 /** Runs in which the nodes talk through the real transport. */
 import { expect, test } from 'vitest';
-import { OWN_OFFER } from '../../../../src/server/peers/handshake/offer.js';
+import { FLOOR_OFFER, OWN_OFFER } from '../../../../src/server/peers/handshake/offer.js';
 import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
 import { DiskVersion } from '../../../../src/verify/sim/connections/peers/disk-version.js';
 import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
@@ -21,7 +21,7 @@ function planWith(faults: readonly PlannedFault[], peers: Partial<PeerPlan>): Pl
   const links = { bufferBytes: 16_384, splitChance: 0.5, stallChance: 0 };
   const connections = {
     ...drawn,
-    peers: { ...drawn.peers!, olderNodes: [], resetsAtMs: [], strangersAtMs: [], links, ...peers },
+    peers: { ...drawn.peers!, floorNodes: [], resetsAtMs: [], strangersAtMs: [], links, ...peers },
     applications: [{ habit: 'pipelines', usesEndpoint: false } as const],
     tools: [],
     programs: [],
@@ -34,8 +34,7 @@ function planWith(faults: readonly PlannedFault[], peers: Partial<PeerPlan>): Pl
 test('the cluster version rises once the older node has restarted, despite resets and strangers', async () => {
   const crash = { name: 'crash', atMs: 1000, untilMs: 1100, target: ['n2'], amount: 0 };
   const plan = planWith([crash], {
-    olderNodes: ['n2'],
-    olderOffer: { protocol: 3, clusterVersion: 3 },
+    floorNodes: ['n2'],
     resetsAtMs: [500, 700, 1500],
     strangersAtMs: [600, 800, 1200, 1400],
   });
@@ -46,11 +45,9 @@ test('the cluster version rises once the older node has restarted, despite reset
       (timeMs < crash.untilMs ? before : after).set(node.id, new DiskVersion(node).inForce),
   });
   expect(violation).toBeNull();
-  expect([before.get('n1'), after.get('n1'), after.get('n2')]).toEqual([
-    3,
-    OWN_OFFER.clusterVersion,
-    OWN_OFFER.clusterVersion,
-  ]);
+  expect([before.get('n1'), after.get('n1'), after.get('n2')]).toEqual(
+    [FLOOR_OFFER, OWN_OFFER, OWN_OFFER].map((offer) => offer.clusterVersion),
+  );
 });
 
 test('the faults of the network act on the transports, whose messages are steps of the run', async () => {

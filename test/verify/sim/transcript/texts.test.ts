@@ -101,7 +101,13 @@ describe('a message', () => {
     const payload = encodeCommand({ kind: 'transaction', watched: [], commands: [single, single] }, 0);
     expect(payloadText(payload)).toBe('MULTI SET k1 v1; SET k1 v1');
     expect(payloadText(encodeCommand({ kind: 'clock' }, 0))).toBe('the time');
-    const label = messageLabel({ type: 'forward', requestId: 1, term: 1, payload: encodeCommand(single, 0) });
+    const label = messageLabel({
+      type: 'forward',
+      requestId: 1,
+      term: 1,
+      order: { incarnation: 0, firstOpen: 1 },
+      payload: encodeCommand(single, 0),
+    });
     expect(label).toBe('forward SET k1 v1');
     expect(messageLabel({ type: 'forwardReply', requestId: 1, reply: null })).toBe('not the leader');
     expect(messageLabel({ type: 'forwardReply', requestId: 1, reply: { value: OK } })).toBe('OK');

@@ -33,7 +33,13 @@ const protocol: ReplicaMessage = {
   type: 'raft',
   message: { type: 'timeoutNow', groupId: 1, from: 'n1', to: 'n2', term: 1 },
 };
-const clientWrite: ReplicaMessage = { type: 'forward', requestId: 1, term: 1, payload: new Uint8Array([1]) };
+const clientWrite: ReplicaMessage = {
+  type: 'forward',
+  requestId: 1,
+  term: 1,
+  order: { incarnation: 0, firstOpen: 1 },
+  payload: new Uint8Array([1]),
+};
 const everywhere = { concerns: () => true };
 const oneWay = (from: string, to: string): Pick<LinkFault, 'concerns'> => ({
   concerns: (sender, receiver) => sender === from && receiver === to,
@@ -99,7 +105,7 @@ it('holds back messages on a clogged link and delivers them later', () => {
 it('delivers copies, so the receiver cannot change data of the sender', () => {
   const rig = new Rig();
   const payload = new Uint8Array([1, 2, 3]);
-  rig.send(1, { type: 'forward', requestId: 1, term: 1, payload });
+  rig.send(1, { type: 'forward', requestId: 1, term: 1, order: { incarnation: 0, firstOpen: 1 }, payload });
   rig.run();
   const message = rig.arrived[0]!.message;
   if (message.type === 'forward') message.payload.fill(9);

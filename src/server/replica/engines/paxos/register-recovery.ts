@@ -1,13 +1,7 @@
-/**
- * The last part of a Paxos node's recovery (see `src/protocols/paxos/recovery.ts` for why it is safe). Once every node
- * has raised its floor, this node copies, page by page, what each peer has accepted and it has not. Then it
- * deletes the record of its loss.
- */
-import { APPLICATIONS_VERSION } from '../../../../base/resp/catalog/description.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import { type Ballot, isBefore } from '../../../../protocols/paxos/ballot.js';
 import { HASH_LIMIT } from '../../../store/keyspace/key-hash.js';
-import { DATABASE_COUNT, INTERNAL_DATABASE } from '../../../store/keyspace/keyspace.js';
+import { INTERNAL_DATABASE } from '../../../store/keyspace/keyspace.js';
 import { forgetLoss } from '../../../wal/loss.js';
 import type { InspectedRegister } from '../../contract/engine.js';
 import type { KeyPage, KeysListed, SurveyMessage } from '../../contract/replica-message.js';
@@ -68,7 +62,7 @@ export class RegisterRecovery {
     if (peer === undefined) {
       this.core.endCopying();
       this.parts.turns.wake();
-    } else if (database > this.lastDatabase) this.copyFrom(later, 0, 0);
+    } else if (database > INTERNAL_DATABASE) this.copyFrom(later, 0, 0);
     else {
       const asked = { type: 'listKeys', database, fromHash, countMax: PAGE_KEYS } as const;
       const message = (request: number): SurveyMessage => ({
@@ -86,11 +80,6 @@ export class RegisterRecovery {
         });
       });
     }
-  }
-
-  /** Nodes of earlier cluster versions have no internal database, and reject a request for it. */
-  private get lastDatabase(): number {
-    return this.parts.host.clusterVersion() >= APPLICATIONS_VERSION ? INTERNAL_DATABASE : DATABASE_COUNT - 1;
   }
 
   private isNewer(ballot: Ballot, key: string): boolean {

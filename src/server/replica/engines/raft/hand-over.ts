@@ -8,7 +8,7 @@ import { waitUntil } from '../../contract/node-replica.js';
 import { APPLIED_QUESTION, type GroupMessage, type ProgressAnswer } from '../../contract/replica-message.js';
 import type { RaftEngine } from './raft-engine.js';
 
-/** Writes wait while the leader asks, and a follower of an earlier release never answers. So this counts all time. */
+/** Writes wait while the leader asks, so this counts all time. */
 const ASKING_MS_MAX = 1000;
 
 type IsConnected = (peer: NodeId) => boolean;

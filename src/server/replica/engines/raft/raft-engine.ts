@@ -49,6 +49,7 @@ import { ReceiptKeeper } from './receipt-keeper.js';
 import { countedGroup, ReplicaCounts } from './replica-counts.js';
 import type { SharedMachine } from './shared-machine.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
+import type { MakeWriteProtocol } from './writes/forwarded-writes.js';
 import { PendingWrites } from './writes/pending-writes.js';
 import { WriteProposer } from './writes/write-proposer.js';
 import { WriteRouter } from './writes/write-router.js';
@@ -71,6 +72,7 @@ export interface EngineSettings extends StatusSettings {
   readonly requestMs: number;
   readonly electionMs: number;
   readonly idleHeartbeatMs?: number | undefined;
+  readonly writeProtocol?: MakeWriteProtocol | undefined;
 }
 
 /** A leadership transfer that is waiting for its answer. */

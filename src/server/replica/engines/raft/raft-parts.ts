@@ -12,6 +12,7 @@ import type { CommonSettings } from '../../contract/node-replica.js';
 import { GroupBatcher, type Turns } from '../../shared/batcher.js';
 import type { Ticked, Ticker } from '../../shared/ticker.js';
 import type { LogClock } from './log-clock.js';
+import type { MakeWriteProtocol } from './writes/forwarded-writes.js';
 
 export interface RaftParts {
   readonly core: RaftCore;
@@ -28,7 +29,6 @@ export interface RaftParts {
   readonly host: Pick<
     Host,
     | 'after'
-    | 'clusterVersion'
     | 'defer'
     | 'every'
     | 'interpreter'
@@ -100,6 +100,8 @@ export interface RaftReplicaSettings extends CommonSettings {
   readonly idleHeartbeatMs?: number | undefined;
   /** The same on all nodes: see `background-sync.ts`. */
   readonly syncsInBackground?: boolean;
+  /** Default: `ReceiptProtocol`. */
+  readonly writeProtocol?: MakeWriteProtocol | undefined;
   /** Default: the metadata group. */
   readonly groupId?: GroupId;
   /** Present if the group is a shard. */

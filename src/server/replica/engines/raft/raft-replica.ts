@@ -72,13 +72,14 @@ export class RaftReplica implements NodeReplica {
     const sharedMachine = new SharedMachine(store, host);
     this.keeper = this.createKeeper(sharedMachine);
     const { core, keeper, shares, turns } = this;
-    const clock = new LogClock(host, store);
+    const clock = new LogClock(host);
     const times: EngineSettings = {
       tickMs: settings.tickMs,
       heartbeatMs: settings.raft.heartbeatTicks * settings.tickMs,
       idleHeartbeatMs: settings.idleHeartbeatMs,
       requestMs: settings.requestTimeoutMs,
       electionMs: settings.raft.electionTimeoutTicksMin * settings.tickMs,
+      writeProtocol: settings.writeProtocol,
       lossReason: machine.loss?.reason ?? null,
     };
     this.engine = new RaftEngine(

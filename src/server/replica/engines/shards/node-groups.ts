@@ -1,6 +1,6 @@
 /** Opens the Raft groups of a node with shards, on one log and with shared turns. */
 import type { ShardPlacement } from '../../../../contracts/shards/placement.js';
-import { groupOf, SHARD_SETTINGS_VERSION, type ShardId } from '../../../../contracts/shards/slots.js';
+import { groupOf, type ShardId } from '../../../../contracts/shards/slots.js';
 import { GROUP_ID } from '../../../../protocols/consensus/types.js';
 import { ReceiptBudget } from '../../../store/receipts/receipt-budget.js';
 import { damageRemedy } from '../../../wal/damage-remedy.js';
@@ -60,9 +60,7 @@ export class NodeGroups {
       firstGroups: [GROUP_ID, ...own],
       logOptions: (checkpoint) => logOptions(settings, host, checkpoint),
       afterTurn: (action) => turns.afterTurn(action),
-      mustSync: settings.syncsInBackground
-        ? (entry) => host.clusterVersion() < SHARD_SETTINGS_VERSION || mustSync(entry)
-        : undefined,
+      mustSync: settings.syncsInBackground ? mustSync : undefined,
     }).catch((error: unknown) => {
       throw withRemedy(error, damageRemedy('raft', settings.bootstrap.voters.length));
     });

@@ -88,7 +88,7 @@ export class ShardedReplica implements NodeReplica {
       audience: () => (this.isRunning ? [...this.peers, ...membersOf(this.engine.configuration)] : null),
       awaitTick: () => groups.turns.ticks.awaitTick(),
     });
-    this.placements = new Placements(cluster.core, sharding, this.directory, host);
+    this.placements = new Placements(cluster.core, sharding, this.directory);
     const sources = new Sources(host);
     const order = new WriteOrder(host.steps);
     this.routes = shardIds(sharding.shards).map((shard) => this.routeTo(shard, sources, order));

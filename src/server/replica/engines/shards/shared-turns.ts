@@ -3,7 +3,7 @@
  * one budget of time, and at the end of a turn one write to each peer and one to the disk.
  */
 
-import { SHARD_SETTINGS_VERSION, type ShardId } from '../../../../contracts/shards/slots.js';
+import type { ShardId } from '../../../../contracts/shards/slots.js';
 import { isAboutNode } from '../../../../contracts/trace/events.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../../../protocols/raft/messages.js';
@@ -172,11 +172,9 @@ export class SharedTurns {
         : this.sendAbout(shard, to, message as GroupMessage);
     }
     if (!isBundled(message.message)) return this.host.send(to, message);
-    const sent =
-      this.host.clusterVersion() < SHARD_SETTINGS_VERSION ? withoutSupport(message.message) : message.message;
     const bundle = this.heartbeats.get(to);
-    if (bundle === undefined) this.heartbeats.set(to, [sent]);
-    else bundle.push(sent);
+    if (bundle === undefined) this.heartbeats.set(to, [message.message]);
+    else bundle.push(message.message);
     return true;
   }
 
@@ -220,11 +218,4 @@ function isBundled(message: RaftMessage): boolean {
   return message.type === 'appendEntries'
     ? message.entries.length === 0
     : message.type === 'appendEntriesResponse';
-}
-
-/** The answer of a follower that knows neither leases nor the adaptive heartbeat. Its leader then uses neither. */
-function withoutSupport(message: RaftMessage): RaftMessage {
-  if (message.type !== 'appendEntriesResponse') return message;
-  const { adapts: _, promises: __, ...plain } = message;
-  return plain;
 }

@@ -10,7 +10,6 @@ import {
 import { noSuchGroupToRead } from '../../../store/commands/streams/errors.js';
 import { parseStreamRead } from '../../../store/commands/streams/read-arguments.js';
 import { FIRST_ID, formatId, idArgument, LAST_ID } from '../../../store/commands/streams/stream-id.js';
-import { readerOf } from '../../../store/commands/supply.js';
 import { WRONG_TYPE } from '../../../store/errors.js';
 import { Encoding } from '../../../store/keyspace/key-record.js';
 import { Refusal } from '../../../store/refusal.js';
@@ -112,7 +111,7 @@ function streamWait(given: SingleCommand): Wait | null {
 }
 
 function groupWait(command: SingleCommand): Wait | null {
-  const { blockMs, consumer, count, group, ids, keys } = parseStreamRead(command.arguments);
+  const { blockMs, count, group, ids, keys } = parseStreamRead(command.arguments);
   // Any other ID asks for the history of the consumer, which always has an answer.
   if (blockMs === null || ids.some((id) => id !== '>' && idArgument(id) !== LAST_ID)) return null;
   return {
@@ -122,7 +121,6 @@ function groupWait(command: SingleCommand): Wait | null {
     timeoutMs: blockMs,
     count,
     group,
-    ...(command.isNewer && !command.isQuiet && { reader: readerOf(group, consumer) }),
     destination: null,
     available: ({ undelivered }) => undelivered.get(group) ?? 0,
     answersAtOnce: ({ undelivered }) => !undelivered.has(group),

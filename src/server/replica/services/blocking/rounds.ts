@@ -1,7 +1,6 @@
 /**
  * Serves the waiters of a node in rounds, one at a time. A round reads what the changed keys have, and then runs the commands of as
  * many waiters as will get something, in their order. Waiting itself writes nothing, so a failover leaves no outcome unknown.
- * Only in cluster version 8, a consumer that its group has not seen lately makes an attempt before it waits, so that XINFO shows it.
  *
  * A waiter whose command found nothing, or certainly did nothing, keeps its place. Any other reply goes to its client.
  */
@@ -17,7 +16,7 @@ import { changesUnseen } from '../../contract/error-replies.js';
 import type { Host } from '../../contract/host.js';
 import { hasTimedOut } from '../../contract/timeouts.js';
 import { askEach } from '../../shared/ask-all.js';
-import { isNothing, type Wait } from './wait.js';
+import { isNothing } from './wait.js';
 import type { Line, Waiter, WaitingLines } from './waiting-lines.js';
 
 /** A node that is cut off gets no changes, and would not notice. So it asks a majority this often while clients wait. */
@@ -252,14 +251,8 @@ export class Rounds {
   }
 }
 
-function readOf({ database, groups, key, waiters }: Line): ReadCommand {
-  const arrivals = groups.size === 0 ? [] : [...waiters].filter(({ isBlocked }) => !isBlocked);
-  return supplyRead(
-    database,
-    key,
-    [...groups.keys()],
-    arrivals.flatMap(({ wait }) => wait.reader ?? []),
-  );
+function readOf({ database, groups, key }: Line): ReadCommand {
+  return supplyRead(database, key, [...groups.keys()]);
 }
 
 /** Whether nothing was done, and the same command may succeed later. */
@@ -312,10 +305,6 @@ class Allotment {
       this.promised.set(line, promised.set(wait.group, taken + wait.count));
       return 'attempt';
     }
-    return verdict === 'empty' && !isBlocked && this.isUnseen(wait, lines) ? 'attempt' : verdict;
-  }
-
-  private isUnseen({ reader }: Wait, lines: readonly Line[]): boolean {
-    return reader !== undefined && lines.some((line) => this.supplies.get(line)?.unseen.has(reader));
+    return verdict;
   }
 }

@@ -16,8 +16,6 @@ export interface Wait {
   readonly count: number;
   /** The consumer group that it reads for. Only clients of the same group compete for entries. */
   readonly group: BinaryString | null;
-  /** Its consumer, if an attempt notes that one even when it finds nothing. See `readerOf`. */
-  readonly reader?: BinaryString;
   /** The list that it moves the element to. */
   readonly destination: BinaryString | null;
   /** Gets what its keys have, in their order, before it is judged for the first time. */

@@ -41,7 +41,6 @@ const TOO_MANY_ROUNDS = new ErrorReply(
 export interface DryRunContext {
   readonly engine: Engine;
   readonly interpreter: Interpreter;
-  readonly clusterVersion: number;
   /** The shard that would run the write; undefined in a cluster without shards. */
   readonly shard: ScriptShard | undefined;
   wallMs(): number;

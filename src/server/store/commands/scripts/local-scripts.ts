@@ -19,7 +19,6 @@ const JUST_STOPPED = new ErrorReply(
 
 export interface ScriptHost {
   readonly interpreter?: Interpreter;
-  clusterVersion(): number;
   nowMs(): number;
   random(): number;
 }
@@ -83,7 +82,6 @@ export class LocalScripts {
           interpreter,
           effects,
           isOutOfMemory: this.isOutOfMemory(),
-          clusterVersion: host.clusterVersion(),
           keepsEvaluated: false,
         });
         return { effects, overlay, reply: work(machine, overlay) };

@@ -23,7 +23,7 @@ import { isGrowing } from '../../growth.js';
 import { needsMark, needsSecondMark, needsThirdMark } from '../../revised-commands.js';
 import { checkArity, wrongArity } from '../arity.js';
 import { CLUSTER_COMMANDS, NO_CLUSTER } from '../cluster-support.js';
-import { checkSizes, checkVersion } from '../command-checks.js';
+import { checkSizes } from '../command-checks.js';
 import { commandTable, type StoreCommand } from '../command-table.js';
 import { databaseNumberOf } from '../databases.js';
 import type { Execution, Handler } from '../execution.js';
@@ -74,7 +74,6 @@ export interface Permissions {
   readonly mayWrite: boolean;
   /** Whether the first write may be one that adds data. As in Redis, later ones always may. */
   readonly mayGrow: boolean;
-  readonly clusterVersion: number;
 }
 
 export class ScriptCalls implements Invocation {
@@ -109,9 +108,9 @@ export class ScriptCalls implements Invocation {
     if (refusal !== null) return refusal;
     this.shown?.add(this.execution.databaseNumber, words.with(0, spelling));
     this.execution.isInScript = true;
-    this.execution.isNewer = needsSecondMark(words, this.permissions.clusterVersion);
-    this.execution.isRevised = this.execution.isNewer || needsMark(words, this.permissions.clusterVersion);
-    this.execution.isQuiet = this.execution.isNewer && needsThirdMark(words, this.permissions.clusterVersion);
+    this.execution.isNewer = needsSecondMark(words);
+    this.execution.isRevised = this.execution.isNewer || needsMark(words);
+    this.execution.isQuiet = this.execution.isNewer && needsThirdMark(words);
     const reply = this.run(command, words);
     return concernsConsumers(name) ? this.withSightings(words, reply) : reply;
   }
@@ -162,7 +161,7 @@ export class ScriptCalls implements Invocation {
     { kind, specification }: StoreCommand,
     words: readonly BinaryString[],
   ): ErrorReply | null {
-    const { clusterVersion, mayGrow, mayWrite } = this.permissions;
+    const { mayGrow, mayWrite } = this.permissions;
     const refusal = checkCall(specification, words);
     if (refusal !== null) return refusal;
     const called = calledIn(specification, words);
@@ -173,10 +172,7 @@ export class ScriptCalls implements Invocation {
     if (words.length > REQUEST_ARGUMENTS_MAX) return TOO_MANY_ARGUMENTS;
     for (const word of words) if (word.length > VALUE_BYTES_MAX) return STRING_TOO_LONG;
     return (
-      checkVersion(specification, words, clusterVersion) ??
-      checkSizes(specification, words) ??
-      this.slots?.refusalOf(specification.description, words) ??
-      null
+      checkSizes(specification, words) ?? this.slots?.refusalOf(specification.description, words) ?? null
     );
   }
 }

@@ -1,5 +1,3 @@
-/** EVAL and its relatives, and SCRIPT. They run on keys whose changes can be dropped, because a script may be aborted. */
-import { APPLICATIONS_VERSION } from '../../../../base/resp/catalog/description.js';
 import { scriptTraits } from '../../../../base/resp/catalog/scripts.js';
 import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../../base/resp/reply-size.js';
@@ -57,7 +55,6 @@ const HELP = [
 /** What the scripts of one request share. */
 export interface ScriptRequest extends CallTargets {
   readonly isOutOfMemory: boolean;
-  readonly clusterVersion: number;
   /** False if the engine has already put the texts of EVAL into the cache. */
   readonly keepsEvaluated: boolean;
   /** Present if the keys are those of a shard. */
@@ -95,15 +92,13 @@ export class Scripts {
 
   private permissionsOf(text: BinaryString, isReadOnly: boolean, isOnReplica: boolean): Permissions {
     const { isOutOfMemory } = this.request;
-    // The node that took the script may have learned of the version first.
-    const clusterVersion = Math.max(this.request.clusterVersion, APPLICATIONS_VERSION);
     const flags = flagsOf(text);
-    if (flags === null) return { mayWrite: !isReadOnly, mayGrow: !isOutOfMemory, clusterVersion };
+    if (flags === null) return { mayWrite: !isReadOnly, mayGrow: !isOutOfMemory };
     const mayWrite = !flags.includes('no-writes');
     if (mayWrite && isOnReplica) refuse(READ_ONLY_REPLICA);
     if (mayWrite && isReadOnly) refuse(WRITE_FLAG);
     if (mayWrite && isOutOfMemory && !flags.includes('allow-oom')) refuse(NO_OOM_FLAG);
-    return { mayWrite, mayGrow: true, clusterVersion };
+    return { mayWrite, mayGrow: true };
   }
 
   private slotsOf(text: BinaryString, firstKey: BinaryString | undefined): ScriptSlots | null {

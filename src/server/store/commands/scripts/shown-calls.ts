@@ -6,9 +6,6 @@ import { type BinaryString, type Reply, SimpleString } from '../../../../base/re
 import type { SeenScript } from '../../../../contracts/trace/script-title.js';
 import { type SeenCall, seenCall } from '../../../../contracts/trace/seen-commands.js';
 
-/** Nodes of an earlier cluster version would misread a command that asks for its calls. */
-export const SHOWN_CALLS_VERSION = 6;
-
 /** No status of a script has a line feed. */
 const MARK = '\ncalls';
 const CALLS_BYTES_MAX = 64 * 1024;

@@ -61,7 +61,7 @@ export const sortedSetHandlers: Handlers<typeof sortedSetCommands> = {
   ZREM: atOnce(zrem),
   ZREVRANK: rank(true),
   ZSCAN: (execution, commandArguments) =>
-    scanElements(execution, commandArguments, scannerWith(execution.isNewer ? formatDouble : formatAsBefore)),
+    scanElements(execution, commandArguments, scannerWith(execution.isNewer ? formatDouble : formatUnmarked)),
   ZSCORE: (execution, [, key = '', member = '']) =>
     scoreReply(execution.read(key, Encoding.SortedSet), member),
 };
@@ -71,8 +71,8 @@ export function isSmallSortedSet(set: ReadonlyCollection): boolean {
   return memberCount(set) <= SMALL_MEMBERS_MAX && set.packedBytes <= SMALL_BYTES_MAX;
 }
 
-/** How ZSCAN of Redis 7.0 shows the scores of a small set. */
-function formatAsBefore(score: number): BinaryString {
+/** A ZSCAN without the second mark shows the scores of a small set as Redis 7.0 does. */
+function formatUnmarked(score: number): BinaryString {
   return Number.isInteger(score) && Math.abs(score) <= EXACT_INTEGER_MAX
     ? String(BigInt(score))
     : formatRounded(score);

@@ -110,16 +110,16 @@ function trimmedCount(
   if (!isApproximate) return excess;
   const count = limit === 0 ? excess : Math.min(excess, limit ?? LIMIT_DEFAULT);
   const batch = isRevised && count > 0 ? batchFrom(stream.elements, stream.idAt(count - 1)) : null;
-  if (batch === null) return estimatedCount(stream, count);
+  if (batch === null) return countOfUnmarked(stream, count);
   const end = stream.positionOf(justAfter(batch.lastId));
-  if (end < count) return Math.max(end, estimatedCount(stream, count));
+  if (end < count) return Math.max(end, countOfUnmarked(stream, count));
   // Redis compares MINID with the last entry of a node, even if that was deleted.
   const isWhole = end === count && (typeof threshold === 'number' || batch.lastId < threshold);
   return isWhole ? count : stream.positionOf(batch.firstId);
 }
 
-/** How many of the oldest `count` entries go if they are in no batch. Older logs depend on this very result. */
-function estimatedCount(stream: Stream, count: number): number {
+/** How many of the oldest `count` entries go if they are in no batch, as those of an unmarked XADD are. Stored logs depend on this very result. */
+function countOfUnmarked(stream: Stream, count: number): number {
   if (count === stream.length) return count;
   // Batches are counted from the first entry ever, so exact trimming does not move their boundaries.
   const gone = Math.max(Number(stream.entriesAdded) - stream.length, 0);

@@ -4,7 +4,7 @@
  *
  *     0x04 first ID -> [last ID, entries, bytes, hash of the field names of the first entry]
  *
- * As in Redis, deleted entries keep counting until their batch is empty. Entries from before cluster version 4 are in no batch.
+ * As in Redis, deleted entries keep counting until their batch is empty. Entries of an unmarked XADD are in no batch.
  */
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import type { Collection, ReadonlyCollection } from '../../collections/collection.js';
@@ -90,7 +90,7 @@ function batchWithRoom(elements: Collection, id: StreamId, fields: readonly Bina
   const batch = batchFrom(elements, id);
   if (batch === null || batch.entries >= BATCH_ENTRIES_MAX) return null;
   const isFull = fields.reduce((sum, field) => sum + field.length, batch.bytes) >= BATCH_BYTES_MAX;
-  // An older node may have added entries without a batch.
+  // An unmarked XADD may have added entries without a batch.
   return isFull || elements.keyAt(elements.size - 1) > batch.lastId ? null : batch;
 }
 

@@ -8,7 +8,7 @@
  *     0x03 G "o" C ID   -> nothing: the pending entries that a consumer owns
  *     0x03 G "p" ID     -> [C, time of delivery, deliveries]
  *
- * Only commands with the second mark store the active time. Earlier releases ignore it, and without it the time last seen counts.
+ * Only commands with the second mark store the active time. Without it, the time last seen counts.
  */
 
 import type { BinaryString } from '../../../../base/resp/reply.js';

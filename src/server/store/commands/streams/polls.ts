@@ -10,7 +10,7 @@ import { Encoding } from '../../keyspace/key-record.js';
 import { SingleRecord } from '../../keyspace/single-record.js';
 import type { LongTask } from '../../long-task.js';
 import { Refusal, refuse } from '../../refusal.js';
-import { commandFor, QUIET_POLLS_VERSION } from '../../revised-commands.js';
+import { commandFor } from '../../revised-commands.js';
 import { Execution, type Handler } from '../execution.js';
 import { xautoclaim, xclaim } from './claims.js';
 import { xreadgroup } from './reads.js';
@@ -63,7 +63,7 @@ export function replyIfQuiet(execution: Execution, words: readonly BinaryString[
     publish: change,
     version: () => 0,
   });
-  trial.prepare(commandFor(execution.databaseNumber, words, QUIET_POLLS_VERSION));
+  trial.prepare(commandFor(execution.databaseNumber, words));
   trial.nowMs = execution.nowMs;
   // This is enough to name each key, and ends the trial soon if there are entries.
   const emptyBytes = words.reduce((bytes, word) => bytes + word.length + 3 * FRAME_BYTES, 0);

@@ -94,7 +94,7 @@ function xsetid(execution: Execution, [, key = '', text, ...words]: readonly Bin
     if (id < deletedId) return BELOW_DELETED;
   }
   const stream = editStream(execution, key) ?? refuse(NO_SUCH_KEY);
-  // Redis refuses every ID below a deleted one. Earlier releases accept that, so it only chooses the error.
+  // Redis refuses every ID below a deleted one. Stored logs may have such a command that succeeded, so it only chooses the error.
   const failure = (error: ErrorReply): Reply =>
     id < stream.maxDeletedId ? new RewordedError(BELOW_STORED_DELETED, error) : error;
   if (stream.length > 0 && id < stream.idAt(stream.length - 1)) return failure(BELOW_LAST);

@@ -19,8 +19,8 @@ function replacingReceipts(replace: (real: Receipts) => Receipts): NonNullable<S
 }
 
 class NotInSnapshots extends Receipts {
-  override encoded(): null {
-    return null;
+  override encoded(): Buffer {
+    return new Receipts().encoded();
   }
 }
 

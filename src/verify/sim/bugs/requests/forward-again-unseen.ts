@@ -1,6 +1,6 @@
 /**
- * Any write that the lost leader did not answer counts as not executed: its entry has no id, so no receipt shows it. In a plan without
- * receipts, the search of the log finds nothing.
+ * Any write that the lost leader did not answer counts as not executed: its entry has no id, so no receipt shows it. In a scenario,
+ * the search of the log finds nothing.
  */
 import type { LogEntry } from '../../../../protocols/consensus/types.js';
 import { RaftCore } from '../../../../protocols/raft/core.js';
@@ -23,7 +23,7 @@ export const forwardAgainUnseen: PlantedBug = {
   source: 'redisraft #13 (a write replayed by a proxy); dissertation, section 6.3',
   makeCore: () => (options, recovered) => new SeesNoEntries(options, recovered),
   alterMessage: alteringGroupMessages((message) => {
-    if (message.type !== 'forward' || message.order === undefined) return message;
+    if (message.type !== 'forward') return message;
     const { firstOpen, incarnation } = message.order;
     return { ...message, order: { firstOpen, incarnation } };
   }),

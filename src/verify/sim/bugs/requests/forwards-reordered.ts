@@ -1,4 +1,4 @@
-/** Forwards writes without their order, so the leader proposes them as they arrive. */
+/** Gives each forwarded message a sequence of its own, so the leader proposes them as they arrive. */
 import type { PlantedBug } from '../planted-bug.js';
 import { alteringGroupMessages } from './altered-messages.js';
 
@@ -13,7 +13,6 @@ export const forwardsReordered: PlantedBug = {
   workload: 'order',
   alterMessage: alteringGroupMessages((message) => {
     if (message.type !== 'forward') return { ...message, term: 0 };
-    const { order: _order, ...unordered } = message;
-    return unordered;
+    return { ...message, order: { incarnation: message.requestId, firstOpen: message.requestId } };
   }),
 };

@@ -1,18 +1,18 @@
 /** The cluster version of a simulated node. As on a real one it is an empty file, so it is lost with the disk. */
 
+import { FLOOR } from '../../../../contracts/versions/releases.js';
 import type { ClusterVersion } from '../../../../server/peers/cluster-version.js';
 import { CLUSTER_VERSION_PREFIX, readClusterVersion } from '../../../../server/wal/newer-data.js';
 import type { SimulatedNode } from '../../world/simulated-node.js';
 
 export class DiskVersion implements ClusterVersion {
   inForce: number;
-  isHeld = false;
   private readonly folder: string;
 
   constructor(private readonly node: SimulatedNode) {
     this.folder = `/${node.id}/`;
     const files = [...node.disk.names.keys()].map((path) => path.slice(this.folder.length));
-    this.inForce = readClusterVersion(this.folder, files);
+    this.inForce = Math.max(FLOOR.clusterVersion, readClusterVersion(this.folder, files));
   }
 
   raise(version: number): void {

@@ -4,7 +4,7 @@ import type { EventLoop } from '../../../../base/host/event-loop.js';
 import { every } from '../../../../base/host/waiting.js';
 import { membersOf } from '../../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../../protocols/consensus/types.js';
-import { OWN_OFFER } from '../../../../server/peers/handshake/offer.js';
+import { FLOOR_OFFER, OWN_OFFER } from '../../../../server/peers/handshake/offer.js';
 import { LeaderDeaths } from '../../../../server/peers/leader-deaths.js';
 import { LinkFaults } from '../../../../server/peers/link-faults.js';
 import { PeerTransport } from '../../../../server/peers/peer-transport.js';
@@ -24,15 +24,13 @@ import { CLUSTER_SECRET, hostAndPort } from './transport-host.js';
 /** Shorter than on a real node, so that a run outlasts it. It is still longer than any stall of a link. */
 const HALF_FRAME_MS = 1500;
 const LIFE_SIGN_MS = 100;
-/** `conclave upgrade` holds the cluster version until all nodes run the new release. */
-const HOLD_CHANCE = 0.3;
-const HOLD_MS_MAX = 1000;
 
 export class NodePeers implements PeerProcess {
   readonly id: NodeId;
   readonly transport: PeerTransport;
   /** The part of the replica's host that goes through the transport. */
-  readonly host: Pick<Host, 'clusterVersion' | 'flush' | 'record' | 'send' | 'workContinues'>;
+  readonly host: Pick<Host, 'flush' | 'record' | 'send' | 'workContinues'>;
+  readonly version: DiskVersion;
   hasEnded = false;
   private readonly wiring: ReplicaWiring;
   private readonly random: RandomStreams;
@@ -49,10 +47,9 @@ export class NodePeers implements PeerProcess {
     const { id } = node;
     this.id = id;
     this.random = network.random.of(id);
-    const isUpgraded = plan.olderNodes.includes(id) && network.hasStarted(id);
-    const offer = plan.olderNodes.includes(id) && !isUpgraded ? plan.olderOffer : OWN_OFFER;
+    const offer = plan.floorNodes.includes(id) && !network.hasStarted(id) ? FLOOR_OFFER : OWN_OFFER;
     const identity = network.add(this);
-    const version = new DiskVersion(node);
+    this.version = new DiskVersion(node);
     const hasLeases = machine.plan.leaseMs !== undefined;
     this.transport = new PeerTransport({
       ...hostAndPort(loopback, process, self.peerPort, this.random, (target) =>
@@ -65,7 +62,7 @@ export class NodePeers implements PeerProcess {
       log: plain.log,
       loop,
       offer,
-      clusterVersion: version,
+      clusterVersion: this.version,
       leaderDeaths: hasLeases ? new LeaderDeaths(process.scheduler, identity, network.watchEnd) : undefined,
       limits: {
         ...DEFAULT_TRANSPORT_LIMITS,
@@ -76,9 +73,7 @@ export class NodePeers implements PeerProcess {
     });
     this.transport.faults.set(network.faultsOf(id));
     this.wiring = new ReplicaWiring(this.transport);
-    if (isUpgraded && version.inForce > 1 && this.random.chance(HOLD_CHANCE)) this.hold(version);
     this.host = {
-      clusterVersion: () => version.inForce,
       send: (to, message) => this.send(to, message),
       flush: () => this.transport.flush(),
       record: (event) => {
@@ -140,14 +135,6 @@ export class NodePeers implements PeerProcess {
     if (!machine.plan.nodes.includes(from)) return;
     frames.arrived(from, this.id, message, machine.queue.nowMs);
     this.plain.steps.receive(from, message, replica);
-  }
-
-  private hold(version: DiskVersion): void {
-    version.isHeld = true;
-    this.process.plan(this.random.between(0, HOLD_MS_MAX), () => {
-      version.isHeld = false;
-      this.wiring.connectMembers();
-    });
   }
 
   /** Like a real node, it stops for good once it has learned of its removal. */

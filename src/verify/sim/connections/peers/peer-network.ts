@@ -4,7 +4,6 @@ import type { ProcessIdentity } from '../../../../base/host/identity.js';
 import type { Link, LinkTarget } from '../../../../base/host/link.js';
 import type { LinkFault } from '../../../../contracts/faults/node-fault.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
-import { OWN_OFFER } from '../../../../server/peers/handshake/offer.js';
 import type { PeerPlan } from '../../plan.js';
 import type { Network } from '../../world/network.js';
 import type { RandomStreams } from '../../world/random-streams.js';
@@ -47,10 +46,7 @@ export class PeerNetwork {
     const { queue } = machine;
     this.random = machine.random.of('peers');
     this.loopback = new Loopback(queue, this.random.of('links'), plan.links);
-    this.frames = new FrameWatch(
-      network,
-      (plan.olderNodes.length > 0 ? plan.olderOffer : OWN_OFFER).protocol,
-    );
+    this.frames = new FrameWatch(network);
     network.changed = () => this.updateFaults();
     for (const atMs of plan.resetsAtMs) queue.at(atMs, () => this.resetAny());
     for (const [at, atMs] of plan.strangersAtMs.entries())

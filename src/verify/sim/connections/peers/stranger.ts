@@ -12,7 +12,7 @@ import {
   NONCE_BYTES,
   WELCOME,
 } from '../../../../server/peers/handshake/handshake.js';
-import { NO_OFFER, OWN_OFFER } from '../../../../server/peers/handshake/offer.js';
+import { FLOOR_OFFER, OWN_OFFER } from '../../../../server/peers/handshake/offer.js';
 import { LinkFaults } from '../../../../server/peers/link-faults.js';
 import { PeerTransport } from '../../../../server/peers/peer-transport.js';
 import {
@@ -109,7 +109,7 @@ export class Stranger {
       log: { warn: ignore, error: ignore },
       loop: new EventLoop(host.defer, host.nowMs),
       offer: OWN_OFFER,
-      clusterVersion: { inForce: 1, isHeld: false, raise: ignore },
+      clusterVersion: { inForce: FLOOR_OFFER.clusterVersion, raise: ignore },
       limits: DEFAULT_TRANSPORT_LIMITS,
       ...wrong,
     });
@@ -142,10 +142,10 @@ export class Stranger {
     });
   }
 
-  /** It knows the secret. Sometimes its release is too old for the cluster. */
+  /** It knows the secret. Sometimes it offers less than the cluster may have in force. */
   private sendAsGuest(frame: Buffer): void {
     const link = this.connect();
-    const handshake = this.handshakeAs(this.self, this.random.chance(0.1) ? NO_OFFER : OWN_OFFER);
+    const handshake = this.handshakeAs(this.self, this.random.chance(0.1) ? FLOOR_OFFER : OWN_OFFER);
     link.write(handshake.opening);
     link.on('data', (chunk) => {
       try {

@@ -7,7 +7,7 @@ import { isFailure } from '../../../../contracts/faults/single-fault.js';
 import { noteSent, takeReply } from '../clients/client.js';
 import { type Actor, ANSWER_MS_MAX } from './actor.js';
 
-/** The disk or the memory is full, or the cluster version has not risen yet. */
+/** The disk or the memory is full, or a gate is still closed. */
 const REFUSALS = ['MISCONF', 'OOM', 'NOTSUPPORTED'] as const;
 const NO_REPLY = new ErrorReply('UNKNOWNOUTCOME no reply has come');
 

@@ -1,18 +1,13 @@
 /** The Raft engine with shards in simulations. */
 
-import {
-  EVEN_PLACEMENT_VERSION,
-  PLACEMENT_ALGORITHM,
-  placementIn,
-} from '../../../../contracts/shards/placement.js';
+import { PLACEMENT_ALGORITHM, placementIn } from '../../../../contracts/shards/placement.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
 import { membersOf } from '../../../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import { ShardedReplica } from '../../../../server/replica/engines/shards/sharded-replica.js';
 import { ShardChecker } from '../../checkers/shards/shard-checker.js';
-import { foundersOf, type Plan, type PlannedSharding } from '../../plan.js';
+import { foundersOf, type PlannedSharding } from '../../plan.js';
 import { replicaOf } from '../../world/replicas.js';
-import { atMostVersion } from '../../world/simulated-host.js';
 import type { SimulatedNode } from '../../world/simulated-node.js';
 import type { SimulatedEngine } from './engine.js';
 import { haveSameState, raftEngine, raftSettingsOf } from './raft.js';
@@ -28,25 +23,17 @@ export function shardedEngine(sharding: PlannedSharding): SimulatedEngine {
         ...raftSettingsOf(plan, id),
         segmentBytes: SEGMENT_BYTES,
         sharding: { ...sharding, redirects: false },
-        firstPlacementAlgorithm: firstAlgorithmOf(plan),
+        firstPlacementAlgorithm: PLACEMENT_ALGORITHM,
       };
       return (host, clock, survivor) =>
-        ShardedReplica.open(
-          { ...settings, ...survivor },
-          plan.lacksEvenPlacement ? atMostVersion(host, EVEN_PLACEMENT_VERSION - 1) : host,
-          {
-            ...shardRules,
-            ...(makeCore && { makeCore: makeCore(clock) }),
-          },
-        );
+        ShardedReplica.open({ ...settings, ...survivor }, host, {
+          ...shardRules,
+          ...(makeCore && { makeCore: makeCore(clock) }),
+        });
     },
-    checker: (plan, nowMs) => new ShardChecker(foundersOf(plan), sharding, firstAlgorithmOf(plan), nowMs),
+    checker: (plan, nowMs) => new ShardChecker(foundersOf(plan), sharding, PLACEMENT_ALGORITHM, nowMs),
     unfinishedWork: (members) => unsettledShard(members, sharding),
   };
-}
-
-function firstAlgorithmOf({ lacksEvenPlacement }: Plan): number {
-  return lacksEvenPlacement ? 1 : PLACEMENT_ALGORITHM;
 }
 
 /** What is still wrong with a shard, as a clause; null if nothing. The members must agree on the metadata group. */

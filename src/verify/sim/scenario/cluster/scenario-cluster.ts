@@ -22,7 +22,6 @@ import { FrontEnd } from '../../world/front-end.js';
 import { copyOf } from '../../world/network.js';
 import type { Sabotage, SimulatedReplica } from '../../world/replicas.js';
 import { ScriptedCluster } from '../../world/scripted-cluster.js';
-import { withoutReceipts } from '../../world/simulated-host.js';
 import type { ProcessChange, SimulatedNode } from '../../world/simulated-node.js';
 import type { MessageView, NodeView, Snapshot } from '../frame.js';
 import type { InitialState } from '../language/initial-logs.js';
@@ -182,8 +181,7 @@ export class ScenarioCluster extends ScriptedCluster {
       makePaxosCore,
       makeCore: makeCore?.(clock),
     };
-    // As in the paper, a write that is lost with its leader stays lost, and the logs that scenario files expect have no second attempt.
-    const replica = await openReplica(choices, withoutReceipts(host));
+    const replica = await openReplica(choices, host);
     if (replica instanceof PaxosReplica) this.ballots.follow(id, replica);
     this.frontEnds.set(id, new FrontEnd(replica.engine, host, { requestTimeoutMs: REPEAT_MS }));
     return replica;

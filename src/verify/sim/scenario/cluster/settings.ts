@@ -15,9 +15,11 @@ import { type MakePaxosCore, PaxosReplica } from '../../../../server/replica/eng
 import type { RaftReplicaSettings } from '../../../../server/replica/engines/raft/raft-parts.js';
 import { type MakeRaftCore, RaftReplica } from '../../../../server/replica/engines/raft/raft-replica.js';
 import { recoverMachine } from '../../../../server/replica/engines/raft/recover-machine.js';
+import type { MakeWriteProtocol } from '../../../../server/replica/engines/raft/writes/forwarded-writes.js';
 import { appendDurably } from '../../../../server/replica/shared/data-folder.js';
 import { SEGMENT_BYTES, type SimulatedReplica } from '../../world/replicas.js';
 import type { InitialState } from '../language/initial-logs.js';
+import { LogSearchProtocol } from './log-search-protocol.js';
 
 const NEVER = 2 ** 40;
 const TICK_MS = 1000;
@@ -102,7 +104,8 @@ export function openReplica(choices: ReplicaChoices, simulated: Host): Promise<S
     usesPreVote: () => rules['pre-vote'],
     usesCheckQuorum: () => rules['check-quorum'],
   };
-  const settings = { ...common, bootstrap: founders, leaseMs: LEASE_MS, raft };
+  const writeProtocol: MakeWriteProtocol = (forwarded) => new LogSearchProtocol(forwarded);
+  const settings = { ...common, bootstrap: founders, leaseMs: LEASE_MS, raft, writeProtocol };
   const open = (): Promise<RaftReplica> => RaftReplica.open(settings, host, choices.makeCore);
   return choices.initial === undefined ? open() : writeState(choices.initial, settings, host).then(open);
 }

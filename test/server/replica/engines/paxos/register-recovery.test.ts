@@ -11,7 +11,7 @@ const BALLOT = { counter: 3, nodeId: 'n2' };
 const ACCEPTED = { ballot: BALLOT, value: { state: 'v', changes: [] } };
 const REGISTER = { promised: BALLOT, accepted: ACCEPTED, isChosen: true };
 
-function start(clusterVersion = 2) {
+function start() {
   const done: string[] = [];
   const sent: { readonly to: string; readonly message: SurveyMessage }[] = [];
   const core = {
@@ -26,7 +26,7 @@ function start(clusterVersion = 2) {
   const parts = {
     core,
     registers: new RegisterTable(),
-    host: { nowMs: () => 0, random: () => 0, clusterVersion: () => clusterVersion },
+    host: { nowMs: () => 0, random: () => 0 },
     turns: {
       send: (to: string, { message }: { message: SurveyMessage }) => sent.push({ to, message }),
       wake: () => {},
@@ -50,12 +50,9 @@ function start(clusterVersion = 2) {
 
 const NO_KEYS = { keys: [], nextHash: HASH_LIMIT, isRecovering: false };
 
-it.each([
-  [2, DATABASE_COUNT],
-  [3, DATABASE_COUNT + 1],
-])('ends once every database of every peer is copied, in cluster version %i', (version, count) => {
-  const { asked, done, recovery } = start(version);
-  for (let database = 0; database < count; database += 1) {
+it('ends once every database of every peer is copied, also the internal one', () => {
+  const { asked, done, recovery } = start();
+  for (let database = 0; database <= DATABASE_COUNT; database += 1) {
     expect(done).toEqual([]);
     recovery.listed('n2', { ...NO_KEYS, request: asked().request });
   }

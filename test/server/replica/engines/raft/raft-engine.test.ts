@@ -18,16 +18,18 @@ import { RaftEngine } from '../../../../../src/server/replica/engines/raft/raft-
 import { soleShares } from '../../../../../src/server/replica/engines/raft/raft-parts.js';
 import { raftStatus } from '../../../../../src/server/replica/engines/raft/raft-status.js';
 import { SharedMachine } from '../../../../../src/server/replica/engines/raft/shared-machine.js';
+import type { MakeWriteProtocol } from '../../../../../src/server/replica/engines/raft/writes/forwarded-writes.js';
 import { decodeCommand, encodeCommand } from '../../../../../src/server/store/codec/command-codec.js';
 import type { SingleCommand, WriteCommand } from '../../../../../src/server/store/command.js';
 import { Store } from '../../../../../src/server/store/store.js';
+import { LogSearchProtocol } from '../../../../../src/verify/sim/scenario/cluster/log-search-protocol.js';
 
 function command(...words: string[]): SingleCommand {
   return { kind: 'single', database: 0, arguments: words };
 }
 
 function forward(term: number, payload: Uint8Array) {
-  return { type: 'forward', requestId: 7, term, payload } as const;
+  return { type: 'forward', requestId: 7, term, order: { incarnation: 0, firstOpen: 7 }, payload } as const;
 }
 
 interface Sent {
@@ -39,7 +41,6 @@ const NOTHING_SENT: Sent = { prevLogIndex: 0, prevLogTerm: 0, entries: [] };
 
 /** An engine with a real core and machine; writes become durable when the test calls `sync`. */
 class Rig {
-  clusterVersion = 2;
   nowMs = 0;
   readonly disk = { isShortOfRoom: false };
   readonly store = new Store();
@@ -65,7 +66,11 @@ class Rig {
   private readonly unsynced: number[] = [];
   private readonly timers = new Set<() => void>();
 
-  constructor(voters: readonly string[], dataBytesMax = Number.POSITIVE_INFINITY) {
+  constructor(
+    voters: readonly string[],
+    dataBytesMax = Number.POSITIVE_INFINITY,
+    writeProtocol?: MakeWriteProtocol,
+  ) {
     this.core = new RaftCore(
       {
         id: 'n1',
@@ -98,7 +103,6 @@ class Rig {
       nowMs: () => this.nowMs,
       wallMs: () => 1_000_000 + this.nowMs,
       random: () => 0,
-      clusterVersion: () => this.clusterVersion,
       after: (_delayMs: number, action: () => void) => this.startTimer(action),
       every: () => () => {},
       defer: (action: () => void) => (this.collectsWrites ? void this.startTimer(action) : action()),
@@ -108,7 +112,7 @@ class Rig {
         core: this.core,
         store: this.store,
         wal: this.disk,
-        clock: new LogClock(host, this.store),
+        clock: new LogClock(host),
         dataBytesMax,
         host,
         shares: soleShares(host, () => undefined, Number.POSITIVE_INFINITY),
@@ -118,7 +122,7 @@ class Rig {
         catchUp: () => {},
         turns: { wake: () => this.wake(), send: (to, message) => this.send(to, message) },
       },
-      { tickMs: 10, heartbeatMs: 50, requestMs: 1000, electionMs: 300, lossReason: null },
+      { tickMs: 10, heartbeatMs: 50, requestMs: 1000, electionMs: 300, lossReason: null, writeProtocol },
     );
   }
 
@@ -266,6 +270,11 @@ class Rig {
       announcesSilence: false,
     });
   }
+}
+
+/** As in a scenario. The same cases with ids are in the tests of `writes/`. */
+function withoutIds(voters: readonly string[]): Rig {
+  return new Rig(voters, undefined, (forwarded) => new LogSearchProtocol(forwarded));
 }
 
 function message(reply: Reply | undefined): string {
@@ -467,7 +476,6 @@ describe('on a leader', () => {
 
   it('an ordered read goes to the next leader only once the writes before it are decided', () => {
     const rig = new Rig(['n1']);
-    rig.clusterVersion = 10;
     rig.lead();
     rig.engine.write(command('SET', 'a', '1'), take);
     rig.turn();
@@ -499,7 +507,7 @@ describe('on a leader', () => {
   });
 
   it('a write is reported as not done if a change of the members was committed in its place', () => {
-    const rig = new Rig(['n1', 'n2', 'n3']);
+    const rig = withoutIds(['n1', 'n2', 'n3']);
     const entry = (index: number, term: number, kind: EntryKind, data: Uint8Array): LogEntry =>
       new LogEntry(index, term, kind, data);
     const nothing = new Uint8Array(0);
@@ -558,7 +566,7 @@ describe('on a leader', () => {
   });
 
   it('its proposed writes are reported as not done once the next leader has replaced their entries', () => {
-    const rig = new Rig(['n1']);
+    const rig = withoutIds(['n1']);
     rig.lead();
     const { term, lastLogIndex } = rig.core;
     rig.engine.write(command('SET', 'a', '1'), take);
@@ -570,7 +578,7 @@ describe('on a leader', () => {
   });
 
   it('its collected writes are sent to the new leader when it is deposed', () => {
-    const rig = new Rig(['n1']);
+    const rig = withoutIds(['n1']);
     rig.lead();
     rig.engine.write(command('SET', 'a', '1'), take);
     rig.turn();
@@ -616,7 +624,7 @@ describe('on a follower', () => {
   });
 
   it('a write does not overtake those that this node collected while it was leader', () => {
-    const rig = new Rig(['n1']);
+    const rig = withoutIds(['n1']);
     rig.lead();
     rig.engine.write(command('SET', 'k', '1'), take);
     rig.turn();
@@ -656,7 +664,7 @@ describe('on a follower', () => {
   });
 
   it('writes are in doubt, and delay later ones, only if the connection to their leader broke', () => {
-    const rig = new Rig(['n1', 'n2', 'n3']);
+    const rig = withoutIds(['n1', 'n2', 'n3']);
     rig.follow('n2');
     rig.engine.write(command('SET', 'a', '1'), take);
     rig.engine.router.peerLost('n3');
@@ -707,7 +715,7 @@ describe('on a follower', () => {
   });
 
   it('a write has an unknown outcome once its broken connection is back and its leader still leads', () => {
-    const rig = new Rig(['n1', 'n2', 'n3']);
+    const rig = withoutIds(['n1', 'n2', 'n3']);
     rig.follow('n2');
     rig.engine.write(command('SET', 'k', 'v'), take);
     rig.engine.router.peerLost('n2');
@@ -768,7 +776,7 @@ describe('after the leader that a follower forwarded writes to is lost', () => {
   ])(
     'a %s write found in the log has an unknown outcome at once and is never sent again',
     (_length, value) => {
-      const rig = new Rig(['n1', 'n2', 'n3']);
+      const rig = withoutIds(['n1', 'n2', 'n3']);
       const done = command('SET', 'k', value);
       forwardedTo(rig, done);
       rig.follow('n3', 2, { prevLogIndex: 1, prevLogTerm: 1, entries: [holding(2, 1, done), noop(3, 2)] });
@@ -779,7 +787,7 @@ describe('after the leader that a follower forwarded writes to is lost', () => {
   );
 
   it('the search for a write starts where the log ended when the write was sent', () => {
-    const rig = new Rig(['n1', 'n2', 'n3']);
+    const rig = withoutIds(['n1', 'n2', 'n3']);
     forwardedTo(rig, write);
     // The write is committed, but its answer is lost with the leader; another write follows.
     rig.follow('n2', 1, { prevLogIndex: 1, prevLogTerm: 1, entries: [holding(2, 1, write)] });
@@ -821,7 +829,7 @@ describe('after the leader that a follower forwarded writes to is lost', () => {
   });
 
   it('writes keep their order: later ones wait for those in doubt', () => {
-    const rig = new Rig(['n1', 'n2', 'n3']);
+    const rig = withoutIds(['n1', 'n2', 'n3']);
     const [first, second, third] = ['1', '2', '3'].map((value) => command('SET', 'k', value));
     forwardedTo(rig, first!, second!);
     rig.follow('n3', 2);
@@ -866,7 +874,7 @@ describe('after the leader that a follower forwarded writes to is lost', () => {
   });
 
   it('a write covered by a snapshot has an unknown outcome at once', () => {
-    const rig = new Rig(['n1', 'n2', 'n3']);
+    const rig = withoutIds(['n1', 'n2', 'n3']);
     forwardedTo(rig, write);
     const configuration = {
       voters: ['n1', 'n2', 'n3'],
@@ -880,7 +888,7 @@ describe('after the leader that a follower forwarded writes to is lost', () => {
   });
 
   it('a snapshot from a later term shows that writes proposed after its end were not done', () => {
-    const rig = new Rig(['n1', 'n2', 'n3']);
+    const rig = withoutIds(['n1', 'n2', 'n3']);
     rig.win(['n3']);
     for (const key of ['k1', 'k2']) rig.engine.write(command('SET', key, 'v'), take);
     rig.turn();
@@ -983,7 +991,8 @@ describe('the writes of one turn', () => {
   });
 
   it('fare differently if the next leader has only a part of them', () => {
-    const rig = collecting(['n1', 'n2', 'n3']);
+    const rig = withoutIds(['n1', 'n2', 'n3']);
+    rig.collectsWrites = true;
     rig.follow('n2', 1, { prevLogIndex: 0, prevLogTerm: 0, entries: [noop(1, 1)] });
     for (const each of increments) rig.engine.write(each, take);
     rig.turn();
@@ -994,7 +1003,8 @@ describe('the writes of one turn', () => {
   });
 
   it('fare differently on a deposed leader, too', () => {
-    const rig = collecting(['n1']);
+    const rig = withoutIds(['n1']);
+    rig.collectsWrites = true;
     rig.lead();
     for (const each of increments) rig.engine.write(each, take);
     rig.turn();

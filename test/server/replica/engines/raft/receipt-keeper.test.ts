@@ -1,6 +1,5 @@
 /** Receipts are small, go away by themselves, and carry no deleted value past a requested snapshot, which takes no reply from a client. */
 import { expect, it } from 'vitest';
-import { WRITE_IDS_VERSION } from '../../../../../src/contracts/versions/write-ids.js';
 import { stopping } from '../../../../../src/server/replica/contract/error-replies.js';
 import type { RaftEngine } from '../../../../../src/server/replica/engines/raft/raft-engine.js';
 import { RECEIPT_MS } from '../../../../../src/server/store/receipts/receipt-table.js';
@@ -11,7 +10,6 @@ import { ShardedNodes } from '../shards/sharded-nodes.js';
 /** The only node that has forwarded a write is n2, and it has taken a secret. */
 async function withSecret(): Promise<ScriptCluster> {
   const cluster = new ScriptCluster('raft');
-  cluster.clusterVersion = WRITE_IDS_VERSION;
   await cluster.restart();
   await cluster.send('n1', 'RPUSH jobs SECRET');
   await cluster.send('n2', 'LPOP jobs');

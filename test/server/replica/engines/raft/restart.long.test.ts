@@ -39,7 +39,6 @@ async function diskWithLog(): Promise<SimulatedDisk> {
 
 /** A host on which a millisecond passes with each look at the clock. The test runs the turns. */
 class SlowHost implements Host {
-  readonly clusterVersion = (): number => 2;
   private now = 0;
   private deferred: (() => void)[] = [];
   tick: () => void = () => {};

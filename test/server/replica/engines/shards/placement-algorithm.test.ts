@@ -1,12 +1,10 @@
-/** A cluster that an earlier release placed gets the even placement, but only when that is safe and its voters change anyway. */
+/** A cluster that an earlier release placed gets the even placement, but only when its voters change anyway. */
 import { expect, it } from 'vitest';
-import { EVEN_PLACEMENT_VERSION } from '../../../../../src/contracts/shards/placement.js';
 import { ShardedNodes } from './sharded-nodes.js';
 
 async function earlierCluster(): Promise<ShardedNodes> {
   const nodes = new ShardedNodes(4, 8, 1);
   nodes.firstPlacementAlgorithm = 1;
-  nodes.clusterVersion = EVEN_PLACEMENT_VERSION - 1;
   return nodes.up();
 }
 
@@ -20,25 +18,17 @@ async function changed(nodes: ShardedNodes, change: Parameters<ShardedNodes['cha
   return countsOf(nodes);
 }
 
-it('a new cluster is even from its start, also if its voters change before the cluster version has risen', async () => {
+it('a new cluster is even from its start, and after its voters have changed', async () => {
   const nodes = new ShardedNodes(4, 8, 1);
-  nodes.clusterVersion = 1;
   expect(countsOf(await nodes.up())).toEqual([2, 2, 2, 2]);
   await changed(nodes, { demote: ['n4'] });
   expect(await changed(nodes, { promote: ['n4'] })).toEqual([2, 2, 2, 2]);
-});
-
-it('the earlier placement stays while a node may not know the even one', async () => {
-  const nodes = await earlierCluster();
-  await changed(nodes, { demote: ['n4'] });
-  expect(await changed(nodes, { promote: ['n4'] })).toEqual([0, 3, 2, 3]);
 });
 
 it('after an upgrade, only a change of the voters evens the shards out, and all keys survive that and a restart', async () => {
   const nodes = await earlierCluster();
   const keys = nodes.states().map(({ id }) => nodes.keyOf(id));
   await nodes.ask('n1', ...keys.map((key) => `SET ${key} ${key}`));
-  nodes.clusterVersion = EVEN_PLACEMENT_VERSION;
   const learner = { id: 'n5', host: 'h', clientPort: 1, peerPort: 2 };
   expect(await changed(nodes, { add: [learner] })).toEqual([0, 3, 2, 3]);
   await changed(nodes, { demote: ['n4'] });

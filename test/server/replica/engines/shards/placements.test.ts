@@ -1,7 +1,6 @@
 /** When the leader of the metadata group lets a node be removed. */
 import { expect, it } from 'vitest';
 import { ErrorReply } from '../../../../../src/base/resp/reply.js';
-import { FORMATS } from '../../../../../src/contracts/versions/formats.js';
 import { newConfiguration } from '../../../../../src/protocols/consensus/configuration.js';
 import { NO_CHANGE } from '../../../../../src/protocols/consensus/member-change.js';
 import { Placements } from '../../../../../src/server/replica/engines/shards/moving/placements.js';
@@ -17,8 +16,7 @@ it('keeps a node while a shard acts on an older placement, which may still move 
   const core = start({ configuration: { ...placed(2), learners: ['n4'] } });
   makeLeader(core);
   const directory = new Directory(() => {});
-  const host = { clusterVersion: () => FORMATS.clusterVersion.version };
-  const placements = new Placements(core, { shards: 1, replicas: 3, redirects: false }, directory, host);
+  const placements = new Placements(core, { shards: 1, replicas: 3, redirects: false }, directory);
   const removeAt = (version: number) => {
     directory.learn('n2', { shard: 0, term: 1, commitIndex: version, configuration: placed(version) });
     return placements.complete({ ...NO_CHANGE, remove: ['n4'] });

@@ -148,11 +148,8 @@ describe('without syncs', () => {
     for (const id of nodes.ids) await nodes.start(id);
   }
 
-  async function valueAfterPowerLoss(
-    clusterVersion: number,
-    then?: (nodes: ShardedNodes) => Promise<unknown>,
-  ) {
-    const nodes = await idleNodes(3, 2, { clusterVersion });
+  async function valueAfterPowerLoss(then?: (nodes: ShardedNodes) => Promise<unknown>) {
+    const nodes = await idleNodes(3, 2);
     await nodes.ask('n1', `SET ${nodes.keyOf(0)} kept`);
     await then?.(nodes);
     await losePower(nodes);
@@ -160,17 +157,13 @@ describe('without syncs', () => {
   }
 
   it('a power failure loses the last writes, but none before the sync of the next second', async () => {
-    expect(await valueAfterPowerLoss(12)).toBeNull();
-    expect(await valueAfterPowerLoss(12, (nodes) => nodes.pass(1100))).toBe('kept');
+    expect(await valueAfterPowerLoss()).toBeNull();
+    expect(await valueAfterPowerLoss((nodes) => nodes.pass(1100))).toBe('kept');
   });
 
   it('a change of the members is a barrier', async () => {
     const change = (nodes: ShardedNodes) => nodes.change({ demote: ['n3'] });
-    expect(await valueAfterPowerLoss(12, change)).toBe('kept');
-  });
-
-  it('every write is synced while a node of an earlier release may be a member', async () => {
-    expect(await valueAfterPowerLoss(11)).toBe('kept');
+    expect(await valueAfterPowerLoss(change)).toBe('kept');
   });
 
   it('a shard without a majority, which can take no snapshot, does not keep the log from being trimmed', async () => {
@@ -185,18 +178,4 @@ describe('without syncs', () => {
     }
     expect(nodes.node('n1').checkpointIndex).toBeGreaterThan(30);
   });
-});
-
-it('leases and rare heartbeats wait until no node of an earlier release can be a member', async () => {
-  const nodes = await idleNodes(3, 2, { clusterVersion: 11 });
-  const uses = () =>
-    new Set(
-      nodes.ids
-        .flatMap((id) => coresOf(nodes, id))
-        .flatMap((core) => [core.usesLeases, core.usesAdaptiveHeartbeat]),
-    );
-  expect(uses()).toEqual(new Set([false]));
-  nodes.clusterVersion = 12;
-  await nodes.pass(200);
-  expect(uses()).toEqual(new Set([true]));
 });

@@ -56,7 +56,6 @@ export class ShardedNodes {
   dataBytesMax = 1e9;
   redirects = false;
   firstPlacementAlgorithm: number = FORMATS.placement.version;
-  clusterVersion: number = FORMATS.clusterVersion.version;
   interpreter: Interpreter | null = null;
   settings: Pick<ShardedSettings, 'idleHeartbeatMs' | 'leaseMs' | 'syncsInBackground'> = {};
   /** How often the timers of all nodes have woken them from a sleep. */
@@ -266,7 +265,6 @@ export class ShardedNodes {
       nowMs: () => queue.nowMs,
       machineMs: () => queue.nowMs,
       wallMs: () => 1e12 + this.wallOffsetMs + Math.floor(queue.nowMs),
-      clusterVersion: () => this.clusterVersion,
       random: () => random.next(),
       randomBytes: (count) => Uint8Array.from({ length: count }, () => 256 * random.next()),
       defer: (action) => void after(0.01, action),

@@ -77,9 +77,9 @@ class Waiting {
     });
   }
 
-  call(text: string, clusterVersion = 1): Call {
+  call(text: string): Call {
     const call: Call = { reply: undefined, end: () => undefined };
-    call.end = this.clients.add(waitOf(commandFor(0, text.split(' '), clusterVersion)) as Wait, {
+    call.end = this.clients.add(waitOf(commandFor(0, text.split(' '))) as Wait, {
       answer: (reply) => {
         expect(call.reply).toBeUndefined();
         call.reply = reply === NULL_ARRAY ? 'nothing' : plain(reply);
@@ -181,22 +181,10 @@ it('every reader of a stream gets a new entry, and one consumer of each group', 
   expect(waiting.writes).toBe(2);
 });
 
-it('in cluster version 8, a consumer that begins to wait is noted by one write, and at most once a second', async () => {
-  const [cluster, waiting] = await start();
-  await cluster.ask('n1', 'XGROUP CREATE s g $ MKSTREAM');
-  const writes: number[] = [];
-  for (const blockMs of [300, 5000, 300]) {
-    waiting.call(`XREADGROUP GROUP g a BLOCK ${blockMs} STREAMS s >`, 8);
-    await cluster.pass(blockMs + 50);
-    writes.push(waiting.writes);
-  }
-  expect(writes).toEqual([1, 1, 2]);
-});
-
 it('a reader of + gets the newest entry, or waits for the first', async () => {
   const [cluster, waiting] = await start();
   await cluster.ask('n1', 'XADD s 1 f v', 'XADD s 2 f v');
-  const calls = ['s', 'later'].map((key) => waiting.call(`XREAD BLOCK 0 STREAMS ${key} +`, 8));
+  const calls = ['s', 'later'].map((key) => waiting.call(`XREAD BLOCK 0 STREAMS ${key} +`));
   await cluster.pass(50);
   await cluster.ask('n1', 'XADD later 3 f v');
   await cluster.pass(50);

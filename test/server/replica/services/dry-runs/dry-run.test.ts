@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../../../src/base/random/random.js';
 import { ErrorReply, NULL_ARRAY, OK, type Reply } from '../../../../../src/base/resp/reply.js';
-import { FORMATS } from '../../../../../src/contracts/versions/formats.js';
 import { type DryRun, dryRun } from '../../../../../src/server/replica/services/dry-runs/dry-run.js';
 import { createInterpreter } from '../../../../../src/server/scripting/interpreter.js';
 import type { ClientCommand, SingleCommand } from '../../../../../src/server/store/command.js';
@@ -29,8 +28,7 @@ async function filledEngine(): Promise<LocalEngine> {
 }
 
 function rehearse(engine: LocalEngine, command: ClientCommand): Promise<DryRun> {
-  const clusterVersion = FORMATS.clusterVersion.version;
-  const context = { engine, interpreter, clusterVersion, shard: undefined };
+  const context = { engine, interpreter, shard: undefined };
   return dryRun(command, { ...context, wallMs: Date.now, random: new Random(TEST_SEED, 'dry run').next });
 }
 

@@ -11,8 +11,6 @@ const HOUR_MS = 3_600_000;
 const TOKEN = expect.any(Number);
 
 class LockCluster extends VirtualCluster {
-  override clusterVersion = 3;
-
   /** The returned list gets the reply. */
   begin(id: string, line: string): unknown[] {
     const request = parseLockRequest((line.startsWith('FENCE') ? line : `LOCK ${line}`).split(' '));

@@ -33,7 +33,7 @@ export interface GroupView {
 }
 
 export interface ForwardDependencies {
-  readonly host: Pick<Host, 'clusterVersion' | 'nowMs' | 'random' | 'steps'>;
+  readonly host: Pick<Host, 'nowMs' | 'random' | 'steps'>;
   readonly requestMs: number;
   readonly electionMs: number;
   /** See `Host.send`. */
@@ -53,17 +53,23 @@ export interface WriteProtocol {
   readonly wantsIds: boolean;
   /** Whether a deposed leader sends its overwritten writes to the next one. Its later writes then wait for their outcome. */
   readonly resendsOwnWrites: boolean;
+  /** The numbers of the unanswered writes that were repeated as empty entries. */
+  readonly voided?: Set<number>;
   /** What to send in place of a batch that the leader lacks, if not the batch itself. */
   repetitionOf?(batch: WriteBatch): WriteBatch;
   /** Called at every tick while the leader of the open writes still leads. */
   remindLeader?(oldest: OpenBatch): void;
   /** The connection to that leader broke. */
   connectionLost(oldest: OpenBatch): void;
+  /** It is up again, and that node still leads. */
+  connectionBack?(): void;
   /** `record` and `log` must include an entry of a later term than that of the open writes. */
   outcomesFrom(record: SenderRecord, log: CommittedLog): Outcomes;
   /** Called at every tick once a later term has committed an entry, if this node has no log that says which writes came before it. */
-  settleWithoutLog(): void;
+  settleWithoutLog?(): void;
 }
+
+export type MakeWriteProtocol = (forwarded: ForwardedWrites) => WriteProtocol;
 
 export interface OpenBatch {
   readonly batch: WriteBatch;
@@ -71,8 +77,6 @@ export interface OpenBatch {
   readonly request: number;
   /** The entries can only come after this index: everything committed before sending is in that leader's log. */
   readonly afterIndex: LogIndex;
-  /** A batch keeps the protocol under which it was sent, also if the cluster version rises. */
-  readonly protocol: WriteProtocol;
   /** Whether it was sent to its leader more than once. */
   isRepeated: boolean;
 }
@@ -114,9 +118,9 @@ export class ForwardedWrites {
     this.term = term;
     this.leader = leader;
     this.isLost = false;
-    const open: OpenBatch = { batch, request: this.nextRequest, afterIndex, protocol, isRepeated: false };
+    const open: OpenBatch = { batch, request: this.nextRequest, afterIndex, isRepeated: false };
     this.group.host.steps.forwarded(batch.waiters.origin, open.request);
-    if (!this.group.send(leader, this.messageOf(open, batch))) return false;
+    if (!this.group.send(leader, this.messageOf(open, batch, protocol))) return false;
     this.nextRequest += batch.count;
     this.batches.push(open);
     return true;
@@ -131,7 +135,10 @@ export class ForwardedWrites {
     );
     for (const open of missing) {
       open.isRepeated = true;
-      this.group.send(leader, this.messageOf(open, protocol.repetitionOf?.(open.batch) ?? open.batch));
+      this.group.send(
+        leader,
+        this.messageOf(open, protocol.repetitionOf?.(open.batch) ?? open.batch, protocol),
+      );
     }
   }
 
@@ -167,17 +174,17 @@ export class ForwardedWrites {
       batch.answerAll(notCommittedInTime(host.nowMs() - batch.waiters.startedMs));
   }
 
-  orderOf({ protocol, request }: OpenBatch): ForwardOrder {
+  orderOf({ request }: OpenBatch, protocol: WriteProtocol): ForwardOrder {
     const { incarnation } = this;
     const firstOpen = this.batches[0]?.request ?? request;
     return protocol.wantsIds ? { incarnation, firstOpen, wantsIds: true } : { incarnation, firstOpen };
   }
 
-  private messageOf(open: OpenBatch, batch: WriteBatch): Forward {
+  private messageOf(open: OpenBatch, batch: WriteBatch, protocol: WriteProtocol): Forward {
     const { term } = this;
     const requestId = open.request;
     const { bytes, count, end, start } = batch;
-    const order = this.orderOf(open);
+    const order = this.orderOf(open, protocol);
     const { generation } = batch.waiters;
     const message: Forward =
       count === 1

@@ -24,7 +24,6 @@ const REMINDER_BACKOFF_MAX = 4;
 export class ReceiptProtocol implements WriteProtocol {
   readonly wantsIds = true;
   readonly resendsOwnWrites = true;
-  /** The numbers of the unanswered writes that were repeated as empty entries. */
   readonly voided: Set<number> = new Set();
   /** The oldest open write as of the last tick, and when the leader is reminded of it next. */
   private stalled = { request: 0, remindAtMs: 0, delayMs: 0 };
@@ -60,7 +59,12 @@ export class ReceiptProtocol implements WriteProtocol {
     else if (nowMs >= stalled.remindAtMs) {
       stalled.delayMs = Math.min(Math.max(2 * stalled.delayMs, delayMs), REMINDER_BACKOFF_MAX * delayMs);
       stalled.remindAtMs = nowMs + stalled.delayMs;
-      group.send(leader, { type: 'forwardReminder', requestId, term, order: this.forwarded.orderOf(oldest) });
+      group.send(leader, {
+        type: 'forwardReminder',
+        requestId,
+        term,
+        order: this.forwarded.orderOf(oldest, this),
+      });
     }
   }
 

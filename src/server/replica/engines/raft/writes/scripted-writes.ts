@@ -183,13 +183,7 @@ export class ScriptedWrites {
     isOutOfMemory: boolean,
   ): void {
     const { host, shard } = this.parts;
-    const conditions = {
-      shard,
-      interpreter,
-      isOutOfMemory,
-      clusterVersion: host.clusterVersion(),
-      keepsEvaluated: true,
-    };
+    const conditions = { shard, interpreter, isOutOfMemory, keepsEvaluated: true };
     // If catching up with the log counted, a long backlog would leave time for only one script in each turn.
     this.turnEndMs ??= host.nowMs() + TURN_MS;
     const last = writes.findLastIndex(({ payload }) => encodesScripts(payload));

@@ -136,13 +136,13 @@ export class WriteProposer {
     const { host, turns } = this.parts;
     const replies = new ForwardReplies(requestId + (count ?? 1) - 1, host, (message) => {
       turns.send(follower, message);
-      if (order?.wantsIds && this.leads(term)) this.reordering.answered(follower, order, message);
+      if (order.wantsIds && this.leads(term)) this.reordering.answered(follower, order, message);
       this.announceCommit();
     });
     const waiters: Waiters = {
       answer: (number, value) => {
         // The sender will find the outcome in the receipts.
-        if (order?.wantsIds && this.core.term > term && isError(value, 'UNKNOWNOUTCOME')) return;
+        if (order.wantsIds && this.core.term > term && isError(value, 'UNKNOWNOUTCOME')) return;
         replies.add(number, value === NOT_DONE ? null : { value });
       },
       onlyInTerm: term,
@@ -153,10 +153,10 @@ export class WriteProposer {
       isWanted: undefined,
       generation,
     };
-    const batch = order?.wantsIds
+    const batch = order.wantsIds
       ? this.forwardedWriter.copyWithIds(payload, count, requestId, waiters, order)
       : this.forwardedWriter.copy(payload, count, requestId, waiters);
-    if (order !== undefined && this.leads(term)) this.reordering.add(follower, term, order, batch);
+    if (this.leads(term)) this.reordering.add(follower, term, order, batch);
     else this.addForwarded(batch);
   }
 

@@ -13,7 +13,6 @@
  */
 
 import { isError, type Reply } from '../../../../../base/resp/reply.js';
-import { WRITE_IDS_VERSION } from '../../../../../contracts/versions/write-ids.js';
 import type { NodeId, Term } from '../../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../../protocols/raft/core.js';
 import { commandBytesMax } from '../../../../store/codec/command-codec.js';
@@ -29,10 +28,10 @@ import {
   type ForwardDependencies,
   ForwardedWrites,
   type GroupView,
+  type MakeWriteProtocol,
   type Outcomes,
   type WriteProtocol,
 } from './forwarded-writes.js';
-import { LegacyProtocol } from './legacy-protocol.js';
 import { ReceiptProtocol } from './receipt-protocol.js';
 import { WaitingWrites } from './waiting-writes.js';
 import { BatchWriter, NOT_DONE, type Waiters, type WriteBatch } from './write-batch.js';
@@ -54,6 +53,8 @@ export interface LocalReplica {
 
 export interface RouterDependencies extends ForwardDependencies {
   readonly self: NodeId;
+  /** Default: `ReceiptProtocol`. */
+  readonly writeProtocol?: MakeWriteProtocol | undefined;
   /** This node's replica in any state. */
   replica(): LocalReplica | null;
   /** The same, unless it may be far behind its group. */
@@ -69,8 +70,7 @@ const NO_VIEW: GroupView = { leader: null, term: 0, commitIndex: 0 };
 export class WriteRouter {
   private readonly forwarded: ForwardedWrites;
   private readonly waiting: WaitingWrites;
-  private readonly receipts: ReceiptProtocol;
-  private readonly legacy: LegacyProtocol;
+  private readonly protocol: WriteProtocol;
   private readonly writer = new BatchWriter();
   /** Of the writes in `writer`. */
   private answers: Answer[] = [];
@@ -82,8 +82,9 @@ export class WriteRouter {
   constructor(private readonly group: RouterDependencies) {
     this.forwarded = new ForwardedWrites(group);
     this.waiting = new WaitingWrites(group.requestMs);
-    this.receipts = new ReceiptProtocol(this.forwarded, (outcomes) => this.settle(outcomes));
-    this.legacy = new LegacyProtocol(this.forwarded);
+    this.protocol =
+      group.writeProtocol?.(this.forwarded) ??
+      new ReceiptProtocol(this.forwarded, (outcomes) => this.settle(outcomes));
   }
 
   /** The state is derived and not stored, because the core changes its role and term before it reports that. */
@@ -145,29 +146,29 @@ export class WriteRouter {
   /** The connection to `peer` broke. */
   peerLost(peer: NodeId): void {
     const [oldest] = this.forwarded.batches;
-    if (peer === this.forwarded.leader) oldest?.protocol.connectionLost(oldest);
+    if (peer === this.forwarded.leader && oldest !== undefined) this.protocol.connectionLost(oldest);
   }
 
   /** The connection to `peer` is up again. */
   peerBack(peer: NodeId): void {
-    if (peer === this.forwarded.leader && this.leaderStillLeads) this.legacy.connectionBack();
+    if (peer === this.forwarded.leader && this.leaderStillLeads) this.protocol.connectionBack?.();
   }
 
   /** An entry of `term` is committed in `log`: writes forwarded in earlier terms are in the log before it, or never will be. */
   termBegan(term: Term, log: CommittedLog, receipts: Pick<ReceiptTable, 'recordOf'>): void {
-    const { batches, incarnation } = this.forwarded;
-    const [oldest] = batches;
-    if (oldest === undefined || this.forwarded.term >= term) this.retryWaiting();
-    else this.settle(oldest.protocol.outcomesFrom(receipts.recordOf(incarnation), log));
+    const { forwarded } = this;
+    if (forwarded.isEmpty || forwarded.term >= term) this.retryWaiting();
+    else this.settle(this.protocol.outcomesFrom(receipts.recordOf(forwarded.incarnation), log));
   }
 
   /** Call this at every tick, and whenever the way to the group may have changed. */
   update(): void {
     const { forwarded, group, waiting } = this;
     if (forwarded.isEmpty && waiting.isEmpty) return;
-    if (group.serving() === null && this.isSuperseded) forwarded.batches[0]?.protocol.settleWithoutLog();
+    if (!forwarded.isEmpty && group.serving() === null && this.isSuperseded)
+      this.protocol.settleWithoutLog?.();
     const [oldest] = forwarded.batches;
-    if (this.leaderStillLeads) oldest?.protocol.remindLeader?.(oldest);
+    if (oldest !== undefined && this.leaderStillLeads) this.protocol.remindLeader?.(oldest);
     const excuses = excusesUnder(this.view.leader);
     forwarded.expire(excuses);
     waiting.expire(group.host, excuses);
@@ -189,11 +190,6 @@ export class WriteRouter {
     if (serving !== null) return serving.core;
     const known = group.known() ?? NO_VIEW;
     return known.term < (group.replica()?.core.term ?? 0) ? NO_VIEW : known;
-  }
-
-  /** The protocol of new writes. The oldest open write decides how the open ones are settled, because it may be from before an upgrade. */
-  private get protocol(): WriteProtocol {
-    return this.group.host.clusterVersion() >= WRITE_IDS_VERSION ? this.receipts : this.legacy;
   }
 
   private get leaderStillLeads(): boolean {
@@ -222,8 +218,9 @@ export class WriteRouter {
     this.arrivals += answers.length;
     let singles: readonly WriteBatch[] | undefined;
     const answer: Waiters['answer'] = (number, reply) => {
+      const { voided } = this.protocol;
       // The reply of an empty entry is nil too.
-      if (this.receipts.voided.size > 0 && this.receipts.voided.delete(number) && reply === null)
+      if (voided?.size && voided.delete(number) && reply === null)
         return answers[number - first]?.(leftUnanswered());
       if (reply !== NOT_DONE) return answers[number - first]?.(reply);
       // This node has proposed the write as leader, and another leader's entry took its place.

@@ -4,8 +4,8 @@
  */
 import { ErrorReply } from '../../../../../base/resp/reply.js';
 import {
-  algorithmForNewVoters,
   algorithmIn,
+  PLACEMENT_ALGORITHM,
   placementIn,
   placementNote,
   type ShardPlacement,
@@ -15,7 +15,6 @@ import type { MemberChange } from '../../../../../protocols/consensus/member-cha
 import { membersOf } from '../../../../../protocols/consensus/quorum.js';
 import type { Configuration } from '../../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../../protocols/raft/core.js';
-import type { Host } from '../../../contract/host.js';
 import type { Directory } from '../routing/directory.js';
 import type { Target } from './next-step.js';
 
@@ -27,7 +26,6 @@ export class Placements {
     private readonly core: RaftCore,
     private readonly sharding: Sharding,
     private readonly directory: Directory,
-    private readonly host: Pick<Host, 'clusterVersion'>,
   ) {}
 
   targetOf(shard: ShardId): Target {
@@ -48,8 +46,8 @@ export class Placements {
     const weights = Object.fromEntries(known.filter(([node]) => !change.remove.includes(node)));
     const changesVoters = change.promote.length + change.demote.length > 0;
     const version = versionOf(configuration) + Number(changesVoters);
-    const present = algorithmIn(configuration);
-    const algorithm = changesVoters ? algorithmForNewVoters(present, this.host.clusterVersion()) : present;
+    // A cluster takes a newer algorithm only when its voters change, so an upgrade alone moves no data.
+    const algorithm = changesVoters ? PLACEMENT_ALGORITHM : algorithmIn(configuration);
     return { ...change, placement: placementNote({ version, weights }, algorithm) };
   }
 

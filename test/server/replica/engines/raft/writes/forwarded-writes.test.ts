@@ -11,7 +11,6 @@ function forwardOne(random: number): { forwarded: ForwardedWrites; requestId: nu
   let requestId = Number.NaN;
   const forwarded = new ForwardedWrites({
     host: {
-      clusterVersion: () => 10,
       nowMs: () => 0,
       random: () => random,
       steps: new StepFeed('n2', () => 0),

@@ -1,7 +1,7 @@
 /** A write gets its real reply, once and in order, when its leader is lost. n1 leads, and n2 forwards. */
 import { describe, expect, it } from 'vitest';
 import type { Reply } from '../../../../../../src/base/resp/reply.js';
-import { NEVER_DONE, WRITE_IDS_VERSION } from '../../../../../../src/contracts/versions/write-ids.js';
+import { NEVER_DONE } from '../../../../../../src/contracts/versions/write-ids.js';
 import type { RaftNodeEngine } from '../../../../../../src/server/replica/contract/engine.js';
 import type { ReplicaMessage } from '../../../../../../src/server/replica/contract/replica-message.js';
 import { outcomeIn } from '../../../../../../src/server/store/receipts/receipts.js';
@@ -14,7 +14,6 @@ const READ = "return redis.call('get', KEYS[1]) or 'none'";
 
 async function start(): Promise<ScriptCluster> {
   const cluster = new ScriptCluster('raft');
-  cluster.clusterVersion = WRITE_IDS_VERSION;
   await cluster.restart();
   await cluster.send('n1', 'RPUSH jobs a b c', script(COUNT, 'warm'), script(READ, 'warm'));
   return cluster;

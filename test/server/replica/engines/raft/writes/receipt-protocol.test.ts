@@ -1,13 +1,12 @@
 /** How a router of the current cluster version learns the outcome of writes that their leader does not answer. */
 import { describe, expect, it } from 'vitest';
 import { ErrorReply } from '../../../../../../src/base/resp/reply.js';
-import { WRITE_IDS_VERSION } from '../../../../../../src/contracts/versions/write-ids.js';
 import { NOT_DONE } from '../../../../../../src/server/replica/engines/raft/writes/write-batch.js';
 import { ELECTION_MS, entryOf, Route } from './route.js';
 
 /** These writes are open at n2, the leader of term 1. */
 function forwarding(...numbers: readonly number[]): Route {
-  const route = new Route(WRITE_IDS_VERSION);
+  const route = new Route();
   for (const number of numbers) route.write(number);
   return route;
 }

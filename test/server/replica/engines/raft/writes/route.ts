@@ -1,4 +1,5 @@
 /** A router whose view of its group, replica, link and clock are set by a test. Each write is known by a digit. */
+
 import { itemsOf } from '../../../../../../src/base/bytes/runs.js';
 import { ErrorReply, type Reply } from '../../../../../../src/base/resp/reply.js';
 import { EntryKind, LogEntry } from '../../../../../../src/protocols/consensus/types.js';
@@ -18,6 +19,7 @@ import {
 import { decodeCommand, encodeCommand } from '../../../../../../src/server/store/codec/command-codec.js';
 import type { Requester, SingleCommand } from '../../../../../../src/server/store/command.js';
 import { Receipts } from '../../../../../../src/server/store/receipts/receipts.js';
+import { LogSearchProtocol } from '../../../../../../src/verify/sim/scenario/cluster/log-search-protocol.js';
 
 export const ELECTION_MS = 300;
 export const REQUEST_MS = 3000;
@@ -58,25 +60,27 @@ export class Route {
   /** The unanswered reads of the receipts from another node. */
   readonly reads: Answer[] = [];
   readonly receipts: Receipts = new Receipts();
-  readonly router: WriteRouter = new WriteRouter({
-    self: 'n1',
-    host: {
-      clusterVersion: () => this.version,
-      nowMs: () => this.nowMs,
-      random: () => 0,
-      steps: new StepFeed('n1', () => 0),
-    },
-    requestMs: REQUEST_MS,
-    electionMs: ELECTION_MS,
-    replica: () => this.replica,
-    serving: () => (this.isServing ? this.replica : null),
-    known: () => this.known,
-    flushSoon: () => this.collectsWrites || this.router.flush(),
-    send: (to, message) => this.send(to, message),
-    read: (_command, answer) => this.reads.push(answer),
-  });
+  readonly router: WriteRouter;
 
-  constructor(public version: number) {}
+  constructor(hasIds = true) {
+    this.router = new WriteRouter({
+      writeProtocol: hasIds ? undefined : (forwarded) => new LogSearchProtocol(forwarded),
+      self: 'n1',
+      host: {
+        nowMs: () => this.nowMs,
+        random: () => 0,
+        steps: new StepFeed('n1', () => 0),
+      },
+      requestMs: REQUEST_MS,
+      electionMs: ELECTION_MS,
+      replica: () => this.replica,
+      serving: () => (this.isServing ? this.replica : null),
+      known: () => this.known,
+      flushSoon: () => this.collectsWrites || this.router.flush(),
+      send: (to, message) => this.send(to, message),
+      read: (_command, answer) => this.reads.push(answer),
+    });
+  }
 
   write(number: number, requester?: Requester, then?: () => void): void {
     this.router.write({ ...commandOf(number), requester }, (reply) => {

@@ -55,6 +55,7 @@ it('a write of unknown outcome does not land after a later one', async () => {
   const { catchNext, cluster, deliverFirstCaught, finalList, push, replies } = await start();
   catchNext('forward');
   await push('a');
+  cluster.isLost = ({ type }) => type === 'forwardReminder';
   await cluster.until(() => 'a' in replies);
   await push('b');
   deliverFirstCaught();

@@ -1,11 +1,10 @@
 /** No write overtakes an earlier one, or is done twice, while the way to its group changes. Real moves rarely hit these moments. */
 import { describe, expect, it } from 'vitest';
-import { WRITE_IDS_VERSION } from '../../../../../../src/contracts/versions/write-ids.js';
 import type { RouterState } from '../../../../../../src/server/replica/engines/raft/writes/write-router.js';
 import { entryOf, REQUEST_MS, Route } from './route.js';
 
-describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i', (version) => {
-  /** Write 1 is in the committed log, in the way that this version can see. */
+describe.each([false, true])('with ids: %s', (hasIds) => {
+  /** Write 1 is in the committed log, in the way that this protocol can see. */
   function commitFirstWrite(route: Route): void {
     route.keepReceipt(1, 'one');
     route.beginTerm(2, [entryOf(5, 1)]);
@@ -26,7 +25,7 @@ describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i
     it.each(['leaderless', 'forwarding', 'direct'] as const)(
       'at once from %s if no write is open',
       (from) => {
-        const route = new Route(version);
+        const route = new Route(hasIds);
         views[from](route, 1);
         expect(route.router.state).toBe(from);
         views[state](route, 2);
@@ -37,7 +36,7 @@ describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i
     );
 
     it('after settling, and sends what was not done ahead of what has waited', () => {
-      const route = new Route(version);
+      const route = new Route(hasIds);
       const states: RouterState[] = [];
       route.write(1);
       states.push(route.router.state);
@@ -52,7 +51,7 @@ describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i
     });
 
     it('with writes that have waited for a leader', () => {
-      const route = new Route(version);
+      const route = new Route(hasIds);
       route.follow(null, 1);
       route.write(1);
       views[state](route, 2);
@@ -64,7 +63,7 @@ describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i
   });
 
   it('a routing update that names this node does not make a router without a replica direct', () => {
-    const route = new Route(version);
+    const route = new Route(hasIds);
     route.known = { leader: 'n1', term: 1, commitIndex: 4 };
     route.write(1);
     expect([route.router.state, route.sent]).toEqual(['leaderless', []]);
@@ -73,7 +72,7 @@ describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i
   });
 
   it('settling ends when the open writes time out, and they are never sent again', () => {
-    const route = new Route(version);
+    const route = new Route(hasIds);
     route.write(1);
     route.follow('n3', 2);
     route.tickAt(REQUEST_MS - 1);
@@ -84,14 +83,14 @@ describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i
   });
 
   it('the first entry of their own term does not settle writes', () => {
-    const route = new Route(version);
+    const route = new Route(hasIds);
     route.write(1);
     route.beginTerm(1);
     expect([route.sent, route.router.isIdle]).toEqual([['1 to n2'], false]);
   });
 
   it('a new replica gets no write until the forwarded ones are answered', () => {
-    const route = new Route(version);
+    const route = new Route(hasIds);
     route.write(1);
     route.lead(2);
     route.write(2);
@@ -101,7 +100,7 @@ describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i
   });
 
   it('nothing is forwarded until a leaving replica has given its writes back', () => {
-    const route = new Route(version);
+    const route = new Route(hasIds);
     route.lead(1);
     route.write(1);
     route.isServing = false;
@@ -115,7 +114,7 @@ describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i
   });
 
   it('a write that a leader gives back is not handed to it again at once', () => {
-    const route = new Route(version);
+    const route = new Route(hasIds);
     route.lead(1);
     route.write(1);
     for (const batch of route.held.splice(0)) batch.waiters.giveBack?.(batch);
@@ -123,7 +122,7 @@ describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i
   });
 
   it('a refused write is sent again before any later one', () => {
-    const route = new Route(version);
+    const route = new Route(hasIds);
     route.write(1);
     route.answer(1, null);
     route.write(2);
@@ -132,7 +131,7 @@ describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i
   });
 
   it('a write that the link rejects leaves no gap in the numbers', () => {
-    const route = new Route(version);
+    const route = new Route(hasIds);
     route.isLinked = false;
     route.write(1);
     route.isLinked = true;
@@ -143,7 +142,7 @@ describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i
   });
 
   it('no write goes to the leader of a term that a new replica has already left behind', () => {
-    const route = new Route(version);
+    const route = new Route(hasIds);
     route.core = { leader: 'n3', term: 2, commitIndex: 6, role: 'learner' };
     route.isServing = false;
     route.write(1);
@@ -155,7 +154,7 @@ describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i
   it.each(['answered', 'in the log'])(
     'a write is not sent to the next leader if a later one is %s',
     (fate) => {
-      const route = new Route(version);
+      const route = new Route(hasIds);
       route.write(1);
       route.write(2);
       if (fate === 'answered') route.answer(2, { value: 'two' });
@@ -168,7 +167,7 @@ describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i
   );
 
   it('the refusal of a write that was sent twice decides nothing, since the other copy may be in the log', () => {
-    const route = new Route(version);
+    const route = new Route(hasIds);
     route.write(1);
     route.miss(1);
     route.answer(1, null);
@@ -176,13 +175,11 @@ describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i
     commitFirstWrite(route);
     route.router.update();
     expect(route.sent).toEqual(['1 to n2', '1 to n2']);
-    expect([...route.replies, ...route.errors]).toEqual([
-      version < WRITE_IDS_VERSION ? '1: UNKNOWNOUTCOME' : '1: one',
-    ]);
+    expect([...route.replies, ...route.errors]).toEqual([hasIds ? '1: one' : '1: UNKNOWNOUTCOME']);
   });
 
   it('a write that an answer causes stays behind those that are sent again', () => {
-    const route = new Route(version);
+    const route = new Route(hasIds);
     route.write(1, undefined, () => route.write(3));
     route.write(2);
     route.follow('n3', 2);
@@ -191,7 +188,7 @@ describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i
   });
 
   it('a write whose client has left is not sent to the next leader', () => {
-    const route = new Route(version);
+    const route = new Route(hasIds);
     route.write(1, { generation: undefined, hasLeft: true });
     route.follow('n3', 2);
     route.beginTerm(2);
@@ -199,7 +196,7 @@ describe.each([WRITE_IDS_VERSION - 1, WRITE_IDS_VERSION])('in cluster version %i
   });
 
   it('a router that stops rejects waiting and later writes, and still answers the forwarded ones', () => {
-    const route = new Route(version);
+    const route = new Route(hasIds);
     route.write(1);
     route.follow('n3', 2);
     route.write(2);

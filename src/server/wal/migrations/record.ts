@@ -1,5 +1,6 @@
 /**
- * The format of an entry before runs: in segments and logs of shards of version 1, and for peers with a protocol before 4.
+ * The format of an entry before runs: in segments and logs of shards of version 1. It is written only while a full disk
+ * keeps a log from leaving such a segment.
  *
  * | offset | bytes | field                                   |
  * |--------|-------|-----------------------------------------|
@@ -16,7 +17,7 @@ import { crc32 } from 'node:zlib';
 import { readInteger, writeInteger } from '../../../base/bytes/integers.js';
 import { type GroupId, LogEntry } from '../../../protocols/consensus/types.js';
 import { DamagedRecordError } from '../errors.js';
-import { entryKind } from './entry-runs.js';
+import { entryKind } from '../log/entry-runs.js';
 
 const HEADER_BYTES = 29;
 
@@ -43,15 +44,9 @@ export function encodeRecords(groupId: GroupId, entries: readonly LogEntry[]): B
 
 /**
  * The entries of the records that fill `bytes` from `start` to `end`. They refer to `bytes`. Throws DamagedRecordError unless each
- * record is complete, belongs to the group and has the right checksum. Pass `isVerified` if a checksum of all of them was correct.
+ * record is complete and belongs to the group. The caller has verified a checksum of all of them.
  */
-export function decodeRecords(
-  bytes: Buffer,
-  start: number,
-  end: number,
-  groupId: GroupId,
-  isVerified: boolean,
-): LogEntry[] {
+export function decodeRecords(bytes: Buffer, start: number, end: number, groupId: GroupId): LogEntry[] {
   const entries: LogEntry[] = [];
   for (let at = start; at < end;) {
     if (at + HEADER_BYTES > end) throw new DamagedRecordError(at, 'it is truncated');
@@ -59,8 +54,6 @@ export function decodeRecords(
     const next = at + length;
     if (length < HEADER_BYTES) throw new DamagedRecordError(at, `its length ${length} is too small`);
     if (next > end) throw new DamagedRecordError(at, `its length ${length} exceeds the data`);
-    const isCorrect = isVerified || crc32(bytes.subarray(at + 4, next)) === bytes.readUInt32LE(at);
-    if (!isCorrect) throw new DamagedRecordError(at, 'its checksum is wrong');
     const group = bytes.readUInt32LE(at + 8);
     if (group !== groupId) throw new DamagedRecordError(at, `it belongs to group ${group}, not ${groupId}`);
     const index = readInteger(bytes, at + 12);
