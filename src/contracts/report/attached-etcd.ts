@@ -1,4 +1,4 @@
-/** What the gateway to an attached etcd knows beyond the reports of single members. A gateway of an earlier release knows nothing more. */
+/** What the gateway to an attached etcd knows beyond the reports of single members. */
 import type { QuorumState } from './etcd-report.js';
 import type { Observed } from './membership.js';
 import type { ObservedEtcd } from './node-report.js';

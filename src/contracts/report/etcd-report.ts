@@ -14,7 +14,6 @@ import {
   oneOf,
   optional,
   optionalList,
-  orElse,
   text,
   textOrNull,
 } from './fields.js';
@@ -35,8 +34,8 @@ const ETCD_MEMBER_FIELDS = {
   /** The URL at which the gateway calls it; empty if it has none. */
   endpoint: text,
   reachable: flag,
-  /** Whether it serves calls that need a majority. It is unknown for learners and hidden members, and null in earlier releases. */
-  health: optional(oneOf(HEALTHS)),
+  /** Whether it serves calls that need a majority. It is unknown for learners and hidden members. */
+  health: oneOf(HEALTHS),
   /** The name of the leader, as this member knows it. */
   leader: textOrNull,
   term: number,
@@ -49,9 +48,9 @@ const ETCD_MEMBER_FIELDS = {
   /** `NOSPACE` or `CORRUPT`. */
   alarms: listOf(text),
   /** False if etcd does not tell the gateway its alarms. */
-  alarmsKnown: orElse(flag, true),
+  alarmsKnown: flag,
   /** 0 if it is unknown. */
-  quotaBytes: orElse(number, 0),
+  quotaBytes: number,
 };
 
 export type EtcdMemberReport = Described<typeof ETCD_MEMBER_FIELDS>;
@@ -90,10 +89,6 @@ export const ETCD_FIELDS = {
   recovering: textOrNull,
   /** Keys of the gateway start with it. */
   prefix: inInfo(text),
-  /** How large collections are stored under the prefix. `ETCD UPGRADE` changes `whole` to `parts`. */
-  collections: orElse(oneOf(['parts', 'whole', 'unknown'] as const), 'whole'),
-  /** Whether the prefix allows hash fields that expire. `ETCD UPGRADE` allows them. */
-  expiringFields: orElse(flag, false),
   /** The gateways of the prefix, with this one; null if they are unknown. */
   gateways: optional(listOf(mapOf(GATEWAY_FIELDS))),
   /** The URL of the member that the gateway currently calls; null if none answers. */
@@ -101,13 +96,13 @@ export const ETCD_FIELDS = {
   /** Whether etcd rejected the user of the gateway, or its password. */
   rejected: inInfo(flag),
   /** Whether the gateway has just started, and still waits for the first answer of some members. */
-  connecting: orElse(flag, false),
+  connecting: flag,
   /** Endpoints at which a different etcd cluster answers. They are not used. */
   unrelated: optionalList(text),
   /** The URLs of members that the gateway has found by itself. */
   learned: optionalList(text),
   /** Why certificates or a proxy keep it from every member, so that the state of etcd is unknown. It continues "The gateway". */
-  obstacle: orElse(textOrNull, null),
+  obstacle: textOrNull,
   /** Whole sentences on what the operator should fix. */
   warnings: inInfo(optionalList(text)),
   dbSizeBytes: inInfo(number),
@@ -119,9 +114,9 @@ export const ETCD_FIELDS = {
   /** Commands that ran again because another client had changed their keys first. */
   conflicts: inInfo(number),
   /** It is `confirmed` while a member serves calls that need a majority, and `lost` while all connected members fail them. */
-  quorum: inInfo(orElse(oneOf(QUORUM_STATES), 'unknown')),
+  quorum: inInfo(oneOf(QUORUM_STATES)),
   /** Whether etcd's gRPC proxy hides the members. `etcdMembers` then describes the endpoints. */
-  proxied: orElse(flag, false),
+  proxied: flag,
   etcdMembers: listOf(mapOf(ETCD_MEMBER_FIELDS)),
   ...PROCESS_FIELDS,
 };

@@ -2,6 +2,8 @@
 import { ErrorReply } from '../../base/resp/reply.js';
 import { toPrintable } from '../../base/text/printable.js';
 import { OPERATIONS_ADVISED } from '../../contracts/etcd/messages.js';
+import type { GatewayReport } from '../../contracts/report/etcd-report.js';
+import { FLOOR } from '../../contracts/versions/releases.js';
 import type { CallFailure } from './client/call-failure.js';
 
 export function noMajority(waitedMs: number): ErrorReply {
@@ -73,9 +75,12 @@ export function notSupported(reason: string): ErrorReply {
   return new ErrorReply(`NOTSUPPORTED ${reason}`);
 }
 
-export const FIELDS_NEED_UPGRADE: ErrorReply = notSupported(
-  'this prefix of etcd does not allow hash fields that expire yet; nothing was done. Once all its gateways run 0.10.0 or later, run: conclave upgrade',
-);
+/** The entry of a gateway that was killed outlasts it, so the error may end by itself. */
+export function gatewayTooOld({ host, pid, port, release }: GatewayReport): ErrorReply {
+  return new ErrorReply(
+    `MISCONF the gateway at ${host}:${port} (pid ${pid}) uses this prefix with conclave ${release}, but all gateways need ${FLOOR.release} or later; nothing was done. Stop that gateway. This one then serves within 15 seconds`,
+  );
+}
 
 export function tooManyKeys(keyCount: number, operations: number): ErrorReply {
   const advised = Math.max(OPERATIONS_ADVISED, 2 ** Math.ceil(Math.log2(operations + 1)));
@@ -91,7 +96,7 @@ export function tooManyUnknownKeys(keysMax: number): ErrorReply {
 }
 
 export const NEEDS_PARTS = new ErrorReply(
-  'ERR the value is too large for etcd; nothing was done. Under this prefix, a collection is one value, which --max-request-bytes of etcd limits. To store large collections in parts, run "conclave upgrade"',
+  'ERR the value is too large for etcd; nothing was done. A collection is one value, which --max-request-bytes of etcd limits, until the gateway can write parts/enabled under its prefix. Grant its etcd user the whole prefix: "etcdctl role grant-permission"',
 );
 
 export function collectionTooLarge(bytesMax: number): ErrorReply {

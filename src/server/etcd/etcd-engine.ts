@@ -41,6 +41,7 @@ import { Members } from './members/members.js';
 import { moveLeader } from './members/move-leader.js';
 import { Outages } from './members/outages.js';
 import { LargeCollections } from './parts/large-collections.js';
+import type { Neighbours } from './parts/prefix-mark.js';
 import { TrialReader } from './parts/trial-reader.js';
 import { ForeignLeases } from './reads/foreign-leases.js';
 import { KeyListing } from './reads/key-listing.js';
@@ -65,6 +66,7 @@ import { NO_TIME } from './writes/write-times.js';
 const NO_KEYS: States = new Map();
 const NO_NAMES: Write['contested'] = new Set();
 const NO_DRAFTS: Write['drafts'] = new Map();
+const NO_NEIGHBOURS: Neighbours = { isListed: true, refusal: null };
 /** Just long enough to find out that a member nearby hangs. */
 const PROBE_MS_MAX = ANSWER_MS_MAX + 50;
 
@@ -80,6 +82,8 @@ export class EtcdEngine implements EtcdNodeEngine {
   readonly memory = null;
   readonly changeMembers = null;
   readonly takeSnapshot = null;
+  readonly hasExpiringFields = true;
+  readonly upgradeLayout = (): Promise<Reply> => Promise.resolve(null);
   readonly changes: ChangeWatch;
   readonly history: EtcdHistory;
   readonly messages: WatchedMessages;
@@ -148,11 +152,13 @@ export class EtcdEngine implements EtcdNodeEngine {
       readPastValues(client, names.messages, after, timeoutMs);
     this.messages = new WatchedMessages({ ...basics, reader, readPast });
     this.guarded = new GuardedCalls(basics);
-    const common = { ...basics, cache, clock, guard, witness, guarded: this.guarded };
-    this.large = new LargeCollections(common, settings);
-    const { layout, loader } = this.large;
-    this.registry = settings.identity && new GatewayRegistry({ ...common, layout }, settings.identity);
-    this.locks = new EtcdLocks({ ...common, layout }, names, this.changes);
+    const { hasEnded, identity } = settings;
+    this.registry = identity && new GatewayRegistry({ ...basics, guard, hasEnded }, identity);
+    const { neighbours } = this;
+    const common = { ...basics, cache, clock, guard, neighbours, witness, guarded: this.guarded };
+    this.large = new LargeCollections(common, settings.parts);
+    const { loader } = this.large;
+    this.locks = new EtcdLocks(common, names, this.changes);
     const trialReader = (consistency: Consistency): TrialReader =>
       new TrialReader(this.readers[consistency], loader, cache, host, { consistency, timeoutMs });
     this.trialReaders = { linearizable: trialReader('linearizable'), stale: trialReader('stale') };
@@ -187,6 +193,10 @@ export class EtcdEngine implements EtcdNodeEngine {
   /** Whether neither a client nor another gateway waits for this one. */
   get isIdle(): boolean {
     return this.unanswered === 0 && !this.writes.turns.hasClaim;
+  }
+
+  private get neighbours(): Neighbours {
+    return this.registry ?? NO_NEIGHBOURS;
   }
 
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
@@ -233,7 +243,7 @@ export class EtcdEngine implements EtcdNodeEngine {
         ? this.listing.read(command, consistency, look, done)
         : this.readKeys(command, consistency, look, done);
     const reply = this.explained(answer);
-    this.guard.admit(() => this.open.read(consistency, attempt, reply), reply);
+    this.admit(() => this.open.read(consistency, attempt, reply), reply);
   }
 
   get expiredKeys(): number {
@@ -250,20 +260,9 @@ export class EtcdEngine implements EtcdNodeEngine {
     );
     // With an alarm, etcd refuses the entries of gateways that start.
     const gateways = status.alarms.length > 0 ? null : (this.registry?.gateways ?? null);
-    return {
-      ...status,
-      gateways,
-      collections: this.large.layout.collections,
-      expiringFields: this.hasExpiringFields,
-    };
-  }
-
-  get hasExpiringFields(): boolean {
-    return this.large.layout.hasExpiringFields;
-  }
-
-  upgradeLayout(): Promise<Reply> {
-    return this.large.layout.upgrade();
+    const { refusal } = this.neighbours;
+    const warnings = refusal === null ? [] : [`The gateway refuses commands: ${refusal.message}.`];
+    return { ...status, gateways, warnings: [...warnings, ...status.warnings] };
   }
 
   probeTransactions(): Promise<Reply> {
@@ -280,14 +279,8 @@ export class EtcdEngine implements EtcdNodeEngine {
       this.host.after(PROBE_MS_MAX, resolve);
       const checked = this.members.checkHealth(isRoutine);
       this.members.ask(() => {
-        const { layout } = this.large;
-        // The tools ask a gateway that has just started how it stores collections.
-        const serves = isServing(this.status());
-        const settled = serves && !layout.isSettled && layout.refresh();
-        const listed = serves && !isRoutine && this.registry?.refresh();
-        void Promise.all([checked, listed, settled, this.members.askStorage(isRoutine)]).then(() =>
-          resolve(),
-        );
+        const listed = isServing(this.status()) && !isRoutine && this.registry?.refresh();
+        void Promise.all([checked, listed, this.members.askStorage(isRoutine)]).then(() => resolve());
       }, isRoutine);
     }).then(() => {
       const status = this.status();
@@ -307,7 +300,7 @@ export class EtcdEngine implements EtcdNodeEngine {
 
   copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void {
     const reply = this.explained(answer);
-    this.guard.admit(() => void EtcdCopy.open(this.copyParts, this.open).then(reply), reply);
+    this.admit(() => void EtcdCopy.open(this.copyParts, this.open).then(reply), reply);
   }
 
   stopTakingWork(): void {
@@ -319,7 +312,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     // etcd may come back from a snapshot, with other keys at the same revisions.
     if (this.client.endpoint === null) {
       this.listing.scan.forget();
-      this.large.layout.checkSoon();
+      this.large.mark.checkSoon();
     }
     this.outages.tick();
     this.client.stuck.tick();
@@ -341,6 +334,12 @@ export class EtcdEngine implements EtcdNodeEngine {
   close(): void {
     this.turns.stop();
     this.client.close();
+  }
+
+  /** The clock is judged by the entries of the other gateways, so a read that has waited for that knows whether one is too old. */
+  private admit(start: () => void, refuse: (reply: ErrorReply) => void): void {
+    const { neighbours } = this;
+    this.guard.admit(() => (neighbours.refusal === null ? start() : refuse(neighbours.refusal)), refuse);
   }
 
   private startSoon(start: () => void): void {

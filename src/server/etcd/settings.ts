@@ -3,9 +3,9 @@
 import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
 import type { ClusterPin, EtcdAccess } from './client/access.js';
 import type { GatewayIdentity } from './gateways/gateway-entry.js';
-import type { LayoutSettings } from './parts/large-collections.js';
+import type { PartSettings } from './parts/part-layout.js';
 
-export interface EtcdSettings extends LayoutSettings {
+export interface EtcdSettings {
   readonly id: NodeId;
   /** The gateways of the cluster. */
   readonly configuration: Configuration;
@@ -16,6 +16,10 @@ export interface EtcdSettings extends LayoutSettings {
   readonly pin: ClusterPin;
   /** What the other gateways of the prefix see of this one. Left out, it has no entry and lists none. */
   readonly identity?: GatewayIdentity;
+  /** Whether the process behind another gateway's entry is known to be gone. Left out, only the end of the entry shows that. */
+  readonly hasEnded?: (gateway: GatewayIdentity) => boolean;
+  /** Left out: `PART_SETTINGS`. */
+  readonly parts?: PartSettings | undefined;
   /** Only for an etcd that conclave has started. The history of any other belongs to its operator. */
   readonly quotaBytes?: number | undefined;
 }

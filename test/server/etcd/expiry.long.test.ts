@@ -1,9 +1,7 @@
-/** Leases and clocks on a real etcd, as the tools show them, and beside a gateway of the previous release. */
-import { join } from 'node:path';
+/** Leases and clocks on a real etcd, as the tools show them. */
 import { describe, expect, test } from 'vitest';
-import { buildRelease } from '../../compatibility/build-release.js';
 import { eventually } from '../../eventually.js';
-import { attach, Etcd, fill, newHome, scan } from './attached-etcd.js';
+import { attach, Etcd } from './attached-etcd.js';
 import { hasEtcd } from './etcd-cluster.js';
 
 const HOUR_MS = 3_600_000;
@@ -54,36 +52,3 @@ describe.skipIf(!hasEtcd)('a step of the wall clock (needs etcd)', () => {
     await eventually(async () => expect(await conclave.json('status')).not.toHaveProperty('warnings'));
   });
 });
-
-test.skipIf(!hasEtcd)(
-  'gateways of this and the previous release share keys, leases and scans (needs etcd)',
-  { timeout: 600_000 },
-  async () => {
-    const program = join(await buildRelease('7a08f8db'), 'bin', 'run.js');
-    const etcd = await Etcd.start();
-    const [old, current] = [
-      await attach(etcd, ['--prefix', 'app1'], newHome(program)),
-      await attach(etcd, ['--prefix', 'app1']),
-    ];
-    const keys = await fill(old, 50);
-    expect(await scan([old, current])).toEqual(keys);
-    expect([...new Set(await scan([current, old]))]).toEqual(keys);
-    const [soonMs, lateMs] = [Date.now() + 50_000, Date.now() + HOUR_MS];
-    await current.ask(`SET short 1 PXAT ${soonMs}`);
-    await current.ask(`SET long 1 PXAT ${lateMs}`);
-    await old.ask(`SET old 1 PXAT ${lateMs}`);
-    expect(await old.ask('PEXPIRETIME short')).toBe(soonMs);
-    expect(await old.ask('TTL long')).toSatisfy(isAbout(3600));
-    expect([await old.ask('INCR long'), await current.ask('INCR old')]).toEqual([2, 2]);
-    for (const key of ['long', 'old']) expect(await current.ask(`PEXPIRETIME ${key}`)).toBe(lateMs);
-    const count = await etcd.countLeases();
-    await current.ask('DEL long');
-    await eventually(async () => expect(await etcd.countLeases()).toBe(count - 1));
-
-    const env = { CONCLAVE_HOME: old.conclave.home.folder };
-    expect(await current.conclave.run(['status'], { env })).toMatchObject({ code: 0 });
-    for (const pid of old.conclave.pids()) process.kill(pid, 'SIGKILL');
-    await eventually(() => expect(old.conclave.pids()).toEqual([]));
-    expect(await current.conclave.run(['get', 'old'], { env })).toMatchObject({ stdout: '2' });
-  },
-);

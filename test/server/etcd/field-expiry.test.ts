@@ -5,7 +5,6 @@ import { singleCommand } from '../../../src/server/store/command.js';
 import { STORED_PART, smallGateway } from './parts/small-parts.js';
 import { simulate, type World } from './sim/world.js';
 
-const stored = ({ etcd }: World, name: string) => etcd.store.keys.get(name);
 const revisionOfHash = ({ etcd }: World) =>
   [...etcd.store.keys.values()].find(({ key }) => key.endsWith('/h'))?.modRevision;
 const FILL = ['HSET h kept 1', 'HSETEX h PX 1000 FIELDS 1 a 1', 'HSETEX h PX 2000 FIELDS 1 b 1'];
@@ -71,38 +70,4 @@ test('a sweep is repeated after an outage', () =>
     const revision = revisionOfHash(world);
     await world.snapshot()(15_000);
     await world.until(() => revisionOfHash(world) !== revision);
-  }));
-
-test('a prefix of 0.9.0 gets such fields only with the upgrade, which other gateways notice', () =>
-  simulate(async (world) => {
-    const first = world.gateway();
-    await first.ask('HSET h a 1');
-    first.kill();
-    Object.assign(stored(world, 'p/parts/enabled')!, { value: '3' });
-    const [one, other] = [world.gateway(), world.gateway()];
-    const script = [
-      'EVAL',
-      "redis.call('set', 's', 1) redis.pcall('hexpire', 'h', 9, 'fields', 1, 'a')",
-      '0',
-    ];
-    for (const request of [['HEXPIRE h 9 FIELDS 1 a'], ['SET s 1', 'HSETEX h EX 9 FIELDS 1 b 1'], [script]])
-      expect(await one.ask(...request)).toMatch(/^NOTSUPPORTED .*conclave upgrade$/);
-    expect(await other.ask('EXISTS s', 'HTTL h FIELDS 2 a b')).toEqual([0, [-1, -2]]);
-    await one.engine.upgradeLayout();
-    expect(await one.ask('HEXPIRE h 9 FIELDS 1 a')).toEqual([1]);
-    expect([await other.ask('HSET h c 1'), other.engine.hasExpiringFields]).toEqual([1, false]);
-    await world.until(() => other.engine.hasExpiringFields, 1500);
-  }));
-
-test('a prefix of 0.9.0 that is emptied does not get such fields by that', () =>
-  simulate(async (world) => {
-    const empty = world.snapshot();
-    const first = world.gateway();
-    await first.ask('HSET h a 1');
-    first.kill();
-    Object.assign(stored(world, 'p/parts/enabled')!, { value: '3' });
-    await world.gateway().ask('HSET h a 2');
-    await empty();
-    await world.until(() => stored(world, 'p/parts/enabled'));
-    expect(stored(world, 'p/parts/enabled')?.value).toBe('3');
   }));

@@ -1,6 +1,5 @@
 /** A wrong clock takes no lock that is still held, even if nothing outvotes it. `wrong-clock.long.test.ts` has the votes. */
 import { describe, expect, test } from 'vitest';
-import { stampIn } from '../../../src/server/etcd/gateways/gateway-entry.js';
 import { clockLeaseOf } from '../../../src/server/etcd/keys/lease-ids.js';
 import type { KeyCopy } from '../../../src/server/replica/contract/engine.js';
 import type { GatewayOptions, SimulatedGateway } from './sim/simulated-gateway.js';
@@ -180,7 +179,7 @@ describe('if etcd shows no time', () => {
 
   test('machines that share a host name and a port are told apart from the first command on', () =>
     run(async (world) => {
-      const identity = { host: 'app', port: 6379, pid: 1, release: '' };
+      const identity = { host: 'app', port: 6379, pid: 1, release: 'simulated' };
       const right = await start(world, 0, { identity });
       await right.ask('SET lock a NX EX 100');
       const wrong = world.gateway({ identity });
@@ -199,7 +198,7 @@ describe('if etcd shows no time', () => {
       expect(await wrong.ask(TAKE)).toMatch(/^MISCONF the clock/);
     }));
 
-  test('beside a gateway of 0.12.0, whose clock it cannot read, only leases expire keys', () =>
+  test('beside a gateway that has not read the base, only leases expire keys', () =>
     run(async (world) => {
       const gateway = await start(world);
       await gateway.ask('SET lock a NX EX 100');
@@ -245,18 +244,6 @@ test('elections cost idle gateways no revision', () =>
     const { revision } = world.etcd.store;
     for (let left = 10; left > 0; left -= 1) await world.sleep(2300).then(() => world.etcd.elect());
     expect(world.etcd.store.revision).toBe(revision);
-  }));
-
-test('a gateway of 0.12.0 that asks for the time gets a new stamp, once', () =>
-  simulate(async (world) => {
-    const gateway = await start(world);
-    const { key, value } = entryIn(world);
-    world.etcd.leases.set(1n, { ttlSeconds: 9000, sinceMs: world.nowMs });
-    world.etcd.put('p/gateways/old', value.replace(/0,"aheadMs":-?\d+/, '1'), 1n);
-    const [askedMs, { revision }] = [gateway.clock.wallMs(), world.etcd.store];
-    await world.sleep(10_000);
-    expect(stampIn(world.etcd.store.keys.get(key)!.value)!.timeMs).toBeGreaterThan(askedMs);
-    expect(world.etcd.store.revision).toBe(revision + 1);
   }));
 
 test('the entry of a gateway that was killed does not confirm a wrong clock that starts after an election', () =>

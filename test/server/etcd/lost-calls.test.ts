@@ -285,15 +285,6 @@ describe('receipts', () => {
       expect(world.etcd.names(/receipts/)).toEqual([]);
     }));
 
-  it('do not make a prefix look used that was deleted', () =>
-    simulate(async (world) => {
-      const gateway = await openGateway(world);
-      world.etcd.delete('p/', 'p0');
-      await gateway.ask('FLUSHALL');
-      await world.sleep(35_000);
-      expect(await gateway.ask('HSETEX h EX 100 FIELDS 1 f v')).toBe(1);
-    }));
-
   it('begin when a user is granted them', () =>
     simulate(async (world) => {
       const gateway = world.gateway();

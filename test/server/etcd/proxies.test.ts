@@ -23,6 +23,7 @@ describe('a late copy', () => {
       simulate(async (world) => {
         const gateway = world.gateway();
         await gateway.ask(text);
+        await world.until(() => world.etcd.names(/gateways/).length > 0);
         const copies = [...gateway.calls];
         for (const later of ['LOCK RELEASE job me', 'SET b new']) await gateway.ask(later);
         const { revision } = world.etcd.store;

@@ -6,8 +6,8 @@ import { simulate, type World } from './sim/world.js';
 
 const RENEWED_MS = 3200;
 const identityOf = (host: string) => ({ host, port: 6379, pid: 7, release: '1.2.3' });
-const start = (world: World, host: string, keepsLayout = false) =>
-  world.gateway({ identity: identityOf(host), keepsLayout, members: world.members.slice(0, 1) });
+const start = (world: World, host: string) =>
+  world.gateway({ identity: identityOf(host), members: world.members.slice(0, 1) });
 const entries = ({ etcd }: World) => etcd.names(/^p\/gateways\//);
 const hostsSeenBy = ({ engine }: SimulatedGateway) =>
   new Promise((seen) => engine.probe(({ gateways }) => seen(gateways?.map(({ host }) => host) ?? null)));
@@ -40,23 +40,6 @@ test('an entry returns after a long pause, a restore and the deletion of the pre
       await world.sleep(RENEWED_MS);
       expect(entries(world)).toHaveLength(1);
     }
-  }));
-
-test('an entry does not make an empty prefix look used', () =>
-  simulate(async (world) => {
-    const gateway = start(world, 'a', true);
-    await world.sleep(200);
-    expect([world.etcd.names(/^p/), await hostsSeenBy(gateway)]).toEqual([[], ['a']]);
-    world.etcd.put('p/0/job', '1');
-    await world.sleep(RENEWED_MS);
-    expect(entries(world)).toHaveLength(1);
-    world.etcd.delete('p/0/job');
-    await world.sleep(RENEWED_MS);
-    expect(world.etcd.names(/^p/)).toEqual([]);
-    world.etcd.put('p/gateways/killed', '');
-    const fresh = start(world, 'b');
-    await world.sleep(200);
-    expect(fresh.engine.status().collections).toBe('parts');
   }));
 
 test('the list has no garbage and no control characters, and is unknown if etcd refuses entries', () =>

@@ -49,13 +49,12 @@ function spread(
   return { ids: [...sizes.keys()], largest: Math.max(...sizes.values()) };
 }
 
-test('leases stay small, and get wide ids only once the others are full', () => {
+test('leases stay small, and those of a whole second get wide ids', () => {
   const etcd = new EtcdModel(() => 0);
   const wholeSecond = { timeMs: 4_000_000_000_000 };
   const { ids, largest } = spread(etcd, 14_000, wholeSecond);
   expect(largest).toBeLessThanOrEqual(512);
-  expect(ids.findIndex((id) => !isOfFormat2(id))).toBe(48);
-  expect(spread(etcd, 2000, wholeSecond).ids.filter(isOfFormat2).length).toBeLessThanOrEqual(5);
+  expect(ids.findLastIndex(isOfFormat2)).toBe(0);
 });
 
 test('no further lease gets an id that the gateway has revoked', () => {

@@ -1,6 +1,5 @@
 /** How gateways tell each other of consumers that find nothing. */
 import { expect, test } from 'vitest';
-import { gatewayVersion } from '../../../src/server/node/cluster/gateway-member.js';
 import type { SimulatedGateway } from './sim/simulated-gateway.js';
 import { simulate, type World } from './sim/world.js';
 
@@ -76,16 +75,4 @@ test('a full etcd holds up no poll', () =>
     world.etcd.isFull = true;
     await poll(a);
     expect(await idleMsAt(a)).toBeLessThan(100);
-  }));
-
-test('polls are stored for as long as a gateway of c14345d1 is listed', () =>
-  simulate(async (world) => {
-    const [a] = await startTwo(world);
-    const { lease } = world.etcd.store.keys.get(world.etcd.names(/^p\/gateways\//)[0]!)!;
-    const entry = '{"host":"h","port":1,"pid":1,"release":"0.10.0","reads":{"keys":4,"values":4,"leases":3}}';
-    const versionNow = () => idleMsAt(a).then(() => gatewayVersion(a.engine));
-    world.etcd.put('p/gateways/old', entry, lease);
-    expect(await versionNow()).toBe(8);
-    world.etcd.delete('p/gateways/old');
-    expect(await versionNow()).toBeGreaterThan(8);
   }));

@@ -256,8 +256,7 @@ describe('turns', () => {
     }));
 
   test.each([
-    ['parts/priority', '["old",300,"p/0/n"]', 300],
-    ['parts/priority', '["turn",300,"p/0/n"]', 0],
+    ['turns/x', '["x",300,"p/0/n"]', 300],
     ['turns/x', '["x",1e9,"p/0/n"]', 2000],
     ['turns/x', '["x",{"valueOf":1},"p/0/n"]', 0],
     ['turns/x', 'no JSON', 0],
@@ -270,17 +269,4 @@ describe('turns', () => {
       expect(Math.abs((await timeOf(world, gateway.ask('INCR n'))) - delayMs)).toBeLessThan(50);
     }),
   );
-
-  test('a holder that still loses asks gateways of 0.9.0 to pause, for the time of its attempts and not that of its waiting', () =>
-    simulate(async (world) => {
-      const [gateway] = await start(world, 1);
-      const request = () => world.etcd.store.keys.get('p/parts/priority')?.value;
-      gateway.intercept = async (call) => {
-        if (CLAIM.test(call.text)) await world.sleep(500);
-        if (request() === undefined) world.etcd.put('p/0/n', '7');
-        await call.send();
-      };
-      expect(await gateway.ask('INCR n')).toBe(8);
-      expect(request()).toMatch(/^\["turn",\d\d?,"p\/0\/n"\]$/);
-    }));
 });

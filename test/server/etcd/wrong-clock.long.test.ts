@@ -38,11 +38,11 @@ async function keepServing(world: World, gateways: readonly SimulatedGateway[], 
     expect(await serving(gateways)).not.toContain(false);
 }
 
-/** What a gateway of 0.10.0 shows of itself. */
-function addEarlierRelease({ etcd, nowMs }: World, host: string): void {
+/** The entry of a gateway that has not read the base. */
+function addUncompared({ etcd, nowMs }: World, host: string): void {
   const lease = BigInt(etcd.leases.size + 100);
   etcd.leases.set(lease, { ttlSeconds: 9000, sinceMs: nowMs });
-  etcd.put(`p/gateways/${host}`, encodeEntry({ host, port: 6379, pid: 1, release: '0.10.0' }), lease);
+  etcd.put(`p/gateways/${host}`, encodeEntry({ host, port: 6379, pid: 1, release: 'simulated' }), lease);
 }
 
 test.each<[string, number[], number | null, boolean[]]>([
@@ -81,7 +81,7 @@ test.each([HOUR_MS, -HOUR_MS])(
 test('an etcd that is a minute ahead takes out no gateway that starts beside others', () =>
   simulate(async (world) => {
     world.setEtcdClock(60_000);
-    for (const host of ['a', 'b']) addEarlierRelease(world, host);
+    for (const host of ['a', 'b']) addUncompared(world, host);
     await keepServing(world, [start(world)], 2000);
   }));
 
@@ -165,9 +165,9 @@ describe('a gateway that starts an hour ahead', () => {
     }),
   );
 
-  test('is judged by the time of etcd beside an earlier release', () =>
+  test('is judged by the time of etcd beside a gateway that has not read the base', () =>
     simulate(async (world) => {
-      addEarlierRelease(world, 'old');
+      addUncompared(world, 'other');
       const wrong = start(world, HOUR_MS);
       expect(await serving([wrong])).toEqual([false]);
       await world.sleep(COMPARED_MS);
@@ -260,7 +260,12 @@ describe('a new gateway', () => {
     ['alone while etcd shows no time', 0, null, async () => {}],
     ['with a right clock beside others', 0, 0, (world) => startAll(world, 0, 0)],
     ['with a right clock beside a wrong one', 0, 0, (world) => startAll(world, AHEAD_MS)],
-    ['beside an earlier release', AHEAD_MS, 0, async (world) => addEarlierRelease(world, 'old')],
+    [
+      'with a right clock beside one that has not read the base',
+      0,
+      0,
+      async (world) => addUncompared(world, 'other'),
+    ],
   ])('serves at once %s', (_, aheadMs, etcdAheadMs, prepare) =>
     simulate(async (world) => {
       world.setEtcdClock(etcdAheadMs);
@@ -279,7 +284,7 @@ describe('a new gateway', () => {
   test('does not wait for its own former process', () =>
     simulate(async (world) => {
       world.setEtcdClock(AHEAD_MS);
-      const identity = { host: 'a', port: 6379, pid: 1, release: '' };
+      const identity = { host: 'a', port: 6379, pid: 1, release: 'simulated' };
       const former = start(world, 0, { identity });
       await world.sleep(COMPARED_MS);
       former.kill();
@@ -305,7 +310,7 @@ test.each<[string, string, number[], number | null, boolean[]]>([
   simulate(async (world) => {
     world.setEtcdClock(etcdAheadMs);
     const gateways = hours.map((ahead, port) =>
-      start(world, ahead * HOUR_MS, { identity: { host: hosts[port]!, port, pid: 1, release: '' } }),
+      start(world, ahead * HOUR_MS, { identity: { host: hosts[port]!, port, pid: 1, release: 'simulated' } }),
     );
     await world.sleep(COMPARED_MS);
     expect(await serving(gateways)).toEqual(expected);
@@ -313,16 +318,16 @@ test.each<[string, string, number[], number | null, boolean[]]>([
 );
 
 describe('a gateway with a right clock keeps serving', () => {
-  test('beside two wrong ones and two of an earlier release', () =>
+  test('beside two wrong ones and two that have not read the base', () =>
     simulate(async (world) => {
-      for (const host of ['old1', 'old2']) addEarlierRelease(world, host);
+      for (const host of ['other1', 'other2']) addUncompared(world, host);
       expect(await serving(await startAll(world, 0, HOUR_MS, HOUR_MS))).toEqual([true, false, false]);
     }));
 
   test('beside a wrong one that is killed again and again', () =>
     simulate(async (world) => {
       const rights = await startAll(world, 0, 0);
-      const identity = { host: 'wrong', port: 6379, pid: 1, release: '' };
+      const identity = { host: 'wrong', port: 6379, pid: 1, release: 'simulated' };
       for (let round = 0; round < 10; round += 1) {
         const wrong = start(world, HOUR_MS, { identity });
         await keepServing(world, rights, 1000);

@@ -13,7 +13,7 @@ import { expiryOf, privateLease, sharedLease, ttlSecondsFor } from '../keys/leas
 import { LeaseRotation } from './lease-rotation.js';
 import type { OpenLeases } from './open-leases.js';
 
-/** A lease that ends this soon is not worth revoking, so it can have the format that every release reads exactly. */
+/** A lease that ends this soon is not worth revoking, so it need not be private. */
 const SHORT_MS_MAX = 60_000;
 /** If all these ids are taken, the shared lease is used after all. Open leases of other prefixes may have three ids in four. */
 const ATTEMPTS_MAX = 32;

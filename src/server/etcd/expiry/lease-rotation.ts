@@ -15,10 +15,6 @@ import type { OpenLeases } from './open-leases.js';
 const SHARE_KEYS = 128;
 /** Enough leases for the keys that a pipeline sends while one lease is being created. */
 const AHEAD_MAX = 64;
-/** The ids of format 2 come first, because 0.9.0 reads them. They count as full after this many rounds. */
-const ROUNDS_MAX = 2;
-/** They also do if this many were taken in the first round, because other gateways are then filling them. */
-const TAKEN_MAX = 4;
 
 export class LeaseRotation {
   private readonly ready: bigint[] = [];
@@ -27,7 +23,6 @@ export class LeaseRotation {
   private keysSinceRequest = 0;
   private firstTag: number | null = null;
   private askedCount = 0;
-  private takenCount = 0;
 
   constructor(
     /** The lease that keys get at present. */
@@ -59,19 +54,15 @@ export class LeaseRotation {
     this.keysSinceRequest = 0;
     this.firstTag ??= Math.floor(random() * WIDE_TAGS);
     const tag = this.firstTag + this.askedCount;
-    const round = Math.floor(this.askedCount / OPEN_TAGS);
-    const areFull = round >= ROUNDS_MAX || this.takenCount >= TAKEN_MAX;
     const lease =
-      (areFull && wideLease(this.expiresAtMs, tag % WIDE_TAGS)) ||
-      taggedLease(this.expiresAtMs, tag % OPEN_TAGS);
+      wideLease(this.expiresAtMs, tag % WIDE_TAGS) ?? taggedLease(this.expiresAtMs, tag % OPEN_TAGS);
     if (lease === null) return;
     this.askedCount += 1;
     if (this.isRetired(lease)) return;
     this.requests += 1;
-    open.obtain(lease, this.expiresAtMs - nowMs, (outcome) => {
+    open.obtain(lease, this.expiresAtMs - nowMs, (isUsable) => {
       this.requests -= 1;
-      if (outcome !== 'created' && round === 0) this.takenCount += 1;
-      if (outcome !== 'unusable') this.ready.push(lease);
+      if (isUsable) this.ready.push(lease);
     });
   }
 }

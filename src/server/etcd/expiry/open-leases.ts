@@ -37,7 +37,7 @@ export class OpenLeases {
   }
 
   /** Creates the lease, or joins it if it is open already. */
-  obtain(lease: bigint, leftMs: number, done: (outcome: 'created' | 'joined' | 'unusable') => void): void {
+  obtain(lease: bigint, leftMs: number, done: (isUsable: boolean) => void): void {
     const { client, timeoutMs } = this;
     const ttlSeconds = ttlSecondsFor(leftMs);
     const ignore = (): void => undefined;
@@ -54,9 +54,9 @@ export class OpenLeases {
           ignore,
           ignore,
         );
-        done('created');
+        done(true);
       },
-      () => this.check(lease, leftMs, (isUsable) => done(isUsable ? 'joined' : 'unusable')),
+      () => this.check(lease, leftMs, done),
     );
   }
 

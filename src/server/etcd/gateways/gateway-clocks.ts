@@ -6,19 +6,16 @@
 
 import type { KeyValue } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
-import { gapMs, type Offset, ownOffset } from '../members/clock-skew.js';
+import { type Offset, ownOffset } from '../members/clock-skew.js';
 import type { ClockLease } from './clock-lease.js';
 import { type Address, around, isFar, type OtherVoter } from './clock-vote.js';
 import { type ClockStamp, decodeEntry, stampIn } from './gateway-entry.js';
 
 /** etcd reports the base in whole seconds, so a smaller change is noise. */
 const CHANGE_MS_MIN = 1500;
-/** etcd works well with clocks that are somewhat wrong, so a smaller difference from it is no evidence against a gateway. */
-const PRESUMED_MS_MIN = 300_000;
 
 interface Peer extends Address {
-  /** Null for a release that has none. */
-  readonly stamp: ClockStamp | null;
+  readonly stamp: ClockStamp;
   readonly createRevision: number;
 }
 
@@ -29,8 +26,6 @@ export class GatewayClocks {
   private peers: ReadonlyMap<string, Peer> = new Map();
   private createRevision = Number.POSITIVE_INFINITY;
   private writtenAheadMs: number | undefined;
-  /** Gateways of 0.11.0 and 0.12.0 do not read the base. They raise their round to ask the others for a new `timeMs`. */
-  private isAsked = false;
 
   constructor(
     private readonly host: Pick<Host, 'nowMs' | 'wallMs'>,
@@ -40,42 +35,37 @@ export class GatewayClocks {
 
   /** Whether the entry should be written again. */
   get isStampDue(): boolean {
-    return this.isAsked || this.hasMoved;
+    const { aheadMs, writtenAheadMs = Number.POSITIVE_INFINITY } = this;
+    return aheadMs !== undefined && Math.abs(aheadMs - writtenAheadMs) > CHANGE_MS_MIN;
   }
 
-  /** Whether it has the oldest entry among the gateways that have stamps and may share its time. */
+  /** Whether it has the oldest entry among the gateways that may share its time. */
   get isSenior(): boolean {
     const own = ownOffset(this.host);
     return ![...this.peers.values()].some(
       ({ createRevision, stamp }) =>
-        stamp !== null && createRevision < this.createRevision && !isFar(this.offsetOf(stamp) ?? own, own),
+        createRevision < this.createRevision && !isFar(this.offsetOf(stamp) ?? own, own),
     );
   }
 
   /** Whether another gateway has read a base. */
   get knowBase(): boolean {
-    return [...this.peers.values()].some(({ stamp }) => stamp?.aheadMs !== undefined);
+    return [...this.peers.values()].some(({ stamp }) => stamp.aheadMs !== undefined);
   }
 
-  /**
-   * A gateway of an earlier release is presumed to have the time of etcd, unless its stamp says otherwise. Without a stamp, that is
-   * presumed only if the time is very different.
-   */
+  /** A gateway whose clock cannot be compared through the base is presumed to have the time of etcd. */
   voters(etcd: Offset | null): readonly OtherVoter[] {
     const own = ownOffset(this.host);
     return [...this.peers.values()].map(({ host, port, stamp }) => {
       const offset = this.offsetOf(stamp);
       if (offset !== null) return { host, port, offset, evidence: 'base' };
-      if (etcd === null || stamp?.differs) return { host, port, offset: own, evidence: 'none' };
-      const presumed = stamp || gapMs(etcd, own) > PRESUMED_MS_MIN ? etcd : own;
-      return { host, port, offset: presumed, evidence: 'etcd' };
+      return { host, port, offset: etcd ?? own, evidence: etcd === null ? 'none' : 'etcd' };
     });
   }
 
   stamp(): ClockStamp {
-    if (this.hasMoved) this.writtenAheadMs = this.aheadMs;
-    this.isAsked = false;
-    return { timeMs: Math.floor(this.host.wallMs()), round: 0, aheadMs: this.writtenAheadMs };
+    if (this.isStampDue) this.writtenAheadMs = this.aheadMs;
+    return { aheadMs: this.writtenAheadMs };
   }
 
   /** Takes all entries. Call it with none if etcd refuses to show them. */
@@ -86,9 +76,7 @@ export class GatewayClocks {
     for (const { createRevision, key, lease, value } of entries) {
       const report = key === ownKey || lease === 0n ? null : decodeEntry(value);
       if (report === null) continue;
-      const [former, stamp] = [this.peers.get(key)?.stamp, stampIn(value)];
-      this.isAsked ||= (stamp?.round ?? 0) !== (former?.round ?? 0);
-      peers.set(key, { host: report.host, port: report.port, stamp, createRevision });
+      peers.set(key, { host: report.host, port: report.port, stamp: stampIn(value), createRevision });
     }
     this.peers = peers;
     this.isListed = true;
@@ -100,13 +88,8 @@ export class GatewayClocks {
     return base.offsetMs === null ? undefined : Math.round(ownOffset(host).minMs - base.offsetMs);
   }
 
-  private get hasMoved(): boolean {
-    const { aheadMs, writtenAheadMs = Number.POSITIVE_INFINITY } = this;
-    return aheadMs !== undefined && Math.abs(aheadMs - writtenAheadMs) > CHANGE_MS_MIN;
-  }
-
-  private offsetOf(stamp: ClockStamp | null): Offset | null {
+  private offsetOf({ aheadMs }: ClockStamp): Offset | null {
     const { offsetMs } = this.base;
-    return offsetMs === null || stamp?.aheadMs === undefined ? null : around(offsetMs + stamp.aheadMs);
+    return offsetMs === null || aheadMs === undefined ? null : around(offsetMs + aheadMs);
   }
 }

@@ -2,8 +2,8 @@
  * The entry by which a gateway shows itself to the others of its prefix. It is JSON, to which later releases may only
  * add fields.
  *
- *     {"host":"web1","port":6379,"pid":32369,"release":"0.11.0","reads":{"keys":5,"values":4,"leases":3},
- *      "consumers":"","clock":{"timeMs":1767225600000,"round":0,"aheadMs":0}}
+ *     {"host":"web1","port":6379,"pid":32369,"release":"1.0.0","reads":{"keys":5,"values":4,"leases":3},
+ *      "consumers":"","clock":{"timeMs":0,"round":0,"aheadMs":0}}
  *
  * `reads` has the newest versions of the stored formats that the gateway can read.
  */
@@ -16,42 +16,33 @@ const TEXT_LENGTH_MAX = 64;
 
 export type GatewayIdentity = Omit<GatewayReport, 'reads'>;
 
-/** See `gateway-clocks.ts`. */
+/** The clock of a gateway that has not read the base has no `aheadMs`: see `gateway-clocks.ts`. */
 export interface ClockStamp {
-  /** How far the clock is ahead of the base. Gateways of 0.11.0 and 0.12.0 lack it, and the other fields are for them. */
-  readonly aheadMs?: number | undefined;
-  readonly timeMs: number;
-  readonly round: number;
-  /** Whether the time is far from that of etcd. */
-  readonly differs?: boolean;
+  /** How far the clock is ahead of the base. */
+  readonly aheadMs: number | undefined;
 }
 
+/** The previous release ignores a stamp that lacks these fields, although it needs neither. */
+const STAMP_PADDING = { timeMs: 0, round: 0 };
+
 /** `sightings` are packed: see `gateway-sightings.ts`. */
-export function encodeEntry(identity: GatewayIdentity, sightings = '', clock?: ClockStamp): string {
+export function encodeEntry(identity: GatewayIdentity, sightings = '', stamp?: ClockStamp): string {
   const { etcdKeys, etcdLease, etcdValues } = FORMATS;
   const reads = { keys: etcdKeys.version, values: etcdValues.version, leases: etcdLease.version };
   const consumers = Buffer.from(sightings, 'latin1').toString('base64');
+  const clock = { ...STAMP_PADDING, ...stamp };
   return Buffer.from(JSON.stringify({ ...identity, reads, consumers, clock })).toString('latin1');
 }
 
-/** The packed sightings of an entry; null if its release shares none. */
-export function sightingsIn(value: string): string | null {
+/** The packed sightings of an entry. */
+export function sightingsIn(value: string): string {
   const { consumers } = fieldsOf(attempt((): unknown => JSON.parse(value)));
-  return typeof consumers === 'string' ? Buffer.from(consumers, 'base64').toString('latin1') : null;
+  return typeof consumers === 'string' ? Buffer.from(consumers, 'base64').toString('latin1') : '';
 }
 
-/** Null if its release has none. */
-export function stampIn(value: string): ClockStamp | null {
-  const { aheadMs, differs, round, timeMs } = fieldsOf(
-    fieldsOf(attempt((): unknown => JSON.parse(value))).clock,
-  );
-  if (!isCount(timeMs) || !isCount(round)) return null;
-  return {
-    timeMs,
-    round,
-    aheadMs: typeof aheadMs === 'number' ? aheadMs : undefined,
-    differs: differs === true,
-  };
+export function stampIn(value: string): ClockStamp {
+  const { aheadMs } = fieldsOf(fieldsOf(attempt((): unknown => JSON.parse(value))).clock);
+  return { aheadMs: typeof aheadMs === 'number' ? aheadMs : undefined };
 }
 
 /** Null if the value is not an entry. Any user of the prefix may have written it, so its texts are made safe for a terminal. */

@@ -1,22 +1,23 @@
 /**
  * Keeps this gateway's entry in etcd, and reads those of the others. The entry has a lease, so it ends soon after its gateway, and
- * renewing it creates no revision. The list informs people and `upgrade`, and carries the sightings of consumers and the
+ * renewing it creates no revision. The list informs people, and carries the sightings of consumers and the
  * stamps of the clocks. No command fails if etcd refuses it.
  *
- * The list can show that a gateway holds an upgrade back, but not that none does. A gateway may be paused, may be too
- * old to have an entry, or may lack the right to one. That is why `upgrade` still asks the user.
+ * The list can show that a gateway is too old, but not that none is. A gateway may be paused, or may have no entry.
  */
 
+import type { ErrorReply } from '../../../base/resp/reply.js';
 import { LESS, METHODS, type Method, MOD_REVISION } from '../../../contracts/etcd/messages.js';
 import type { GatewayReport } from '../../../contracts/report/etcd-report.js';
+import { FLOOR } from '../../../contracts/versions/releases.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Host } from '../../replica/contract/host.js';
 import { type CallFailure, isPermissionDenied } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
+import { gatewayTooOld } from '../error-replies.js';
 import { GATEWAYS_NAME, type KeyNames, type NameRange, namesAfter } from '../keys/key-names.js';
 import { gatewayLease } from '../keys/lease-ids.js';
-import type { PrefixLayout } from '../parts/prefix-layout.js';
-import { resultOf } from '../reads/range-pages.js';
+import type { Neighbours } from '../parts/prefix-mark.js';
 import type { ClockGuard } from './clock-guard.js';
 import { decodeEntry, encodeEntry, type GatewayIdentity, sightingsIn } from './gateway-entry.js';
 import { GatewaySightings, packListing } from './gateway-sightings.js';
@@ -25,8 +26,6 @@ import { GatewaySightings, packListing } from './gateway-sightings.js';
 const TTL_SECONDS = 10;
 const RENEWAL_MS = 3000;
 const SHARING_MS = 500;
-/** The release that introduced this version of the values notes polls in their streams, and looks for them only there. */
-const STORED_POLLS_VALUES = 4;
 /** etcd logs each call that it denies. */
 const DENIED_MS = 30_000;
 const ANSWER_MS_MAX = 3000;
@@ -39,14 +38,15 @@ interface Dependencies {
   readonly guard: Pick<ClockGuard, 'awaitsAnswers' | 'hasJudged' | 'peers'>;
   readonly client: Pick<EtcdClient, 'ask' | 'keepAlive' | 'revision'>;
   readonly host: Pick<Host, 'nowMs' | 'randomBytes' | 'wallMs'>;
-  readonly layout: Pick<PrefixLayout, 'collections' | 'isUsed'>;
+  readonly hasEnded: ((gateway: GatewayIdentity) => boolean) | undefined;
   readonly names: KeyNames;
 }
 
-export class GatewayRegistry {
+export class GatewayRegistry implements Neighbours {
   readonly sightings: GatewaySightings;
-  /** Whether another gateway would take a consumer for dead unless its polls are stored. */
-  needsStoredPolls = false;
+  readonly needsStoredPolls = false;
+  isListed = false;
+  refusal: ErrorReply | null = null;
   private readonly range: NameRange;
   private entry: { readonly key: string; readonly value: string; readonly lease: bigint };
   private readonly own: GatewayReport;
@@ -59,7 +59,8 @@ export class GatewayRegistry {
   private sharing: Promise<void> | null = null;
   private nextSharing: Promise<void> | null = null;
   private writtenRevision = 0;
-  private isUsed = false;
+  /** Whether the renewals have begun to keep the entry. */
+  private isKept = false;
   /** Whether etcd has refused this gateway's entry, as it then may those of others. */
   private isRefused = false;
   private mayHaveLease = false;
@@ -89,14 +90,13 @@ export class GatewayRegistry {
   }
 
   tick(): void {
-    const { guard, host, layout } = this.dependencies;
-    if (this.isUsed && this.sharing === null && host.nowMs() >= this.sharingDueMs) {
+    const { guard, host } = this.dependencies;
+    if (this.isKept && this.sharing === null && host.nowMs() >= this.sharingDueMs) {
       this.sharingDueMs = host.nowMs() + SHARING_MS;
       if (this.sightings.isAhead || guard.peers.isStampDue) void this.share();
       if (guard.awaitsAnswers) void this.refresh();
     }
-    if (this.isRenewing || this.hasLeft || host.nowMs() < this.dueMs || layout.collections === 'unknown')
-      return;
+    if (this.isRenewing || this.hasLeft || host.nowMs() < this.dueMs) return;
     this.isRenewing = true;
     this.dueMs = host.nowMs() + RENEWAL_MS;
     void this.renew().then(() => {
@@ -119,11 +119,16 @@ export class GatewayRegistry {
   }
 
   private async read(): Promise<boolean | null> {
-    const { guard, host } = this.dependencies;
+    const { guard, hasEnded, host } = this.dependencies;
     const page = await this.call(METHODS.range, { ...this.range, limit: ENTRIES_MAX });
     this.listed = null;
+    this.isListed ||= !('type' in page) || page.type === 'refused';
     if ('type' in page) {
-      if (page.type === 'refused') guard.peers.adopt([], '');
+      // Any other refusal, such as that of a wrong password, may end at once, and says nothing of the entries.
+      if (isPermissionDenied(page)) {
+        guard.peers.adopt([], '');
+        this.refusal = null;
+      }
       // Commands wait for the first list, so it cannot be left to the next renewal.
       if (!guard.peers.isListed) this.dueMs = host.nowMs();
       return null;
@@ -132,31 +137,23 @@ export class GatewayRegistry {
     guard.peers.adopt(page.keyValues, entry.key);
     // A key without a lease is at most the copy of an entry, and would never end.
     const others = page.keyValues.filter(({ key, lease }) => key !== entry.key && lease !== 0n);
-    const shared = others.map(({ key, value }) => ({ key, packed: sightingsIn(value), value }));
-    this.sightings.adopt(new Map(shared.map(({ key, packed }) => [key, packed ?? ''])));
-    this.needsStoredPolls = shared.some(
-      ({ packed, value }) => packed === null && decodeEntry(value)?.reads.values === STORED_POLLS_VALUES,
-    );
-    if (!page.more)
-      this.listed = [this.own, ...others.flatMap(({ value }) => decodeEntry(value) ?? [])].sort(byAddress);
+    this.sightings.adopt(new Map(others.map(({ key, value }) => [key, sightingsIn(value)])));
+    const reports = others.flatMap(({ value }) => decodeEntry(value) ?? []).sort(byAddress);
+    const tooOld = reports.find((report) => isBelowFloor(report.release) && !hasEnded?.(report));
+    this.refusal = tooOld === undefined ? null : gatewayTooOld(tooOld);
+    if (!page.more) this.listed = [this.own, ...reports].sort(byAddress);
     const found = page.keyValues.find(({ key }) => key === entry.key);
     return found === undefined ? page.more : found.value === entry.value && found.lease === entry.lease;
   }
 
   private async renew(): Promise<void> {
-    const isListed = await this.refresh();
+    const isEntered = await this.refresh();
     // The entry would soon have to be written again, with a stamp.
-    if (isListed === false && !this.dependencies.guard.hasJudged) this.dueMs = 0;
-    if (isListed === null || this.dueMs === 0) return;
-    const isUsed = await resultOf(() => this.dependencies.layout.isUsed());
-    this.isUsed = isUsed !== false;
-    if (isUsed === false) {
-      // To a gateway of 0.9.0, any key would make the prefix look used.
-      if (isListed) await this.revoke(ANSWER_MS_MAX);
-      return;
-    }
+    if (isEntered === false && !this.dependencies.guard.hasJudged) this.dueMs = 0;
+    if (isEntered === null || this.dueMs === 0) return;
+    this.isKept = true;
     if (this.mayHaveLease) this.dependencies.client.keepAlive(this.entry.lease);
-    this.isRefused = !isListed && (await this.enter())?.type === 'refused';
+    this.isRefused = !isEntered && (await this.enter())?.type === 'refused';
   }
 
   private async enter(): Promise<CallFailure | null> {
@@ -176,7 +173,7 @@ export class GatewayRegistry {
       return this.nextSharing;
     }
     if (this.isRefused || this.hasLeft) return Promise.resolve();
-    this.sharing = (this.isUsed && this.mayHaveLease ? this.put() : this.enter()).then((failure) => {
+    this.sharing = (this.isKept && this.mayHaveLease ? this.put() : this.enter()).then((failure) => {
       this.isRefused = failure?.type === 'refused';
       this.sharing = null;
     });
@@ -216,6 +213,10 @@ export class GatewayRegistry {
     if ('type' in answer && isPermissionDenied(answer as CallFailure)) this.dueMs = host.nowMs() + DENIED_MS;
     return answer;
   }
+}
+
+function isBelowFloor(release: string): boolean {
+  return release.localeCompare(FLOOR.release, 'en', { numeric: true }) < 0;
 }
 
 function byAddress(one: GatewayReport, other: GatewayReport): number {

@@ -1,8 +1,6 @@
 /**
- * A hash with fields that expire is stored in an _envelope_, because gateways of 0.9.0 would show the times as fields. They take a value of
- * an unknown kind for a string, which they would copy, rename and back up without its content. So the envelope is a head of a hash
- * whose log they cannot replay: they know the type and can delete the key, but whatever needs the content fails. The envelope of a real
- * head has its id, so that they do not collect the parts.
+ * A hash with fields that expire is stored in an _envelope_: the head of a hash whose log cannot be replayed. The envelope of a real
+ * head has its id, by which `part-collector.ts` finds that the parts are in use.
  *
  * The tail of the envelope is a splice outside any empty collection, and then the value without its seal. Never change this layout.
  */

@@ -2,10 +2,9 @@
  * The id of a key's lease contains its expiry time, so every gateway knows the exact time and the value stays plain.
  *
  * - Format 1, shared: a mark of 16 bits, then 48 bits of milliseconds. Any gateway may attach keys, so it is not revoked before its time.
- * - Format 2, private: the next mark, a tag of 6 bits, then 42 bits of milliseconds. Only its creator attaches keys. To a gateway
- *   that knows only format 1, it is the lease of another program.
+ * - Format 2, private: the next mark, a tag of 6 bits, then 42 bits of milliseconds. Only its creator attaches keys.
  * - Format 3, wide: another mark, a tag of 12 bits, 35 bits of seconds, and a bit that adds 999 milliseconds. A shorter mark would leave room
- *   for any time, but more leases of other programs would have it. To a gateway that knows only format 2, it is such a lease.
+ *   for any time, but more leases of other programs would have it.
  * - A pledge, which lets any gateway attach keys to a lease of format 2 or 3 (see `open-leases.ts`): its own mark, then a hash.
  * - The lease of a lock: another mark, then 48 random bits. Only etcd knows its end.
  * - The lease of a gateway's entry, or of its receipts: likewise.
@@ -26,7 +25,7 @@ const BODY_BITS = 48;
 const MEMBER_BITS = 15;
 const PRIVATE_TIME_BITS = 42;
 const TAGS = 2 ** (BODY_BITS - PRIVATE_TIME_BITS);
-/** Open leases of format 2 have the tags below this one. The rest stay free for other prefixes and earlier releases. */
+/** Open leases of format 2 have the tags below this one. The rest stay free for other prefixes. */
 export const OPEN_TAGS = 48;
 /** etcd deletes a key at least this long after its expiry time, so no gateway misses it too early. */
 export const MARGIN_SECONDS = 2;

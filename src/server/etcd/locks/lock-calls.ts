@@ -1,5 +1,6 @@
 /** The calls of one request about locks. Each is repeated while that is harmless and the request has time left. */
 
+import type { ErrorReply } from '../../../base/resp/reply.js';
 import {
   METHODS,
   type Method,
@@ -24,7 +25,7 @@ export interface CallParts {
   readonly client: Pick<EtcdClient, 'ask' | 'obstacle'>;
   readonly guarded: Pick<GuardedCalls, 'prepare' | 'refusal' | 'send'>;
   readonly host: Pick<Host, 'after' | 'nowMs' | 'random' | 'wallMs'>;
-  readonly layout: { readonly isSettled: boolean };
+  readonly neighbours: { readonly isListed: boolean; readonly refusal: ErrorReply | null };
   readonly timeoutMs: number;
 }
 
@@ -40,7 +41,7 @@ export class LockCalls {
 
   /** For a transaction that only reads, or whose effect does not matter to the reply if it happens twice. */
   async repeatable(transaction: SentTransaction): Promise<TransactionAnswer> {
-    await this.layoutSettled();
+    await this.checkNeighbours();
     for (;;) {
       const result = await this.call(METHODS.transaction, transaction, this.attemptMs);
       if (result.type === 'done') return result.answer;
@@ -74,7 +75,7 @@ export class LockCalls {
 
   /** A new lease that lasts at least this long. etcd counts whole seconds, and has a minimum. */
   async grantLease(ttlMs: number): Promise<bigint> {
-    await this.layoutSettled();
+    await this.checkNeighbours();
     for (;;) {
       const id = lockLease(this.parts.host.random());
       const ttlSeconds = Math.ceil(ttlMs / MS_PER_SECOND);
@@ -113,9 +114,10 @@ export class LockCalls {
     return Math.min(this.parts.timeoutMs, ATTEMPT_MS_MAX);
   }
 
-  /** The keys of a lock would make an empty prefix look used. */
-  private async layoutSettled(): Promise<void> {
-    while (!this.parts.layout.isSettled) await this.pause();
+  private async checkNeighbours(): Promise<void> {
+    const { neighbours } = this.parts;
+    while (!neighbours.isListed) await this.pause();
+    if (neighbours.refusal !== null) refuse(neighbours.refusal);
   }
 
   private pauseAfter(failure: CallFailure): Promise<void> {

@@ -25,7 +25,7 @@ export function describeGateway(
   >,
   statistics: WriteStatistics,
   clock: { readonly warnings: readonly string[] },
-): Omit<EtcdStatus, 'collections' | 'expiringFields' | 'gateways'> {
+): Omit<EtcdStatus, 'gateways'> {
   const leader = leaderAmong(reports);
   const isLeader = preferred?.reachable === true && preferred.name === leader;
   return {

@@ -9,28 +9,22 @@ import { PartCollector } from './part-collector.js';
 import { PART_SETTINGS, PartNames, type PartSettings } from './part-layout.js';
 import { PartLoader } from './part-loader.js';
 import { PartPlanner } from './part-planner.js';
-import { PrefixLayout } from './prefix-layout.js';
+import { type Neighbours, PrefixMark } from './prefix-mark.js';
 
 interface Dependencies {
   readonly client: EtcdClient;
   readonly pages: RangePages;
   readonly names: KeyNames;
   readonly cache: KeyCache;
+  readonly neighbours: Neighbours;
   readonly host: Pick<Host, 'defer' | 'log' | 'nowMs' | 'randomBytes'>;
   readonly timeoutMs: number;
   readonly wake: () => void;
 }
 
-export interface LayoutSettings {
-  /** Even an empty prefix gets parts only on request, because earlier releases may use it. */
-  readonly keepsLayout?: boolean;
-  /** Left out: `PART_SETTINGS`. */
-  readonly parts?: PartSettings | undefined;
-}
-
 export class LargeCollections {
   readonly names: PartNames;
-  readonly layout: PrefixLayout;
+  readonly mark: PrefixMark;
   readonly loader: PartLoader;
   readonly planner: PartPlanner;
   readonly drafts: DraftWriter;
@@ -39,26 +33,22 @@ export class LargeCollections {
   progressMs: number = Number.NEGATIVE_INFINITY;
 
   constructor(
-    { cache, client, host, names, pages, timeoutMs, wake }: Dependencies,
-    { keepsLayout = false, parts: settings = PART_SETTINGS }: LayoutSettings,
+    { cache, client, host, names, neighbours, pages, timeoutMs, wake }: Dependencies,
+    settings: PartSettings = PART_SETTINGS,
   ) {
     const onProgress = (): void => {
       this.progressMs = host.nowMs();
     };
     this.names = new PartNames(names, host);
-    this.layout = new PrefixLayout(pages, names, this.names.enabled, host, wake, keepsLayout);
+    this.mark = new PrefixMark(pages, this.names.enabled, neighbours, host, wake);
     this.loader = new PartLoader(pages, host, this.names, cache, onProgress);
-    this.planner = new PartPlanner(names, this.names, settings, this.layout);
+    this.planner = new PartPlanner(names, this.names, settings, this.mark);
     this.drafts = new DraftWriter(client, pages, this.names, { ...settings, timeoutMs, onProgress });
     this.collector = new PartCollector(pages, this.names, host, settings.sweepMs);
   }
 
-  get areEnabled(): boolean {
-    return this.layout.collections === 'parts';
-  }
-
   tick(): void {
-    void this.layout.refresh();
-    if (this.areEnabled) this.collector.tick();
+    this.mark.checkIfDue();
+    if (this.mark.exists) this.collector.tick();
   }
 }

@@ -1,10 +1,9 @@
 /**
  * Where the parts of large collections are, after the prefix. Never change this layout.
  *
- *     parts/enabled               exists if all gateways of the prefix can read parts, and has the version of the values that they read
+ *     parts/enabled               the version of the values: see `prefix-mark.ts`
  *     parts/owners/ID             the name of the key that has, or last had, the head with this id
  *     parts/drafts/ID/DRAFT       how many chunks an unpublished draft has
- *     parts/priority              see `turns/turn-claims.ts`
  *     ~parts/ID/log/NUMBER        a part: `s` and splices, or `d` and DRAFT/COUNT, which stands for the chunks of a published draft
  *     ~parts/ID/DRAFT/NUMBER      a chunk: a piece of splices, which may end within one
  *

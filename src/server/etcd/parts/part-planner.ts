@@ -3,10 +3,9 @@
 import type { BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import type { ReadonlyCollection } from '../../store/collections/collection.js';
 import { splicesBetween } from '../../store/collections/splices.js';
-import { hasFieldTimes } from '../../store/commands/hashes/field-times.js';
 import { isCollection } from '../../store/keyspace/key-record.js';
 import type { SingleRecord } from '../../store/keyspace/single-record.js';
-import { collectionTooLarge, FIELDS_NEED_UPGRADE } from '../error-replies.js';
+import { collectionTooLarge } from '../error-replies.js';
 import { PARTED_BYTES_MAX } from '../keys/key-cache.js';
 import type { KeyNames } from '../keys/key-names.js';
 import { PartedRecord } from '../keys/parted-record.js';
@@ -14,7 +13,7 @@ import type { Trial } from '../trial.js';
 import { type Draft, lengthOf, type WantedDraft } from './drafts.js';
 import type { PartNames, PartSettings } from './part-layout.js';
 import { logBytesOf, type Plan, PlannedRecord } from './planned-record.js';
-import type { PrefixLayout } from './prefix-layout.js';
+import type { PrefixMark } from './prefix-mark.js';
 
 /** A collection with a log, as etcd has it or as an earlier write of the same call leaves it. */
 type Logged = PartedRecord | PlannedRecord;
@@ -30,12 +29,11 @@ export class PartPlanner {
     private readonly keyNames: KeyNames,
     private readonly names: PartNames,
     private readonly settings: PartSettings,
-    private readonly layout: Pick<PrefixLayout, 'collections' | 'hasExpiringFields'>,
+    private readonly mark: Pick<PrefixMark, 'exists'>,
   ) {}
 
   /** Replaces the large collections among the changes by `PlannedRecord`s. Returns the drafts that must be written first, by key. */
   plan(trial: Trial, drafts: ReadonlyMap<string, Draft>): ReadonlyMap<string, WantedDraft> | ErrorReply {
-    if (!this.layout.hasExpiringFields && bringsFieldTimes(trial)) return FIELDS_NEED_UPGRADE;
     const { inlineBytesMax, tailBytesMax, wholeBytesMax } = this.settings;
     const large: [string, SingleRecord][] = [];
     let roomBytes = inlineBytesMax;
@@ -54,11 +52,7 @@ export class PartPlanner {
     const wanted = new Map<string, WantedDraft>();
     for (const [name, record] of large) {
       const before = predecessors.get(name);
-      if (
-        before === undefined &&
-        (record.valueLength <= wholeBytesMax || this.layout.collections !== 'parts')
-      )
-        continue;
+      if (before === undefined && (record.valueLength <= wholeBytesMax || !this.mark.exists)) continue;
       if (record.valueLength > PARTED_BYTES_MAX) return collectionTooLarge(PARTED_BYTES_MAX);
       const collection = record.read();
       const draft = drafts.get(name) ?? (before === undefined ? spareBases.shift() : undefined);
@@ -108,12 +102,6 @@ function withDraft(draft: Draft, before: Logged | undefined, collection: Readonl
     plan = { ...plan, origin, undo: joined(splicesBetween(origin.read(), draft.origin.read())) };
   }
   return [plan, splicesBetween(draft.collection, collection)];
-}
-
-/** If etcd has such a hash already, the prefix was upgraded, and this gateway is only about to notice. */
-function bringsFieldTimes({ changes, looked }: Trial): boolean {
-  const isTimed = (record: SingleRecord | null): boolean => record !== null && hasFieldTimes(record);
-  return [...changes.values()].some(isTimed) && ![...looked.values()].some(({ record }) => isTimed(record));
 }
 
 function joined(splices: readonly Uint8Array[]): BinaryString {

@@ -24,7 +24,7 @@ import { guardTask, requestFailed } from '../../store/request-bugs.js';
 import type { Look } from '../expiry/open-writes.js';
 import type { KeyNames } from '../keys/key-names.js';
 import { expiryOf } from '../keys/lease-ids.js';
-import { isNameCursor, KeyScan } from './key-scan.js';
+import { KeyScan } from './key-scan.js';
 import { KeyspaceFigures, type Sample } from './keyspace-figures.js';
 import { PAGE_KEYS_MAX, type Page, type RangePages, resultOf } from './range-pages.js';
 
@@ -91,8 +91,7 @@ export class KeyListing {
     if (name === 'SCAN') {
       const options = parseScan(words);
       if (options instanceof ErrorReply) return options;
-      const cursor = Number(words[1]);
-      if (isNameCursor(cursor)) return this.scan.next({ ...options, cursor, database, consistency, look });
+      return this.scan.next({ ...options, cursor: Number(words[1]), database, consistency, look });
     }
     const keyspace = await this.list(database, consistency, look);
     const read = longReads.get(name);

@@ -32,11 +32,6 @@ interface Scan extends Exclude<ReturnType<typeof parseScan>, ErrorReply> {
   readonly look: Look;
 }
 
-/** Positive cursors below `HASH_LIMIT` are hashes, from gateways of earlier releases. */
-export function isNameCursor(cursor: number): boolean {
-  return cursor === 0 || (Number.isSafeInteger(cursor) && cursor >= HASH_LIMIT);
-}
-
 export class KeyScan {
   /** The least recently used first. */
   private readonly kept = new Map<Page, { readonly database: number; readonly usedMs: number }>();
@@ -50,7 +45,8 @@ export class KeyScan {
   async next(scan: Scan): Promise<Reply> {
     const { count, cursor, database } = scan;
     const { key: start } = this.names.rangeOf(database);
-    if (cursor === 0) return this.readFrom(start, count, scan);
+    // A cursor that no gateway has issued begins the scan too.
+    if (!Number.isSafeInteger(cursor) || cursor < HASH_LIMIT) return this.readFrom(start, count, scan);
     const page = this.findKept(scan) ?? (await this.findInEtcd(scan));
     // The place is lost. A scan may repeat keys but not miss any, and a long page lets it end before the next compaction.
     if (page === null) return this.readFrom(start, PAGE_KEYS_MAX, { ...scan, count: PAGE_KEYS_MAX });

@@ -6,7 +6,7 @@
  * The barrier and the receipts share a lease, so they end together, and a gateway that is killed leaves nothing behind.
  * A restored etcd has the receipts of exactly those calls whose writes it has.
  *
- * An etcd user may have rights only to single names under the prefix, as earlier releases have listed them. Its gateway
+ * An etcd user may have rights only to single names under the prefix. Its gateway
  * has no receipts, and shares the barrier `write-barrier` with the others of that kind. That keeps a late call from
  * undoing a later write, but does not show what has become of the call. A user who may not write that key either has no
  * barrier.

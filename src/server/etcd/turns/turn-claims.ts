@@ -1,8 +1,6 @@
 /**
  * The queue of the gateways that wait for a turn, as this gateway has last seen it. Each has one _claim_, the key `turns/ID`, and the
  * revisions of these keys give the order. A claim is JSON: the id, the milliseconds for which it counts, and the names of the keys.
- *
- * Gateways of 0.9.0 know only the key `parts/priority`, which they all overwrite with a claim of the same form. It counts here too.
  */
 import { attempt } from '../../../base/errors/user-error.js';
 import type { KeyValue, SentOperation, TransactionAnswer } from '../../../contracts/etcd/messages.js';
@@ -16,8 +14,6 @@ import { type KeyNames, type NameRange, namesAfter } from '../keys/key-names.js'
 export const CLAIM_MS_MAX = 2000;
 /** A claim with this many names stands for all contested keys. */
 export const NAMES_MAX = 64;
-/** The id of a claim that is meant only for gateways of 0.9.0. */
-export const FOR_OLDER_GATEWAYS = 'turn';
 
 export interface TurnClaim {
   readonly key: string;
@@ -41,9 +37,8 @@ export function overlap(one: TurnClaim, other: TurnClaim): boolean {
 
 export class TurnClaims {
   readonly folder: NameRange;
-  readonly olderKey: string;
-  /** These operations read all claims. They must be the last of their transaction, whose answer `noteAnswer` takes. */
-  readonly reads: readonly SentOperation[];
+  /** This operation reads all claims. It must be the last of its transaction, whose answer `noteAnswer` takes. */
+  readonly query: SentOperation;
   private readonly claims = new Map<string, TurnClaim>();
   /** The revision of the last read, and when it was answered. */
   private read: Pick<TurnClaim, 'revision' | 'seenMs'> | null = null;
@@ -53,11 +48,10 @@ export class TurnClaims {
     private readonly host: Pick<Host, 'nowMs'>,
   ) {
     this.folder = namesAfter(names.withPrefix('turns/'));
-    this.olderKey = names.withPrefix('parts/priority');
-    this.reads = [{ range: this.folder }, { range: { key: this.olderKey } }];
+    this.query = { range: this.folder };
   }
 
-  /** The claims that still count. `abandoned` gets each of the others once, if its gateway should have deleted it. */
+  /** The claims that still count. `abandoned` gets each of the others once. */
   current(abandoned: (claim: TurnClaim) => void): readonly TurnClaim[] {
     const current: TurnClaim[] = [];
     for (const claim of this.claims.values()) {
@@ -65,7 +59,7 @@ export class TurnClaims {
       if (this.host.nowMs() < claim.untilMs) current.push(claim);
       else {
         this.claims.set(claim.key, { ...claim, names: new Set() });
-        if (claim.key !== this.olderKey) abandoned(claim);
+        abandoned(claim);
       }
     }
     return current;
@@ -77,22 +71,17 @@ export class TurnClaims {
     const isNewer = (known: TurnClaims['read'] = null): boolean =>
       known !== null && known.revision > revision && known.seenMs >= sentMs;
     if (isNewer(this.read)) return;
-    const found = answers.slice(-this.reads.length).flatMap(({ range }) => range?.keyValues ?? []);
+    const found = answers.at(-1)?.range?.keyValues ?? [];
     for (const claim of this.claims.values())
       if (!isNewer(claim) && !found.some(({ key }) => key === claim.key)) this.claims.delete(claim.key);
-    for (const keyValue of found) {
-      // Nobody deletes the claim of an older gateway, so one that is there at the first read is probably long over.
-      const isOver = this.read === null && keyValue.key === this.olderKey;
-      if (!isNewer(this.claims.get(keyValue.key))) this.note(isOver ? { ...keyValue, value: '' } : keyValue);
-    }
+    for (const keyValue of found) if (!isNewer(this.claims.get(keyValue.key))) this.note(keyValue);
     this.read = { revision, seenMs: this.host.nowMs() };
   }
 
   /** Takes an event of the feed of changes. Returns whether it was news about a claim. */
   noteEvent(keyValue: KeyValue): boolean {
     const { key, modRevision } = keyValue;
-    const isNews =
-      (key.startsWith(this.folder.key) || key === this.olderKey) && modRevision > (this.read?.revision ?? 0);
+    const isNews = key.startsWith(this.folder.key) && modRevision > (this.read?.revision ?? 0);
     if (isNews) this.note(keyValue);
     return isNews;
   }
@@ -100,7 +89,7 @@ export class TurnClaims {
   private note({ key, modRevision: revision, value }: KeyValue): void {
     if (this.claims.get(key)?.revision === revision) return;
     const parsed: unknown = value !== '' && attempt(() => JSON.parse(value));
-    const [, durationMs, ...names] = Array.isArray(parsed) && parsed[0] !== FOR_OLDER_GATEWAYS ? parsed : [];
+    const [, durationMs, ...names] = Array.isArray(parsed) ? parsed : [];
     const seenMs = this.host.nowMs();
     const untilMs = seenMs + (typeof durationMs === 'number' ? Math.min(durationMs, CLAIM_MS_MAX) : 0);
     this.claims.set(key, {

@@ -25,15 +25,7 @@ import type { EtcdClient } from '../client/etcd-client.js';
 import { newId } from '../keys/head.js';
 import type { KeyCache } from '../keys/key-cache.js';
 import type { KeyNames } from '../keys/key-names.js';
-import {
-  CLAIM_MS_MAX,
-  encodeClaim,
-  FOR_OLDER_GATEWAYS,
-  NAMES_MAX,
-  overlap,
-  type TurnClaim,
-  TurnClaims,
-} from './turn-claims.js';
+import { CLAIM_MS_MAX, encodeClaim, NAMES_MAX, overlap, type TurnClaim, TurnClaims } from './turn-claims.js';
 import { TurnFeed } from './turn-feed.js';
 
 /** After this time, a holder for whom others wait only finishes the writes that it has begun. */
@@ -205,13 +197,6 @@ export class TurnTaker {
       this.call(this.handOver(turn));
   }
 
-  /** A write has lost a race. If that was within its turn, the winner may be a gateway of 0.9.0, which pauses on this request. */
-  askOlderGateways(write: Contender, durationMs: number): void {
-    if (write.turn !== this.turn?.claim.revision) return;
-    const value = encodeClaim(FOR_OLDER_GATEWAYS, durationMs, write.contested);
-    this.send({ success: [{ put: { key: this.claims.olderKey, value } }] });
-  }
-
   private get nowMs(): number {
     return this.dependencies.host.nowMs();
   }
@@ -255,7 +240,7 @@ export class TurnTaker {
         this.dependencies.wake();
       };
     };
-    return { operations: names === null ? claims.reads : [change, ...claims.reads], sending };
+    return { operations: names === null ? [claims.query] : [change, claims.query], sending };
   }
 
   /** The timer notices when an earlier claim ceases to count. */

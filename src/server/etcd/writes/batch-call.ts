@@ -34,7 +34,7 @@ export class BatchCall {
   }
 
   /** Returns the failure with what helps, if etcd has refused the size of a write. */
-  failed(failure: CallFailure, hasParts: boolean): CallFailure {
+  failed(failure: CallFailure, allowsParts: boolean): CallFailure {
     this.piggybackEnded?.(failure);
     const [write] = this.batch.writes;
     if (failure.type !== 'refused' || write === undefined) return failure;
@@ -43,7 +43,7 @@ export class BatchCall {
     const hasCollection = [...(write.trial?.changes.values() ?? [])].some((record) =>
       isCollection(record?.encoding ?? 0),
     );
-    return failure.reply === TOO_LARGE && hasCollection && !hasParts
+    return failure.reply === TOO_LARGE && hasCollection && !allowsParts
       ? { ...failure, reply: NEEDS_PARTS }
       : failure;
   }

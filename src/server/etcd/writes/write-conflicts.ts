@@ -4,7 +4,6 @@ import type { Host } from '../../replica/contract/host.js';
 import { writtenByOthers } from '../error-replies.js';
 import { isSame, type States } from '../keys/held-key.js';
 import { isForeign } from '../keys/lease-ids.js';
-import type { LargeCollections } from '../parts/large-collections.js';
 import { TO_BE_DECIDED } from '../trial.js';
 import type { TurnTaker } from '../turns/turn-taker.js';
 import type { Write } from './write.js';
@@ -14,8 +13,6 @@ import type { LeftQueue } from './write-preparation.js';
 const CONFLICTS_IN_A_ROW = 3;
 /** A write whose attempt has taken this long takes them at once, since it has time for only a few attempts. */
 const SLOW_ATTEMPT_MS = 100;
-/** Older gateways are asked to leave time to learn the keys, and to try again. */
-const CLAIMED_ATTEMPTS = 3;
 /** Longer names would make claims too large, so their writes only race. */
 const CLAIMED_NAME_BYTES_MAX = 1024;
 const DRAFT_RACE_MS = 60_000;
@@ -27,10 +24,7 @@ export class WriteConflicts {
   private draftRace: { readonly names: ReadonlySet<string>; readonly untilMs: number } | null = null;
 
   constructor(
-    private readonly parts: {
-      readonly host: Pick<Host, 'after' | 'nowMs' | 'random'>;
-      readonly large: Pick<LargeCollections, 'areEnabled'>;
-    },
+    private readonly host: Pick<Host, 'after' | 'nowMs' | 'random'>,
     private readonly queue: LeftQueue,
     private readonly turns: TurnTaker,
   ) {}
@@ -47,7 +41,7 @@ export class WriteConflicts {
     });
     const attemptMs = left.reduce((sum, write) => sum + write.attemptMs, callMs);
     const [isStarving, isSlow] = [most % CONFLICTS_IN_A_ROW === 0, attemptMs > SLOW_ATTEMPT_MS];
-    const [loser] = left.filter((write) => noteRaces(write, found, isSlow || turns.feed.isLive));
+    const losers = left.filter((write) => noteRaces(write, found, isSlow || turns.feed.isLive));
     // If no key has changed, the condition that keeps failing is that on a draft, which must have been collected.
     const hasLostDraft =
       isStarving && found.size > 0 && left.every((write) => changedUnder(write, found).length === 0);
@@ -57,25 +51,23 @@ export class WriteConflicts {
       write.known = known;
       write.attemptMs = 0;
       if (write.drafts.size > 0)
-        this.draftRace = { names: write.contested, untilMs: this.parts.host.nowMs() + DRAFT_RACE_MS };
+        this.draftRace = { names: write.contested, untilMs: this.host.nowMs() + DRAFT_RACE_MS };
       if (hasLostDraft) write.drafts = new Map();
     }
-    if (loser !== undefined && (isStarving || isSlow) && this.parts.large.areEnabled)
-      turns.askOlderGateways(loser, CLAIMED_ATTEMPTS * attemptMs);
-    if (!isStarving || (loser !== undefined && turns.isAvailable)) this.queue.resume(left);
+    if (!isStarving || (losers.length > 0 && turns.isAvailable)) this.queue.resume(left);
     else this.backOff(left, most);
   }
 
   /** Some changes of others make a draft useless. So where a draft has lost a race, the next ones are stored within a turn. */
   mayDraft(write: Write): boolean {
     const { draftRace } = this;
-    if (draftRace !== null && this.parts.host.nowMs() < draftRace.untilMs && write.contested.size === 0)
+    if (draftRace !== null && this.host.nowMs() < draftRace.untilMs && write.contested.size === 0)
       write.contested = draftRace.names;
     return this.turns.admits(write);
   }
 
   private backOff(writes: readonly Write[], conflicts: number): void {
-    const { host } = this.parts;
+    const { host } = this;
     const release = this.queue.hold({ names: writes.flatMap(({ names }) => names) });
     host.after(host.random() * Math.min(BACKOFF_MS_MAX, 2 ** conflicts), () => {
       release();

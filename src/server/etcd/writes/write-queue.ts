@@ -19,6 +19,7 @@ import type { ClockGuard } from '../gateways/clock-guard.js';
 import { ContentNeeded } from '../keys/parted-record.js';
 import type { LeaderWatchdog } from '../members/leader-watchdog.js';
 import type { Outages } from '../members/outages.js';
+import type { Neighbours } from '../parts/prefix-mark.js';
 import type { GuardedCalls } from '../receipts/guarded-calls.js';
 import { TurnTaker } from '../turns/turn-taker.js';
 import { BatchCall } from './batch-call.js';
@@ -49,6 +50,7 @@ export interface WriteParts extends PreparationParts {
   readonly guard: Pick<ClockGuard, 'mustWait' | 'refusal'>;
   readonly host: Pick<Host, 'after' | 'log' | 'nowMs' | 'random' | 'randomBytes'>;
   readonly leader: Pick<LeaderWatchdog, 'isLost'>;
+  readonly neighbours: Neighbours;
   readonly outages: Pick<Outages, 'explainWait' | 'refusal'>;
   readonly timeoutMs: number;
   /** Called when there may be something to send. */
@@ -82,7 +84,7 @@ export class WriteQueue {
       pause: () => this.pause(),
     };
     this.preparation = new WritePreparation(parts, queue);
-    this.conflicts = new WriteConflicts(parts, queue, this.turns);
+    this.conflicts = new WriteConflicts(parts.host, queue, this.turns);
   }
 
   add(write: Write): void {
@@ -103,7 +105,7 @@ export class WriteQueue {
   /** Sends what can be sent. Call it once everything that has arrived is handled, and from time to time. */
   startDue(): void {
     this.endOverdue();
-    const { refusal } = this.parts.guarded;
+    const refusal = this.parts.neighbours.refusal ?? this.parts.guarded.refusal;
     if (refusal !== null) this.refuse(this.waiting.splice(0), refusal, false);
     this.turns.update();
     // Until the waiting writes have been looked at, it is not known whether they need a turn.
@@ -135,7 +137,7 @@ export class WriteQueue {
         this.waiting = [...left, ...waiting.slice(position)];
         // The scripts of other connections need not come first, and one may be waiting for a script behind this write.
         const isNext = batch.isEmpty && left.every(({ place }) => place !== undefined);
-        if (isNext && this.parts.large.layout.isSettled) this.deleteRange(write);
+        if (isNext && this.parts.large.mark.isSettled) this.deleteRange(write);
         break;
       }
       const previous = write.place?.pipeline.before(write.place);
@@ -156,8 +158,8 @@ export class WriteQueue {
       write.answer(refusal);
       return true;
     }
-    if (guard.mustWait() || !large.layout.isSettled) {
-      void large.layout.refresh();
+    if (guard.mustWait() || !large.mark.isSettled) {
+      large.mark.checkIfDue();
       this.pause();
       return false;
     }
@@ -297,7 +299,7 @@ export class WriteQueue {
       },
       failed: (reported) => {
         end();
-        const failure = call.failed(reported, this.parts.large.areEnabled);
+        const failure = call.failed(reported, this.parts.large.mark.exists);
         for (const name of batch.names) this.parts.cache.doubt(name);
         if (failure.type !== 'unknown') settled();
         // The operations for turns may be all that etcd objects to. The next calls go without them.

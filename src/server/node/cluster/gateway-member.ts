@@ -12,7 +12,6 @@ import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { Engine } from '../../replica/contract/engine.js';
 import { Sightings } from '../../replica/contract/sightings.js';
 import { SubscriberCounts } from '../../replica/contract/subscriber-counts.js';
-import { QUIET_POLLS_VERSION } from '../../store/revised-commands.js';
 import { MemberNames } from '../etcd/election-events.js';
 import { EtcdProcess } from '../etcd/etcd-process.js';
 import { withGatewaysHeld } from '../etcd/hold-gateways.js';
@@ -29,7 +28,6 @@ export async function openGatewayMember(runtime: Runtime, open: OpenReplica): Pr
   // This is for a stop during the start. After `close`, etcd has ended already.
   runtime.teardown.add(() => etcd?.stop(electionTimeoutMs));
   const replica = await open({
-    // Only the front end of a gateway asks for the version: see `gatewayVersion`.
     clusterVersion: () => FORMATS.clusterVersion.version,
     send: () => false,
     flush: () => undefined,
@@ -42,7 +40,7 @@ export async function openGatewayMember(runtime: Runtime, open: OpenReplica): Pr
     replica,
     sightings: engine.registry?.sightings ?? new Sightings(Date.now, () => undefined),
     information: {
-      clusterVersion: () => gatewayVersion(engine),
+      clusterVersion: () => FORMATS.clusterVersion.version,
       peers: () => reachedMembers(engine),
       links: () => [],
       subscribersOf: (node = nodeId) => (node === nodeId ? subscribers : new SubscriberCounts()),
@@ -93,11 +91,6 @@ function startEtcd({
     record: (event) => events.record(event),
     failed,
   });
-}
-
-/** Gateways have no log, so their version only decides how they run commands, and may fall. */
-export function gatewayVersion({ registry }: GatewayEngine): number {
-  return registry?.needsStoredPolls ? QUIET_POLLS_VERSION - 1 : FORMATS.clusterVersion.version;
 }
 
 /** A gateway has no peers, so it reports the other members of etcd in their place. */

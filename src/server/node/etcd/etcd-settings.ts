@@ -3,11 +3,13 @@
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { trySignal } from '../../../base/process/process-identity.js';
 import { ETCD_QUOTA_BYTES } from '../../../base/resp/limits.js';
 import { packageVersion } from '../../../base/system/package-version.js';
 import { ETCD_CLUSTER_FILE, type NodeConfiguration } from '../../../contracts/configuration/configuration.js';
 import { newConfiguration } from '../../../protocols/consensus/configuration.js';
 import type { ClusterPin } from '../../etcd/client/access.js';
+import type { GatewayIdentity } from '../../etcd/gateways/gateway-entry.js';
 import type { EtcdSettings } from '../../etcd/settings.js';
 import { FatalError } from '../process/fatal-error.js';
 import { AccessFiles } from './access-files.js';
@@ -43,9 +45,21 @@ export async function etcdSettings(configuration: NodeConfiguration): Promise<Et
       release: packageVersion(),
     },
     quotaBytes: configuration.etcdProgram ? ETCD_QUOTA_BYTES : undefined,
-    keepsLayout: !configuration.hasParts,
+    hasEnded: (gateway) => hasEnded(gateway, configuration),
     access: new AccessFiles(etcd),
   };
+}
+
+/**
+ * An entry outlasts a gateway that was killed, or that has stopped together with its etcd. An etcd that conclave has started listens only on
+ * loopback, so its gateways are on this machine, whatever that was called. One with a port of this cluster is a predecessor.
+ */
+function hasEnded(
+  { host, pid, port }: GatewayIdentity,
+  { etcdProgram, members }: NodeConfiguration,
+): boolean {
+  if (!etcdProgram && host !== hostname()) return false;
+  return members.some(({ clientPort }) => clientPort === port) || trySignal(pid, 0) === 'no such process';
 }
 
 /** A node that runs its own member takes the id from that at every start. */

@@ -10,7 +10,7 @@ import { TOOL_NAME } from '../../../contracts/faults/tool-commands.js';
 /** A gateway that is paused never answers. */
 const ANSWER_MS_MAX = 500;
 
-/** `stop` also runs if gateways are down, or too old to hold their calls. It may release them before it ends. */
+/** `stop` also runs if gateways are down. It may release them before it ends. */
 export async function withGatewaysHeld(
   gateways: readonly MemberAddress[],
   password: string | null,

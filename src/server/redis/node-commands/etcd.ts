@@ -1,4 +1,4 @@
-/** ETCD STATUS | LEADER | TRANSFER node | UPGRADE | PROBE | HOLD | MEMBERS | HELP. */
+/** ETCD STATUS | LEADER | TRANSFER node | PROBE | HOLD | MEMBERS | HELP. */
 
 import { ErrorReply, OK, SimpleString } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
@@ -13,7 +13,6 @@ const HELP: readonly string[] = [
   'ETCD STATUS: the state of this gateway, and of every member of etcd.',
   'ETCD LEADER: the leader of etcd and its term.',
   'ETCD TRANSFER member: hand the leadership of etcd to another member.',
-  'ETCD UPGRADE: allow expiring hash fields and large collections. All gateways need 0.10.0 or later.',
   'ETCD PROBE: the --max-txn-ops of etcd, up to the value that queue libraries need.',
   'ETCD HOLD: finish the calls to etcd, and make none until this connection closes, for at most 2 seconds.',
   ...MEMBER_HELP.etcd,
@@ -40,9 +39,6 @@ export const etcd: NodeBehaviour<Reporter & Uses<'feeds'>> = {
         return;
       case 'TRANSFER':
         engine.transferLeadership(rest[0] ?? '', answer);
-        return;
-      case 'UPGRADE':
-        void engine.upgradeLayout().then(answer);
         return;
       case 'PROBE':
         void engine.probeTransactions().then(answer);

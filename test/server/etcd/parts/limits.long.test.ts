@@ -19,17 +19,11 @@ describe.skipIf(!hasEtcd)('large collections (needs etcd)', () => {
     await expect.poll(() => storedParts(etcd)).toEqual([]);
   });
 
-  test('a prefix that has keys gets parts only on request', async () => {
+  test('a prefix that has keys gets parts too, so a collection can outgrow a request', async () => {
     const etcd = await Etcd.start('--max-request-bytes=20000');
     await etcd.put('p/0/old', '1');
-    const [one, other] = [new RealGateway(etcd, { chunkBytes: 9000 }), new RealGateway(etcd)];
-    await one.ask(['RPUSH', 'l', ...LIST]);
-    expect(await one.ask(['RPUSH', 'l', ...items(3000)])).toMatch(/too large .* "conclave upgrade"/);
-    expect(await storedParts(etcd)).toEqual([]);
-    await other.engine.upgradeLayout();
-    await expect.poll(() => one.engine.status().collections).toBe('parts');
-    await one.ask(['RPUSH', 'l', ...items(3000)]);
-    expect(await other.ask('LRANGE l 0 -1')).toEqual([...LIST, ...items(3000)]);
+    await new RealGateway(etcd, { chunkBytes: 9000 }).ask(['RPUSH', 'l', ...items(3000)]);
+    expect(await new RealGateway(etcd).ask('LRANGE l 0 -1')).toEqual(items(3000));
   });
 
   test.each([128, 1000])(

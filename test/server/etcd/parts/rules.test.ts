@@ -163,19 +163,6 @@ describe('large collections', () => {
       expect(await smallGateway(world).ask('GET l')).toBe(stored['p/0/l']);
     }));
 
-  test('locks wait until a new gateway has marked an empty prefix', () =>
-    simulate(async (world) => {
-      const gateway = smallGateway(world);
-      const raiseFloor = () =>
-        new Promise((answer) => gateway.engine.locks.run({ type: 'floor', token: 7 }, answer));
-      gateway.intercept = (call) => (call.text.includes('p/parts/') ? call.fail() : call.send());
-      expect(await gateway.ask('EXISTS a')).toBe(0);
-      expect(await raiseFloor()).toMatchObject({ code: 'CLUSTERDOWN' });
-      const waiting = raiseFloor();
-      gateway.intercept = (call) => call.send();
-      expect([await waiting, gateway.engine.status().collections]).toEqual([7, 'parts']);
-    }));
-
   test('the scripts of a connection keep their order, through lost races, loads and fetched texts', () =>
     simulate(async (world) => {
       const { gateway: other } = await withList(world);

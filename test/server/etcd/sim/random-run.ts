@@ -74,8 +74,6 @@ export function randomRun(seed: number, plant?: (gateway: SimulatedGateway) => v
     if (failures.length > 0) throw new Error(`A request has no real reply: ${failures[0]}`);
     const problem = timelines.ended.length === 0 && judgeMessages([...timelines.present], subscriptions);
     if (problem) throw new Error(problem);
-    // A restore may have undone the mark that allows parts, and gateways collect only where it exists.
-    await cold.engine.upgradeLayout();
     await cold.ask('FLUSHALL');
     await world.until(() => etcd.names(STORED_PART).length === 0);
     return {
