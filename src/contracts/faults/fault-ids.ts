@@ -1,7 +1,6 @@
 /**
- * The ids of faults. No id is given out twice, so whoever holds one can end that fault and no other. But scripts also write
- * `fault heal f1` after every fault, because release 0.11.0 gave out an id again once it was free. So a fault has the id that it
- * would have got there as its alias.
+ * The ids of faults. No id is given out twice, so whoever holds one can end that fault and no other. A fault also has an alias, the
+ * lowest id that is free when it begins, so that a script can write `fault heal f1` after every fault.
  */
 
 export interface FaultNames {
@@ -12,7 +11,7 @@ export interface FaultNames {
 
 /**
  * The number for the next id that begins with `prefix`. `last` is the saved number of the newest one. The ids in force count too,
- * because earlier releases saved none.
+ * in case that number was not saved.
  */
 export function nextFaultNumber(prefix: string, last: string | null, inForce: readonly string[]): number {
   const numbers = inForce.flatMap((id) => (id.startsWith(prefix) ? id.slice(prefix.length) : []));

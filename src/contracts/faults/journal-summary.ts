@@ -74,7 +74,7 @@ export class JournalSummary {
     return this.chosen >= (this.choice?.times ?? Number.POSITIVE_INFINITY);
   }
 
-  get keepsDetails(): boolean {
+  private get keepsDetails(): boolean {
     return this.details.length < DETAILS_MAX && this.detailsBytes < DETAILS_BYTES_MAX;
   }
 
@@ -99,7 +99,7 @@ export class JournalSummary {
     return false;
   }
 
-  addMatch(): boolean {
+  private addMatch(): boolean {
     const { choice } = this;
     this.matched += 1;
     if (choice === null || this.matched <= choice.skip || this.isSpent) return false;
@@ -108,7 +108,7 @@ export class JournalSummary {
     return true;
   }
 
-  addStrike(): void {
+  private addStrike(): void {
     this.strikes += 1;
     if (this.scripts.size > 0) this.scripts.clear();
   }

@@ -21,7 +21,7 @@ export function describeRedisRule({ type }: RedisRule): string {
 }
 
 /**
- * An eviction is a PEXPIREAT with this time, long before 1970. Every engine and every release deletes the key for it, and keyspace
+ * An eviction is a PEXPIREAT with this time, long before 1970. Every engine deletes the key for it, and keyspace
  * notifications recognize it.
  */
 export const EVICTION_TIME = '-435610346356';

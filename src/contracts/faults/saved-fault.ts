@@ -4,9 +4,10 @@
  * starts, and at a signal (see `FAULTS_FOLDER` in `contracts/configuration/configuration.ts`).
  */
 
+import { FORMATS } from '../versions/formats.js';
 import { refuseNewer, versionOfJson } from '../versions/newer-format.js';
 import type { FaultNames } from './fault-ids.js';
-import { formatOf, type NodeFault } from './node-fault.js';
+import type { NodeFault } from './node-fault.js';
 
 /** The parts of one fault have the same id and alias at every node. */
 export interface SavedFault extends FaultNames {
@@ -46,7 +47,7 @@ export function faultIdOf(fileName: string): string | null {
 }
 
 export function encodeFault(fault: SavedFault): string {
-  return `${JSON.stringify({ version: formatOf(fault.parts), ...fault })}\n`;
+  return `${JSON.stringify({ version: FORMATS.fault.version, ...fault })}\n`;
 }
 
 /**

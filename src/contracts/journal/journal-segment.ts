@@ -12,9 +12,6 @@ const chunk = Buffer.allocUnsafeSlow(64 * 1024);
 /** More than any summary has. */
 const SUMMARY_BYTES_MAX = 4 * 1024 * 1024;
 const OPEN_ATTEMPTS_MAX = 100;
-/** A journal of version 1 may have millions of these lines, and counting them is much faster than parsing them. */
-const FIRST_VERSION_MATCH = /^\{"type":"match","by":"[^"]*"\}$/;
-const FIRST_VERSION_STRIKE = /^\{"type":"strike",[^{]*\]\}$/;
 
 /** `journal` is the path or the name of the first segment. */
 export function segmentFile(journal: string, number: number): string {
@@ -98,16 +95,10 @@ export class JournalSegment {
   }
 
   private add(line: string, writer: string | null): boolean | null {
-    const { summary } = this;
-    if (this.isSealed) return null;
-    if (FIRST_VERSION_MATCH.test(line)) summary.addMatch();
-    else if (!summary.keepsDetails && FIRST_VERSION_STRIKE.test(line)) summary.addStrike();
-    else if (line.startsWith('{') && line.endsWith('}')) {
-      const record: JournalRecord & { readonly writer?: string } = Object(tryParseJson(line));
-      this.isSealed = record.type === 'seal';
-      const isStruck = summary.add(record);
-      if (record.writer === writer) return isStruck;
-    }
-    return null;
+    if (this.isSealed || !line.startsWith('{') || !line.endsWith('}')) return null;
+    const record: JournalRecord & { readonly writer?: string } = Object(tryParseJson(line));
+    this.isSealed = record.type === 'seal';
+    const isStruck = this.summary.add(record);
+    return record.writer === writer ? isStruck : null;
   }
 }

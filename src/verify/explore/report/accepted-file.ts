@@ -10,8 +10,6 @@ import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import { type AcceptedCause, HALF_DONE, HARMS } from '../exploration.js';
 
-/** A file gets this version if it can, so that a team may mix releases. */
-const VERSION_WITHOUT_HALF_DONE = 3;
 const TEXT = v.pipe(v.string(), v.trim(), v.nonEmpty('is empty'));
 const PATTERN = v.pipe(
   v.string(),
@@ -55,11 +53,9 @@ export function readAccepted(file: string): AcceptedFile {
 
 export function writeAccepted(
   file: string,
-  { causes, content }: AcceptedFile,
+  { content }: AcceptedFile,
   added: readonly AcceptedCause[],
 ): Promise<void> {
-  const hasHalfDone = [...causes, ...added].some(({ harm }) => harm === HALF_DONE);
-  const version = hasHalfDone ? FORMATS.accepted.version : VERSION_WITHOUT_HALF_DONE;
-  const whole = { ...content, version, accepted: [...content.accepted, ...added] };
+  const whole = { ...content, version: FORMATS.accepted.version, accepted: [...content.accepted, ...added] };
   return writeTextFile(file, `${formatJson(whole, 2)}\n`);
 }
