@@ -22,7 +22,6 @@ In a pipe, prints one event per line; with --json, as JSON.`;
     '<%= config.bin %> dash --json | jq -r .text',
   ];
 
-  static override hiddenAliases = ['dashboard'];
   static override needsProcess = true;
 
   static override flags = {

@@ -2,7 +2,7 @@
 
 /** These share no file with the commands, since oclif loads a dependency. */
 export const WORKERS = {
-  // The watchdogs of an earlier release start these two by their names, even after an upgrade.
+  // Watchdogs that outlive an upgrade start these two by their names.
   'remove-ephemeral': 'src/cluster/local/programs/remove-temporary.ts',
   'leave-cluster': 'src/cluster/local/programs/leave-cluster.ts',
   'library-worker': 'src/cluster/library/worker.ts',

@@ -41,11 +41,6 @@ test('every command has a summary, a description and examples, and describes its
   }
 });
 
-test('dashboard is another name of dash, also for its help and its errors', async () => {
-  for (const words of [['--help'], ['--json'], ['surplus']])
-    expect(await conclave.run(['dashboard', ...words])).toEqual(await conclave.run(['dash', ...words]));
-});
-
 test('a usage line shows flags as alternatives only if they exclude each other', async () => {
   const config = await Config.load(fileURLToPath(new URL('../..', import.meta.url)));
   const help = new ConclaveHelp(config, { stripAnsi: true });

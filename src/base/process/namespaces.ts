@@ -17,7 +17,7 @@ export function ownPidNamespace(): number | undefined {
   return known;
 }
 
-/** Whether pids of that namespace mean nothing here. What names no namespace, as in the files of earlier releases, counts as local. */
+/** Whether pids of that namespace mean nothing here. What names no namespace, as on macOS, counts as local. */
 export function isOtherPidNamespace(namespace: number | undefined): boolean {
   return namespace !== undefined && namespace !== (ownPidNamespace() ?? namespace);
 }

@@ -54,10 +54,10 @@ export function entryOf(command: Declaration): CommandEntry {
 }
 
 function flagOf(name: string, flag: Command.Flag.Cached): CommandFlag {
-  const { aliases = [], char, charAliases = [] } = flag;
+  const { aliases = [], char } = flag;
   const isNegatable = flag.type === 'boolean' && flag.allowNo === true;
   const names = [name, ...aliases, ...(isNegatable ? [`no-${name}`] : [])];
-  const letters = [char, ...charAliases, ...aliases].filter((one) => one?.length === 1);
+  const letters = [char, ...aliases].filter((one) => one?.length === 1);
   return {
     name,
     spellings: [...names.map((one) => `--${one}`), ...letters.map((one) => `-${one}`)],

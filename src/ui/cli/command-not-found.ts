@@ -25,8 +25,7 @@ const commandNotFound: Hook.CommandNotFound = async ({ id, config, context }) =>
   if (implied !== undefined && known.includes(`fault:${kind?.name}`)) {
     return config.runCommand(`fault:${kind?.name}`, [...implied, ...wordsAfter(typed.slice(0, 2))]);
   }
-  const names = [...known, ...config.commands.flatMap(({ hiddenAliases }) => hiddenAliases)];
-  const command = commandIn(typed, names) ?? commandInCapitals(typed, names);
+  const command = commandIn(typed, known) ?? commandInCapitals(typed, known);
   if (command !== null) {
     // It rejects the other words itself.
     return config.runCommand(command.join(':'), wordsAfter(command));

@@ -25,8 +25,6 @@ export default class ConclaveHelp extends FittingHelp {
     const asksForHelp = others.some((word) => ['help', '--help', '-h'].includes(word));
     if (isTopic && !asksForHelp && (process.argv[3] ?? '-').startsWith('-'))
       return this.answerTopic(topic, known);
-    const renamed = this.visibleCommands.find(({ hiddenAliases }) => hiddenAliases.includes(topic));
-    if (renamed !== undefined) return this.showCommandHelp(renamed);
     const isUnknown =
       words.length > 0 &&
       (isTopic ? subcommand !== '' && !known.includes(`${topic}:${subcommand}`) : !known.includes(topic));

@@ -55,7 +55,6 @@ export const compareFlags = {
   }),
   time: custom<number>({ parse: reading(parseSpan) })({
     ...TIME_FLAG,
-    charAliases: ['d'],
     default: 10_000,
     defaultHelp: async () => '10s',
     description: 'How long to measure each engine, 1s to 10m, not counting startup and warm-up.',

@@ -21,7 +21,7 @@ export function isOwnWord(word: string, verbs: Verbs): boolean {
   return verbs.firstWords.includes(name) || verbs.isStandalone(name);
 }
 
-/** `line` begins with the name. In a script, `watch KEY` begins an optimistic transaction and `monitor` is Redis's, as in earlier releases. */
+/** `line` begins with the name. In a script, `watch KEY` begins an optimistic transaction and `monitor` is Redis's. */
 export function meansRedis(entry: CommandEntry, line: readonly string[], isScript: boolean): boolean {
   const words = line.slice(entry.name.split(' ').length);
   const [first = ''] = words;

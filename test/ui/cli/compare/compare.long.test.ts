@@ -105,7 +105,7 @@ describe('the measurement', () => {
 describe('the command', () => {
   test('shows both engines, one after the other', async () => {
     const { session, clusters } = await openTestSession();
-    const { output, exitCode } = await session.run('compare -d 1s --clients 2 --fault pause');
+    const { output, exitCode } = await session.run('compare -t 1s --clients 2 --fault pause');
     expect(exitCode).toBe(0);
     expect(output).toMatch(/^3 nodes, 2 clients, writes, 1 s, seed 1\.\n/);
     expect(output).toMatch(
@@ -118,7 +118,7 @@ describe('the command', () => {
 
   test('exits with code 1 if an acknowledged write was lost', async () => {
     const { session, clusters } = await openTestSession();
-    const answer = session.run('compare raft -d 1s --clients 1 --json');
+    const answer = session.run('compare raft -t 1s --clients 1 --json');
     const [cluster] = await eventually(() => {
       expect(clusters.ephemeral[0]?.node('n1').engine.store.lastApplied).toBeGreaterThan(0);
       return clusters.ephemeral;
@@ -132,7 +132,7 @@ describe('the command', () => {
   test('leaves nothing behind on Ctrl-C', async () => {
     const { session, clusters } = await openTestSession();
     const interrupt = new AbortController();
-    const answer = session.run('compare -d 60s', { signal: interrupt.signal });
+    const answer = session.run('compare -t 60s', { signal: interrupt.signal });
     await eventually(() => expect(clusters.ephemeral).toHaveLength(1));
     interrupt.abort();
     expect(await answer).toMatchObject({

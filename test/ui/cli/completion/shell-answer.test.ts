@@ -17,7 +17,7 @@ const sample: Command.Cached = {
   ...manifest.commands['node:kill'],
   id: 'sample',
   flags: {
-    size: { type: 'option', aliases: ['bulk'], charAliases: ['b'], options: ['big'] },
+    size: { type: 'option', aliases: ['bulk'], char: 'b', options: ['big'] },
     secret: { type: 'option', hidden: true },
   },
 };
