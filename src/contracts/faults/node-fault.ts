@@ -2,7 +2,7 @@
 
 import { type ClientRule, describeClientRule } from './client-rule.js';
 import { type ClockRule, describeClockRule } from './clock-rule.js';
-import { type CommandEffect, type CommandRule, describeCommandRule } from './command-rule.js';
+import { type CommandRule, describeCommandRule } from './command-rule.js';
 import { type DiskRule, describeDiskRule } from './disk-rule.js';
 import { describeRule, hasEffect, type LinkRule } from './link-rule.js';
 import { describeRedisRule, type RedisRule } from './redis-rule.js';
@@ -43,37 +43,6 @@ export function needsOwnData({ of }: NodeFault): boolean {
 /** Whether every node needs the fault, also one that joins later, since a client may connect to any. */
 export function isForEveryNode(fault: NodeFault): boolean {
   return !needsOwnData(fault) && fault.of !== 'clients';
-}
-
-/** Whether releases up to 0.2.0 know the fault. */
-export function isOfFirstFormat({ of }: NodeFault): boolean {
-  return of === 'links' || of === 'disk' || of === 'clock' || of === 'clients';
-}
-
-/** The format that introduced each effect. */
-const EFFECT_FORMATS: Readonly<Record<CommandEffect['type'], 2 | 3 | 4 | 5>> = {
-  'lose-reply': 2,
-  'lose-request': 2,
-  'lose-write': 2,
-  failover: 2,
-  delay: 2,
-  error: 2,
-  'lose-later-replies': 3,
-  silence: 3,
-  'cut-off': 4,
-  expire: 4,
-  'steal-lock': 4,
-  'stale-read': 4,
-  'forget-scripts': 5,
-};
-
-/** The oldest format that has all these faults, so that as many releases as possible can read it. */
-export function formatOf(faults: readonly NodeFault[]): 1 | 2 | 3 | 4 | 5 {
-  if (faults.every(isOfFirstFormat)) return 1;
-  const formats = faults.flatMap((fault) =>
-    fault.of === 'commands' ? (fault.rule.skipsNil ? 5 : EFFECT_FORMATS[fault.rule.effect.type]) : [],
-  );
-  return formats.sort().at(-1) ?? 2;
 }
 
 export function concerns(peers: Peers, peer: string): boolean {

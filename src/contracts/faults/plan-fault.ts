@@ -15,7 +15,7 @@ import type {
   Rules,
 } from './fault-kind.js';
 import { faultLineOf } from './fault-words.js';
-import { isOfFirstFormat } from './node-fault.js';
+import { isForEveryNode } from './node-fault.js';
 import { planBesideProxy } from './proxy-faults.js';
 
 const FOR_OPTION = 'for';
@@ -148,7 +148,6 @@ function example({ examples }: FaultKind): string {
 /** Whether the step strikes commands or imitates Redis, instead of disturbing the cluster itself. */
 export function isForApplicationsOnly(plan: StepPlan): boolean {
   return (
-    'parts' in plan &&
-    (plan.eviction !== undefined || ![...plan.parts.values()].flat().every(isOfFirstFormat))
+    'parts' in plan && (plan.eviction !== undefined || [...plan.parts.values()].flat().some(isForEveryNode))
   );
 }

@@ -4,7 +4,6 @@ import { formatSchedule, readSchedule } from '../../../src/cluster/schedule/sche
 import type { FaultCluster } from '../../../src/contracts/faults/fault-kind.js';
 import { faultWordsOf } from '../../../src/contracts/faults/fault-words.js';
 import { planFault } from '../../../src/contracts/faults/plan-fault.js';
-import { encodeFault } from '../../../src/contracts/faults/saved-fault.js';
 import { fitSchedule } from '../../../src/ui/cli/sim/fit-schedule.js';
 
 const cluster: FaultCluster = { members: ['n1'], resolve: async () => ['n1'] };
@@ -55,15 +54,6 @@ it.each([
   await expect(planFault(faultWordsOf(`command ${text}`), cluster)).rejects.toMatchObject({
     hint: expect.stringMatching(hint),
   });
-});
-
-it('only a fault that older releases do not know is saved in the new format', async () => {
-  const versionOf = async (line: string): Promise<number> => {
-    const { parts, slot, text } = await planFault(faultWordsOf(line), cluster);
-    const saved = { id: 'f1', text, slot, sinceMs: 0, untilMs: null, parts: parts.get('n1') ?? [] };
-    return JSON.parse(encodeFault(saved)).version;
-  };
-  expect([await versionOf('client n1 cut'), await versionOf('command GET lose-reply')]).toEqual([1, 2]);
 });
 
 it('the simulator refuses a fault for single commands', async () => {

@@ -154,12 +154,11 @@ test('an entry accepts its function, also on another line, and hides nothing els
   expect((await exploreSuite([{ twice }], { accepted })).findings).toHaveLength(1);
 });
 
-test('only a file with such an entry gets the version that earlier releases refuse', async () => {
+test('such an entry is saved beside others, in the newest version', async () => {
   const file = join(temporaryFolder(), 'accepted.json');
   const version = (): number => JSON.parse(readFileSync(file, 'utf8')).version;
   const race = { harm: 'race', commands: 'SET', keys: ['*'], reason: 'Rare.' } as const;
   await writeAccepted(file, NOTHING_ACCEPTED, [race]);
-  expect(version()).toBe(3);
   await writeAccepted(
     file,
     readAccepted(file),
