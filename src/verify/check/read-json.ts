@@ -2,6 +2,7 @@
 import * as v from 'valibot';
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
 import { toBinary } from '../../base/text/binary-text.js';
+import { isObject } from '../../base/text/json.js';
 import { type CommandWords, type HistoryCommand, HistoryError } from './history.js';
 
 type JsonObject = Readonly<Record<string, unknown>>;
@@ -57,8 +58,7 @@ function read<Output>(
 
 /** Null if `value` is not an object. */
 export function objectOf(value: unknown): JsonObject | null {
-  const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
-  return isObject ? (value as JsonObject) : null;
+  return isObject(value) ? value : null;
 }
 
 /** Reads a string or an integer. 1 and "1" are the same name. */

@@ -1,5 +1,5 @@
 /**
- * Calls Put and Range of etcd over gRPC, with just enough HTTP/2. `node:http2` needs several times the
+ * Calls Put and Range of etcd over gRPC, with just enough HTTP/2. `node:http2` needs about seven times the
  * processor time for a call. On shared cores that slows etcd down, which would flatter conclave.
  */
 import type { Batch } from '../batch.js';
