@@ -76,7 +76,7 @@ export const BUG_SEEDS: Readonly<Record<string, BugSeed>> = {
   'tombstone-dropped-early': { seed: 2, invariant: 'promises are kept' },
   'dropped-before-commit': { seed: 5, invariant: 'committed entries survive moves' },
   'former-replica-reads': { seed: 4, invariant: 'linearizability' },
-  'lease-kept-after-move': { seed: 71687, invariant: 'linearizability' },
+  'lease-kept-after-move': { seed: 72267, invariant: 'linearizability' },
   'longest-copy-recovered': { seed: 556, invariant: 'leader completeness' },
   'move-not-synced': { seed: 26, invariant: 'committed entries survive moves' },
   'old-placement-followed': { seed: 6, invariant: 'placements never go back' },
