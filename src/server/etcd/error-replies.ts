@@ -78,7 +78,7 @@ export function notSupported(reason: string): ErrorReply {
 /** The entry of a gateway that was killed outlasts it, so the error may end by itself. */
 export function gatewayTooOld({ host, pid, port, release }: GatewayReport): ErrorReply {
   return new ErrorReply(
-    `MISCONF the gateway at ${host}:${port} (pid ${pid}) uses this prefix with conclave ${release}, but all gateways need ${FLOOR.release} or later; nothing was done. Stop that gateway. This one then serves within 15 seconds`,
+    `MISCONF the gateway at ${host}:${port} (pid ${pid}) uses this prefix with conclave ${release}, but all gateways need ${FLOOR.release} or later; nothing was done. Stop that gateway, and try again. One that was killed still counts for about 15 seconds`,
   );
 }
 

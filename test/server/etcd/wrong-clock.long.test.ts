@@ -81,7 +81,7 @@ test.each([HOUR_MS, -HOUR_MS])(
 test('an etcd that is a minute ahead takes out no gateway that starts beside others', () =>
   simulate(async (world) => {
     world.setEtcdClock(60_000);
-    for (const host of ['a', 'b']) addUncompared(world, host);
+    await startAll(world, 0, 0);
     await keepServing(world, [start(world)], 2000);
   }));
 
