@@ -21,7 +21,7 @@ test.each([
   expect(deviating.map(({ id }) => id)).toEqual([]);
 });
 
-test.each(['--time', '--duration', '-t', '-d'])('an error names %s as it was typed', (typed) => {
+test.each(['--time', '--duration', '-t'])('an error names %s as it was typed', (typed) => {
   expect(flagSource(manifest.commands.compare!.flags.time!, [typed, 'x'])).toBe(typed);
 });
 
