@@ -16,7 +16,7 @@ export interface EtcdSettings {
   readonly pin: ClusterPin;
   /** What the other gateways of the prefix see of this one. Left out, it has no entry and lists none. */
   readonly identity?: GatewayIdentity;
-  /** Whether the process behind another gateway's entry is known to be gone. Left out, only the end of the entry shows that. */
+  /** Whether the process behind the entry of a gateway that is too old is known to be gone. Left out, only the end of the entry shows that. */
   readonly hasEnded?: (gateway: GatewayIdentity) => boolean;
   /** Left out: `PART_SETTINGS`. */
   readonly parts?: PartSettings | undefined;

@@ -51,15 +51,16 @@ export async function etcdSettings(configuration: NodeConfiguration): Promise<Et
 }
 
 /**
- * An entry outlasts a gateway that was killed, or that has stopped together with its etcd. An etcd that conclave has started listens only on
- * loopback, so its gateways are on this machine, whatever that was called. One with a port of this cluster is a predecessor.
+ * An entry outlasts a gateway that was killed, or that has stopped together with its etcd. The gateways of an etcd that conclave has
+ * started are the nodes of this cluster, and the manager stops those that are too old before it starts others.
  */
 function hasEnded(
   { host, pid, port }: GatewayIdentity,
   { etcdProgram, members }: NodeConfiguration,
 ): boolean {
-  if (!etcdProgram && host !== hostname()) return false;
-  return members.some(({ clientPort }) => clientPort === port) || trySignal(pid, 0) === 'no such process';
+  if (etcdProgram) return true;
+  const isPredecessor = members.some(({ clientPort }) => clientPort === port);
+  return host === hostname() && (isPredecessor || trySignal(pid, 0) === 'no such process');
 }
 
 /** A node that runs its own member takes the id from that at every start. */

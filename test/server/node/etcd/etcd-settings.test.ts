@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { NodeConfiguration } from '../../../../src/contracts/configuration/configuration.js';
@@ -44,4 +45,21 @@ it('lets a gateway compact only an etcd that conclave has started', async () => 
     (await etcdSettings({ ...common, etcdProgram } as unknown as NodeConfiguration)).quotaBytes;
   expect(await quotaWith('etcd')).toBeGreaterThan(0);
   expect(await quotaWith(null)).toBeUndefined();
+});
+
+const UNUSED_PID = 2 ** 31 - 1;
+
+it.each([
+  ['runs on this machine', {}, null, false],
+  ['had the port of this one', { port: 6379 }, null, true],
+  ['has no process on this machine', { pid: UNUSED_PID }, null, true],
+  ['is on another machine', { host: 'far away', port: 6379, pid: UNUSED_PID }, null, false],
+  ['is in an etcd that conclave has started', { host: 'far away' }, 'etcd', true],
+])('decides whether an old gateway has ended that %s', async (_, entry, etcdProgram, expected) => {
+  const etcd = { passwordFile: null, caFile: null, certificateFile: null, keyFile: null };
+  const members = [{ id: 'n1', clientPort: 6379 }];
+  const configuration = { dataFolder: temporaryFolder(), members, limits: {}, etcd, etcdProgram };
+  const { hasEnded } = await etcdSettings(configuration as unknown as NodeConfiguration);
+  const gateway = { host: hostname(), port: 6380, pid: process.pid, release: '0.12.0', ...entry };
+  expect(hasEnded?.(gateway)).toBe(expected);
 });
