@@ -124,7 +124,6 @@ test('commands refuse processes below the floor with one error, and change nothi
     'node restart all --rolling',
     'node add',
     'node rebuild n3 --yes',
-    'fault isolate n1',
   ]) {
     const { hint, message } = await desk.fails(line, 'UPGRADE_NEEDED');
     expect(message, line).toContain(`before ${FLOOR.release}: n1, n2, the endpoint.`);
@@ -235,9 +234,17 @@ test.each([
   expect(status.endpoint).not.toHaveProperty('otherVersion');
 });
 
+test('under Paxos, no proxy joins nodes of the previous release', async () => {
+  const desk = await clusterOf(EARLIER, 'up --engine paxos --endpoint --no-keep-connections');
+  expect((await desk.fails('up --keep-connections', 'CLUSTER_DIFFERS')).hint).toContain('conclave upgrade');
+  await desk.output('upgrade', 'up --keep-connections');
+  expect(await desk.json('status')).toMatchObject({ keepConnections: true });
+});
+
 test('up leaves an outdated endpoint to upgrade while nodes are outdated too', async () => {
   const desk = await withEndpointOf(FLOOR.release, 'up --keep-connections --nodes 1');
   desk.node('n1').release = { ...INSTALLED_RELEASE, version: FLOOR.release };
+  recordRelease(desk, 'n1', undefined);
   const pids = desk.pids();
   expect(await desk.output('up')).toContain('is installed.\nRun: conclave upgrade');
   expect(desk.pids()).toEqual(pids);

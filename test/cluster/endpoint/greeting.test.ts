@@ -7,7 +7,7 @@ const REFUSAL = `-${TOO_MANY_CLIENTS}\r\n`;
 
 test.for([
   ['a node that accepts both', '+OK\r\n+OK\r\n+OK\r\n$1\r\n\n\r\n', '+OK\r\n$1\r\n\n\r\n'],
-  ['an earlier release', "+OK\r\n-ERR unknown command 'ENDPOINT'\r\n-ERR mine\r\n", '-ERR mine\r\n'],
+  ['a node that refuses one', "+OK\r\n-ERR unknown command 'ENDPOINT'\r\n-ERR mine\r\n", '-ERR mine\r\n'],
   ['a node that refuses the connection', REFUSAL, REFUSAL],
 ])('of %s, the client gets only what is meant for it, however the bytes arrive', ([, sent = '', passed]) => {
   for (let size = 1; size <= sent.length; size += 1) {

@@ -12,7 +12,8 @@ import { findNodeProcesses } from '../../../src/cluster/local/processes/process-
 import { realMachine } from '../../../src/cluster/local/real-machine/real-machine.js';
 import { startNode } from '../../../src/cluster/local/real-machine/start-servers.js';
 import { Home } from '../../../src/cluster/local/registry/home.js';
-import { bringUp, type StartedCluster } from '../../../src/cluster/local/start/start-cluster.js';
+import type { StartedCluster } from '../../../src/cluster/local/start/apply-plan.js';
+import { bringUp } from '../../../src/cluster/local/start/start-cluster.js';
 import type { ClusterSettings } from '../../../src/contracts/settings/cluster-settings.js';
 
 export const FAKE_NODE = fileURLToPath(new URL('./fixtures/fake-node/main.js', import.meta.url));

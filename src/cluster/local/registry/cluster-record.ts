@@ -94,7 +94,7 @@ export interface CommonRecord extends NamedCluster, StoredSettings {
   /** Delays every message between nodes by this much. Missing: no delay. */
   readonly messageDelayMs?: number;
   /** The password of clients; left out if they need none. */
-  readonly password?: string;
+  readonly password?: string | undefined;
   /** On etcd, its gateways store large collections in parts. Only `migrations/earlier-data.ts` meets a record without that. */
   readonly hasParts?: true | undefined;
   /** `down` removes the cluster with its data. */
@@ -157,7 +157,7 @@ export function isProxyArranged({
   keepsConnections = false,
   operations = [],
   proxy,
-}: ClusterRecord): boolean {
+}: Pick<ClusterRecord, 'keepsConnections' | 'operations' | 'proxy'>): boolean {
   return keepsConnections === (proxy !== undefined) && !operations.some((one) => 'isOfProxy' in one);
 }
 

@@ -18,9 +18,8 @@ import type { Home } from '../registry/home.js';
 import { leaveNotice } from '../registry/notices.js';
 import { withOperationLock } from '../registry/operation-lock.js';
 import { findBasePort } from '../settings/settings-sources.js';
-import { hasProjectPassword, opensEndpoint } from './project-edits.js';
-import { lacksPassword } from './removed-keys.js';
-import type { Observed } from './shape.js';
+import type { Observed } from './observe.js';
+import { opensEndpoint, removedKeys } from './project-edits.js';
 
 const LOCK_WAIT_MS = 10_000;
 
@@ -28,9 +27,8 @@ export async function withAddress(home: Home, request: UpRequest, observed: Obse
   const { record } = observed;
   const { name, settings } = request;
   const reservation = record === null ? readReservation(home, name) : null;
-  const mayNeedOne =
-    record === null ||
-    (observed.isStopped && !record.attached && lacksPassword(request, { ...observed, record }));
+  const lacksOne = record?.password === undefined || removedKeys(request, observed).includes('password-file');
+  const mayNeedOne = lacksOne && observed.isStopped && !record?.attached;
   const password =
     passwordFor(request, record, reservation) ??
     (mayNeedOne ? await passwordForLackOfUsers(home, request, reservation) : undefined);
@@ -98,7 +96,7 @@ function passwordFor(
   const file = request.defaults?.['password-file'];
   if (request.password !== undefined) return request.password;
   if (record === null && file) return readPasswordFile(file);
-  const hasSecret = record?.password !== undefined && !hasProjectPassword(record);
+  const hasSecret = record?.password !== undefined && !record.hasProjectPassword;
   return opensEndpoint(request) && !hasSecret ? (reservation?.password ?? newPassword()) : undefined;
 }
 

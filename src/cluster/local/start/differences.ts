@@ -54,10 +54,11 @@ export const ASPECTS: readonly Aspect[] = [
     ({ field, name, type }): Aspect => ({
       keys: [name],
       fields: [field],
-      describe: (own) =>
-        type === 'boolean'
-          ? `${name} ${(own[field] ?? unstoredValueOf(name)) ? 'on' : 'off'}`
-          : `another ${CLUSTER_SETTINGS[name].noun ?? name}`,
+      describe: (own) => {
+        const { changes, noun = name } = CLUSTER_SETTINGS[name];
+        const state = `${name} ${(own[field] ?? unstoredValueOf(name)) ? 'on' : 'off'}`;
+        return `${changes === 'restart' ? '' : 'it has '}${type === 'boolean' ? state : `another ${noun}`}`;
+      },
     }),
   ),
   {

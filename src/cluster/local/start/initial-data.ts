@@ -19,7 +19,7 @@ export interface StartContext {
   readonly backendOf?: (record: ClusterRecord) => Backend;
 }
 
-interface Load {
+export interface Load {
   readonly operation: Operation;
   /** Loads the data into running nodes, and returns the record without the operation. */
   run(record: ClusterRecord): Promise<ClusterRecord>;

@@ -1,22 +1,54 @@
 /** Compares a project's file with its existing cluster. Unlike a flag, a key that cannot be applied is no error: it comes with a pull. */
 import { isDeepStrictEqual } from 'node:util';
+import { usageError } from '../../../base/errors/user-error.js';
 import { isBeyondLoopback } from '../../../base/system/bind-address.js';
-import { CLUSTER_SETTINGS } from '../../../contracts/settings/cluster-settings.js';
+import {
+  CLUSTER_SETTINGS,
+  type ClusterSettingName,
+  settingsFor,
+} from '../../../contracts/settings/cluster-settings.js';
 import { clusterOption, type Difference, type UpRequest } from '../../api/clusters.js';
+import { PROJECT_FILE } from '../../api/settings.js';
 import type { ClusterRecord, CommonRecord } from '../registry/cluster-record.js';
-import { differingAspects, isApplicable, reasonFor, rebuildRemedy, remedyFor } from './differences.js';
-import { changedShape, type Observed, shapeOf } from './shape.js';
+import {
+  type Aspect,
+  differingAspects,
+  isApplicable,
+  reasonFor,
+  rebuildRemedy,
+  remedyFor,
+} from './differences.js';
+import type { Existing, Observed } from './observe.js';
+import { type Shape, shapeOf } from './shape.js';
 
-export type Existing = Observed & { readonly record: ClusterRecord };
+interface BlockedEdits {
+  /** These keep the values that the cluster has. */
+  readonly fields: readonly (keyof Shape)[];
+  readonly unapplied: readonly Difference[];
+}
 
 /** Only a trusted `bind` gets into a request, and that trust covers the project's password too. */
 export function opensEndpoint({ project, settings }: UpRequest): boolean {
   return isBeyondLoopback(settings.bind) && project?.usedKeys.includes('bind') === true;
 }
 
-/** Version 0.6 noted only the keys of the file. */
-export function hasProjectPassword(record: ClusterRecord): boolean {
-  return record.hasProjectPassword ?? record.project?.keys.includes('password-file') ?? false;
+/** Throws if a flag opens the cluster to other machines, although everyone with a clone may know its password. */
+export function checkProjectPassword(request: UpRequest, { endpoint, record }: Observed): void {
+  const { password, project, settings } = request;
+  const isKnown =
+    password === undefined ? record?.hasProjectPassword : project?.usedKeys.includes('password-file');
+  if (
+    !isKnown ||
+    !isBeyondLoopback(settings.bind) ||
+    isBeyondLoopback(endpoint?.bind) ||
+    opensEndpoint(request)
+  )
+    return;
+  throw usageError(
+    'USAGE',
+    `--bind ${settings.bind} opens the cluster to other machines, so ${PROJECT_FILE} cannot choose its password.`,
+    'Add --password-file FILE, with a password that is not committed.',
+  );
 }
 
 /** What the record has to remember of the file's part in this start. */
@@ -24,51 +56,93 @@ export function projectMarks(request: UpRequest, record: ClusterRecord | null): 
   const { password, project, settings } = request;
   const isPasswordKept = password === undefined && record !== null;
   const hasPassword = isPasswordKept
-    ? hasProjectPassword(record)
+    ? record.hasProjectPassword === true
     : project?.usedKeys.includes('password-file') === true;
   const isOpened =
     project === undefined && settings.bind === undefined ? record?.isOpenedByProject : opensEndpoint(request);
   return {
-    ...((hasPassword || (record && hasProjectPassword(record))) && { hasProjectPassword: hasPassword }),
+    ...((hasPassword || record?.hasProjectPassword) && { hasProjectPassword: hasPassword }),
     ...((isOpened || record?.isOpenedByProject) && { isOpenedByProject: isOpened }),
   };
 }
 
-/** The keys of the file that the cluster cannot get now. */
-export function unappliedKeys(
+/** The keys that have left the file since the last start, and return to their defaults. */
+export function removedKeys(
   request: UpRequest,
-  { endpoint, isStopped, record }: Existing,
-): readonly Difference[] {
-  const usedKeys = request.project?.usedKeys ?? [];
-  const own = shapeOf(record);
-  const wanted = changedShape(own, request);
-  const option = clusterOption(record);
-  const differences = differingAspects(own, wanted).flatMap((aspect): readonly Difference[] => {
-    const [first] = aspect.keys;
-    const refusal = CLUSTER_SETTINGS[first].refusedBy?.[record.engine];
-    if (refusal !== undefined) return [{ key: first, reason: refusal, hint: rebuildRemedy(record) }];
-    if (first === 'password-file' && isBeyondLoopback(endpoint?.bind) && !opensEndpoint(request)) {
-      const reason =
-        'The endpoint is open to other machines, so a file that comes with a pull cannot replace its password.';
-      const hint = `To replace it yourself: conclave down${option} && conclave up --password-file FILE${option}`;
-      return [{ key: first, reason, hint }];
-    }
-    if (isApplicable(aspect, isStopped)) return [];
-    const [reason, hint] = [
-      reasonFor(record, aspect, own, wanted),
-      remedyFor(record, aspect, wanted, 'file'),
-    ];
-    // The endpoint opens only together with its password.
-    const others = first === 'password-file' && opensEndpoint(request) ? ['bind'] : aspect.keys.slice(1);
-    return [first, ...(first === 'shards' ? [] : others)].map((key) => ({ key, reason, hint }));
+  { endpoint, record }: Observed,
+): readonly ClusterSettingName[] {
+  const { defaults, project, settings } = request;
+  if (!record?.project || project === undefined) return [];
+  const [before, now] = [record.project.keys, project.summary.keys];
+  // Any ports are as good as the default. A password stays if the user has chosen it, or if other machines could get in without it.
+  const keepsPassword =
+    !record.hasProjectPassword || defaults?.['password-file'] || isBeyondLoopback(endpoint?.bind);
+  return settingsFor()
+    .map(([key]) => key)
+    .filter((key) => before.includes(key) && !now.includes(key) && settings[key] === undefined)
+    .filter((key) => key !== 'base-port' && !(key === 'password-file' && keepsPassword));
+}
+
+/** The differences between the cluster and `wanted` that come from the file, and that the cluster cannot get now. */
+export function blockedEdits(request: UpRequest, observed: Observed, wanted: Shape): BlockedEdits {
+  const { record } = observed;
+  if (record === null) return { fields: [], unapplied: [] };
+  const blocked = differingAspects(shapeOf(record), wanted).flatMap((aspect) => {
+    const edits = editsOf(aspect, request, observed);
+    const obstacle = edits.length > 0 && obstacleTo(aspect, request, { ...observed, record }, wanted);
+    return obstacle
+      ? { fields: aspect.fields, unapplied: edits.map((edit) => ({ ...edit, ...obstacle })) }
+      : [];
   });
-  if (request.settings.standalone && record.sharding !== undefined)
-    differences.push({
+  const unapplied: Difference[] = blocked.flatMap((one) => one.unapplied);
+  if (request.settings.standalone && record.sharding && request.project?.usedKeys.includes('standalone'))
+    unapplied.push({
       key: 'standalone',
       reason: `The cluster "${record.name}" has shards.`,
       hint: rebuildRemedy(record),
     });
-  return differences.filter(({ key }) => usedKeys.includes(key));
+  return { fields: blocked.flatMap((one) => one.fields), unapplied };
+}
+
+/** The keys of the file that decide an aspect. There are none if a flag has a part in it, since the user then insists. */
+function editsOf(
+  { keys }: Aspect,
+  request: UpRequest,
+  observed: Observed,
+): readonly Pick<Difference, 'key' | 'isRemoved'>[] {
+  const isUsed = (key: string): boolean => request.project?.usedKeys.includes(key) === true;
+  if (keys.some((key) => request.settings[key] !== undefined && !isUsed(key))) return [];
+  const removed = removedKeys(request, observed).find((key) => keys.includes(key));
+  // The endpoint opens only together with its password.
+  const opening = keys[0] === 'password-file' && opensEndpoint(request) ? [{ key: 'bind' }] : [];
+  if (removed !== undefined) return [{ key: removed, isRemoved: true }, ...opening];
+  const named = keys[0] === 'shards' ? keys.slice(0, 1) : keys;
+  return [...named.filter(isUsed).map((key) => ({ key })), ...opening];
+}
+
+/** Null if the file can change the aspect now. */
+function obstacleTo(
+  aspect: Aspect,
+  request: UpRequest,
+  { endpoint, isStopped, record }: Existing,
+  wanted: Shape,
+): Pick<Difference, 'reason' | 'hint'> | null {
+  const [key] = aspect.keys;
+  const refusal = CLUSTER_SETTINGS[key].refusedBy?.[record.engine];
+  if (refusal !== undefined) return { reason: refusal, hint: rebuildRemedy(record) };
+  if (key === 'password-file' && isBeyondLoopback(endpoint?.bind) && !opensEndpoint(request)) {
+    const option = clusterOption(record);
+    return {
+      reason:
+        'The endpoint is open to other machines, so a file that comes with a pull cannot replace its password.',
+      hint: `To replace it yourself: conclave down${option} && conclave up --password-file FILE${option}`,
+    };
+  }
+  if (isApplicable(aspect, isStopped)) return null;
+  return {
+    reason: reasonFor(record, aspect, shapeOf(record), wanted),
+    hint: remedyFor(record, aspect, wanted, 'file'),
+  };
 }
 
 /** The cluster itself does not show this edit, so only the first start after it can name it. */

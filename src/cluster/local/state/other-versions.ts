@@ -40,6 +40,12 @@ export function endpointVersion(home: Home, cluster: string, isElsewhere = false
   return onFile.release ?? null;
 }
 
+/** Whether the node, if it runs, was started by another release than the installed one. It need not answer for that. */
+export function hasOtherRelease(home: Home, cluster: string, node: string): boolean {
+  const onFile = readIfAllowed(home, cluster, node);
+  return onFile !== null && onFile.release !== null && onFile.release !== packageVersion();
+}
+
 /** Empty unless the endpoint is known to run another version. */
 export function otherEndpointVersions(
   home: Home,

@@ -39,6 +39,7 @@ test.each([
     const record = {
       ...requireClusterRecord(desk.home, 'default'),
       password: 'committed',
+      hasProjectPassword: true,
       project: { ...summary, keys: ['password-file'] },
     };
     const observed = { record, endpoint: null, isEndpointRunning: false, down: [], isStopped: true };

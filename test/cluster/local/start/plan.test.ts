@@ -2,7 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import type { UpRequest } from '../../../../src/cluster/api/clusters.js';
 import type { ClusterRecord } from '../../../../src/cluster/local/registry/cluster-record.js';
-import { describePlan, planStart } from '../../../../src/cluster/local/start/plan.js';
+import { describePlan } from '../../../../src/cluster/local/start/describe-plan.js';
+import { planStart } from '../../../../src/cluster/local/start/plan.js';
 import {
   CLUSTER_SETTINGS,
   type ClusterSettings,
@@ -125,7 +126,7 @@ describe.each(['running', 'stopped'] as const)('on a %s cluster', (state) => {
       if (when === 'at once' || (when === 'restart' && state === 'stopped')) {
         expect(byFlag).toMatchObject({ refused: [], unapplied: [], changes: changes ?? {} });
         expect(byFlag.texts).toContain(when === 'at once' ? says : `Change ${name}.`);
-        expect(byFile).toMatchObject({ ...byFlag, project: SUMMARY });
+        expect(byFile).toMatchObject({ ...byFlag, finalChanges: { project: SUMMARY } });
         return;
       }
       const difference = {
@@ -182,7 +183,7 @@ describe('background syncs and lease reads', () => {
   const project = { summary: SUMMARY, usedKeys: Object.keys(settings) };
   const lacking = Object.keys(settings);
 
-  test('a cluster with shards gets them, but flags that an earlier release has ignored fail no start while it runs', () => {
+  test('a cluster with shards gets them at its next start after a stop', () => {
     const fields = { sync: false, leaseReads: true };
     expect(planOf('new', { settings: { ...settings, shards: 16 } })).toMatchObject({
       ignored: [],
@@ -190,7 +191,7 @@ describe('background syncs and lease reads', () => {
     });
     const record = { ...SHARDED, lacking, leaseReads: undefined };
     expect(planOf('stopped', { settings }, record).changes).toEqual(fields);
-    expect(planOf('running', { settings }, record)).toEqual(planOf('running', {}, record));
+    expect(planOf('running', { settings }, record).refused.map(({ key }) => key)).toEqual(lacking);
     expect(planOf('running', { settings, project }, record).unapplied.map(({ key }) => key)).toEqual(lacking);
   });
 
@@ -210,16 +211,15 @@ describe('background syncs and lease reads', () => {
     expect(created.shape).toEqual(planOf('new', { settings: kind }).shape);
     for (const state of ['running', 'stopped'] as const)
       for (const request of [{ settings }, { settings, project }]) {
+        const usual = planOf(state, {}, record);
+        const finalChanges = { ...usual.finalChanges, project: request.project?.summary };
         expect(planOf(state, request, record)).toEqual({
-          ...planOf(state, {}, record),
-          project: request.project?.summary,
+          ...usual,
           ignored: lacking,
           changes: { lacking },
+          finalChanges: { ...finalChanges, lacking },
         });
-        expect(planOf(state, request, { ...record, lacking })).toEqual({
-          ...planOf(state, {}, record),
-          project: request.project?.summary,
-        });
+        expect(planOf(state, request, { ...record, lacking })).toEqual({ ...usual, finalChanges });
       }
   });
 
@@ -300,8 +300,14 @@ describe('a key that is removed from the file', () => {
   ])('%s gets its default at the next start after a stop', (key, before, after) => {
     const record = { ...before, ...having(key) };
     const running = planOf('running', { project }, record);
-    expect(running).toMatchObject({ unapplied: [{ key, isRemoved: true }], project: { keys: [key] } });
-    expect(planOf('stopped', { project }, record)).toMatchObject({ changes: after, project: { keys: [] } });
+    expect(running).toMatchObject({
+      unapplied: [{ key, isRemoved: true }],
+      finalChanges: { project: { keys: [key] } },
+    });
+    expect(planOf('stopped', { project }, record)).toMatchObject({
+      changes: after,
+      finalChanges: { project: { keys: [] } },
+    });
   });
 
   test('keep-connections and the keys of the endpoint get their defaults at once', () => {
@@ -373,4 +379,26 @@ test('a flag opens no endpoint with a password that once came from the project',
     password: 'mine',
     hasProjectPassword: false,
   });
+});
+
+test.each([
+  [
+    undefined,
+    { endpointStep: 'arrange', arrangesProxy: true, changes: {} },
+    ['dev', 'hasLostPower', 'isResting'],
+  ],
+  [
+    'dev',
+    { endpointStep: 'arrange', changes: { dev: { stopsAfterLast: true } } },
+    ['hasLostPower', 'isResting'],
+  ],
+  [
+    'wake',
+    { endpointStep: 'resume', arrangesProxy: false, changes: { dev: { stopsAfterLast: true } } },
+    ['isResting'],
+  ],
+] as const)('the purpose %s is all in the plan', (purpose, expected, cleared) => {
+  const plan = planOf('stopped', purpose ? { purpose } : {});
+  expect(plan).toMatchObject(expected);
+  expect(Object.keys(plan.finalChanges).sort()).toEqual(cleared);
 });

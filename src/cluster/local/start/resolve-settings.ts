@@ -1,0 +1,164 @@
+/** Resolves a request into the complete settings of the cluster. Everything here is pure, and no later step looks up a default. */
+
+import { usageError } from '../../../base/errors/user-error.js';
+import { checkProtected } from '../../../base/system/bind-address.js';
+import {
+  CLASSIC_RAFT,
+  CLUSTER_SETTINGS,
+  type ClusterSettingName,
+  type ClusterSettings,
+  lackingSettings,
+  STORED_SETTINGS,
+  unstoredValueOf,
+} from '../../../contracts/settings/cluster-settings.js';
+import { DEFAULT_REPLICAS } from '../../../contracts/shards/slots.js';
+import type { Difference, UpRequest } from '../../api/clusters.js';
+import { checkEndpointChoice, type EndpointChoice } from '../../api/endpoint.js';
+import { shardingOf } from '../../api/sharding.js';
+import { endpointAfter } from '../registry/endpoint-file.js';
+import { ASPECTS } from './differences.js';
+import { chooseTiming } from './election-timing.js';
+import type { Observed } from './observe.js';
+import { blockedEdits, checkProjectPassword, removedKeys } from './project-edits.js';
+import { fieldsOf, type Shape, shapeOf } from './shape.js';
+import { wantedEndpoint } from './wanted-endpoint.js';
+
+export interface ResolvedSettings {
+  readonly shape: Shape;
+  readonly endpoint: EndpointChoice;
+  /** The settings of the request that have no effect on such a cluster. */
+  readonly lacking: readonly ClusterSettingName[];
+  /** The edits of the project's file that the cluster cannot get now. `shape` and `endpoint` do not have them. */
+  readonly unapplied: readonly Difference[];
+}
+
+/**
+ * A setting has the value that the request gives it, or else the one that the cluster has, or else its default. A key that has left the
+ * project's file returns to its default. Throws usage errors for a request that makes no sense.
+ */
+export function resolveSettings(request: UpRequest, observed: Observed): ResolvedSettings {
+  const { isStopped, record } = observed;
+  checkProjectPassword(request, observed);
+  const usual = defaultShape(request);
+  const own = record === null ? usual : shapeOf(record);
+  // The engine and the shards of a cluster that exists stay, whatever the request says.
+  const engine = record?.engine ?? request.settings.engine ?? usual.engine;
+  const hasShards = (record === null ? request.settings.shards : record.sharding) !== undefined;
+  const lackingAmong = (settings: ClusterSettings): readonly ClusterSettingName[] =>
+    lackingSettings(settings, engine, hasShards);
+  const lacking = lackingAmong(request.settings);
+  const settings = without(request.settings, lacking);
+
+  const removed = removedKeys(request, observed);
+  const reset = ASPECTS.flatMap(({ fields, keys }) =>
+    keys.some((key) => removed.includes(key)) ? fields : [],
+  );
+  const chosen = withChoices(
+    { ...own, ...fieldsOf(usual, reset) },
+    { ...request, settings },
+    record === null,
+  );
+  // All nodes must agree on the settings of Raft, so a cluster that runs gets no new default.
+  const isOpen = (name: ClusterSettingName): boolean =>
+    settings[name] === undefined && (isStopped || removed.includes(name));
+  const wanted = withRaftDefaults(chosen, own, isOpen, lackingAmong);
+
+  const { fields, unapplied } = blockedEdits(request, observed, wanted);
+  const possible = { ...wanted, ...fieldsOf(own, fields) };
+  const usable = without(
+    settings,
+    unapplied.map(({ key }) => key),
+  );
+  const endpoint = wantedEndpoint({ ...request, settings: usable }, observed, possible);
+  const shape = withProxyDefault(possible, request, observed, endpoint);
+  check(usable, observed, { ...shape, engine }, endpoint);
+  return { shape, endpoint, lacking, unapplied };
+}
+
+/** The stored settings are left out, since an absent one means its default. */
+function defaultShape({ defaults = {} }: UpRequest): Shape {
+  const {
+    engine = CLUSTER_SETTINGS.engine.default,
+    nodes = CLUSTER_SETTINGS.nodes.default,
+    tempo = CLUSTER_SETTINGS.tempo.default,
+  } = defaults;
+  return { ...chooseTiming(tempo), engine, nodes, ephemeral: false };
+}
+
+/** Keeps what the request does not set. Throws `BAD_TIMING`. */
+function withChoices(base: Shape, { defaults, password, settings }: UpRequest, isNew: boolean): Shape {
+  const { 'election-timeout': electionTimeoutMs, heartbeat, shards } = settings;
+  const {
+    replicas = base.sharding?.replicas ?? DEFAULT_REPLICAS,
+    redirects = base.sharding?.redirects ?? false,
+    tempo = isNew ? defaults?.tempo : undefined,
+  } = settings;
+  const stored = STORED_SETTINGS.flatMap(({ field, name }) => {
+    const value = settings[name];
+    const isImplied = value === CLUSTER_SETTINGS[name].default && value === unstoredValueOf(name);
+    return value === undefined ? [] : [[field, isImplied ? undefined : value]];
+  });
+  return {
+    ...base,
+    ...Object.fromEntries(stored),
+    ...((tempo ?? heartbeat ?? electionTimeoutMs) !== undefined &&
+      chooseTiming(tempo ?? 'normal', heartbeat, electionTimeoutMs)),
+    nodes: settings.nodes ?? base.nodes,
+    engine: settings.engine ?? base.engine,
+    sharding: shards === undefined ? base.sharding : { shards, replicas, redirects },
+    ephemeral: settings.ephemeral || base.ephemeral,
+    basePort: settings['base-port'] ?? base.basePort,
+    password: password ?? base.password,
+  };
+}
+
+/** Turns on what the user has not turned off, where the engine has it. Slow motion gets classic Raft, which it is there to show. */
+function withRaftDefaults(
+  shape: Shape,
+  before: Shape,
+  isOpen: (name: ClusterSettingName) => boolean,
+  lackingAmong: (settings: ClusterSettings) => readonly ClusterSettingName[],
+): Shape {
+  const isSlow = shape.messageDelayMs > 0;
+  const open = STORED_SETTINGS.filter(({ name }) => name in CLASSIC_RAFT && isOpen(name));
+  const fields = open.flatMap(({ field, name }) => {
+    if (isSlow) return before.messageDelayMs === 0 && shape[field] ? [[field, undefined]] : [];
+    const usual = CLUSTER_SETTINGS[name].default;
+    return lackingAmong({ [name]: usual }).length > 0 ? [] : [[field, shape[field] ?? usual]];
+  });
+  return { ...shape, ...Object.fromEntries(fields) };
+}
+
+/** The endpoint keeps its connections unless the user has turned that off. The proxy goes with the endpoint, but that choice stays. */
+function withProxyDefault(
+  shape: Shape,
+  { purpose, wait }: UpRequest,
+  { endpoint, hasOtherRelease }: Observed,
+  choice: EndpointChoice,
+): Shape {
+  if (endpointAfter(endpoint, choice) === null)
+    return shape.keepsConnections ? { ...shape, keepsConnections: undefined } : shape;
+  // A proxy joins only with a majority, for which a start that just brings nodes back need not wait.
+  if (purpose === 'wake' || hasOtherRelease || (!wait && endpoint !== null)) return shape;
+  return {
+    ...shape,
+    keepsConnections: shape.keepsConnections ?? CLUSTER_SETTINGS['keep-connections'].default,
+  };
+}
+
+function check(settings: ClusterSettings, observed: Observed, shape: Shape, endpoint: EndpointChoice): void {
+  const { engine, nodes, password, sharding } = shape;
+  // The default fits a cluster of any size: a small one gets more replicas as it grows.
+  if (observed.record === null)
+    shardingOf(settings, { engine, nodes: settings.replicas === DEFAULT_REPLICAS ? undefined : nodes });
+  for (const { name } of STORED_SETTINGS) {
+    const refusal = CLUSTER_SETTINGS[name].refusedBy?.[engine];
+    if (refusal !== undefined && settings[name]) throw usageError('USAGE', refusal, `Leave out --${name}.`);
+  }
+  checkEndpointChoice(endpoint, sharding !== undefined);
+  checkProtected(endpointAfter(observed.endpoint, endpoint)?.bind, Boolean(password));
+}
+
+function without(settings: ClusterSettings, keys: readonly string[]): ClusterSettings {
+  return Object.fromEntries(Object.entries(settings).filter(([key]) => !keys.includes(key)));
+}
