@@ -17,7 +17,3 @@ jobs:
     with:
       script: .ci/campaigns
       seed: ${{ inputs.seed || '' }}
-  releases:
-    uses: ./.github/workflows/debian.yml
-    with:
-      script: .ci/releases

@@ -49,7 +49,7 @@ export async function buildRelease(commit: string): Promise<string> {
 }
 
 /** Writes the files of a commit into an existing folder. */
-export async function extractRelease(commit: string, folder: string): Promise<void> {
+async function extractRelease(commit: string, folder: string): Promise<void> {
   await execa('git', ['archive', commit], { cwd: PROJECT, buffer: { stdout: false } }).pipe('tar', [
     '-xC',
     folder,
