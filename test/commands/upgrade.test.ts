@@ -234,9 +234,12 @@ test.each([
   expect(status.endpoint).not.toHaveProperty('otherVersion');
 });
 
-test('under Paxos, no proxy joins nodes of the previous release', async () => {
-  const desk = await clusterOf(EARLIER, 'up --engine paxos --endpoint --no-keep-connections');
-  expect((await desk.fails('up --keep-connections', 'CLUSTER_DIFFERS')).hint).toContain('conclave upgrade');
+test('no proxy joins nodes of the previous release', async () => {
+  const desk = await clusterOf(EARLIER, 'up --endpoint --no-keep-connections');
+  expect((await desk.fails('up --keep-connections', 'CLUSTER_DIFFERS', 2)).hint).toContain(
+    'conclave upgrade',
+  );
+  expect(desk.record().version).toBe(2);
   await desk.output('upgrade', 'up --keep-connections');
   expect(await desk.json('status')).toMatchObject({ keepConnections: true });
 });

@@ -20,7 +20,7 @@ import {
   remedyFor,
 } from './differences.js';
 import { type Existing, type Observed, unfinishedLoad } from './observe.js';
-import { editedData, projectMarks, removedKeys } from './project-edits.js';
+import { editedData, removedKeys } from './project-edits.js';
 import { type ResolvedSettings, resolveSettings } from './resolve-settings.js';
 import { fieldsOf, type Shape, shapeOf } from './shape.js';
 
@@ -67,7 +67,7 @@ export function planStart(request: UpRequest, observed: Observed): StartPlan {
   if (record?.attached !== undefined) throw notStartedHere(record);
   if (record !== null && request.isNew) throw clusterExists(record.name, removalCommand(record));
   const resolved = resolveSettings(request, observed);
-  const { endpoint, lacking, shape } = resolved;
+  const { endpoint, lacking, marks, shape } = resolved;
   const plan =
     record === null
       ? planCreation(request, resolved)
@@ -75,7 +75,6 @@ export function planStart(request: UpRequest, observed: Observed): StartPlan {
 
   const known = record?.lacking ?? [];
   const ignored = lacking.filter((name) => !known.includes(name));
-  const marks = projectMarks(request, record);
   const changes: RecordChanges = {
     ...plan.changes,
     ...marks,
@@ -173,8 +172,8 @@ function otherRefusals(
       reason: `The cluster "${record.name}" does not run etcd, so it needs no etcd program.`,
       hint: 'Leave out --etcd-binary, or create another cluster: conclave up --engine etcd --cluster NAME',
     });
-  // The processes of the floor know a proxy only under Raft.
-  if (hasOtherRelease && shape.keepsConnections && record.proxy === undefined && record.engine !== 'raft')
+  // Other releases may not tell a proxy what became of its writes.
+  if (hasOtherRelease && shape.keepsConnections && record.proxy === undefined)
     refused.push({
       key: 'keep-connections',
       reason: `The cluster "${record.name}" runs another version of conclave, so it cannot keep connections yet.`,

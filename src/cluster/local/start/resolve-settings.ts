@@ -15,17 +15,20 @@ import { DEFAULT_REPLICAS } from '../../../contracts/shards/slots.js';
 import type { Difference, UpRequest } from '../../api/clusters.js';
 import { checkEndpointChoice, type EndpointChoice } from '../../api/endpoint.js';
 import { shardingOf } from '../../api/sharding.js';
+import type { CommonRecord } from '../registry/cluster-record.js';
 import { endpointAfter } from '../registry/endpoint-file.js';
 import { ASPECTS } from './differences.js';
 import { chooseTiming } from './election-timing.js';
 import type { Observed } from './observe.js';
-import { blockedEdits, checkProjectPassword, removedKeys } from './project-edits.js';
+import { blockedEdits, checkProjectPassword, projectMarks, removedKeys } from './project-edits.js';
 import { fieldsOf, type Shape, shapeOf } from './shape.js';
 import { wantedEndpoint } from './wanted-endpoint.js';
 
 export interface ResolvedSettings {
   readonly shape: Shape;
   readonly endpoint: EndpointChoice;
+  /** Which of them the project's file has decided, as the record remembers it. */
+  readonly marks: Partial<CommonRecord>;
   /** The settings of the request that have no effect on such a cluster. */
   readonly lacking: readonly ClusterSettingName[];
   /** The edits of the project's file that the cluster cannot get now. `shape` and `endpoint` do not have them. */
@@ -65,14 +68,18 @@ export function resolveSettings(request: UpRequest, observed: Observed): Resolve
 
   const { fields, unapplied } = blockedEdits(request, observed, wanted);
   const possible = { ...wanted, ...fieldsOf(own, fields) };
-  const usable = without(
-    settings,
-    unapplied.map(({ key }) => key),
-  );
-  const endpoint = wantedEndpoint({ ...request, settings: usable }, observed, possible);
+  const usable = {
+    ...request,
+    settings: without(
+      settings,
+      unapplied.map(({ key }) => key),
+    ),
+    password: fields.includes('password') ? undefined : request.password,
+  };
+  const endpoint = wantedEndpoint(usable, observed, possible);
   const shape = withProxyDefault(possible, request, observed, endpoint);
-  check(usable, observed, { ...shape, engine }, endpoint);
-  return { shape, endpoint, lacking, unapplied };
+  check(usable.settings, observed, { ...shape, engine }, endpoint);
+  return { shape, endpoint, marks: projectMarks(usable, record), lacking, unapplied };
 }
 
 /** The stored settings are left out, since an absent one means its default. */

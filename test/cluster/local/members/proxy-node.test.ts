@@ -118,13 +118,6 @@ test('upgrade restarts the proxy too', async () => {
   expect(desk.node('p1').release).toBe(INSTALLED_RELEASE);
 });
 
-test('nodes of an earlier release have to be upgraded first', async () => {
-  const desk = await deskAfter('up --nodes 1');
-  desk.node('n1').release = { ...INSTALLED_RELEASE, version: '0.11.0' };
-  expect((await desk.fails(KEEPING, 'CLUSTER_DIFFERS', 2)).hint).toContain('conclave upgrade');
-  expect(desk.record().version).toBe(2);
-});
-
 test('the advice to stop an ephemeral cluster names the proxy', async () => {
   const desk = await deskAfter(`${KEEPING} --nodes 1 --ephemeral`);
   expect((await desk.fails('up --no-sync', 'CLUSTER_DIFFERS', 2)).hint).toContain('node stop n1,p1');
