@@ -2,14 +2,19 @@
  * Lets Node.js itself load the product in tests, from one compiled file for each source file. Vitest would rewrite every use of an
  * import into a call of a getter, which makes the simulator and the store several times slower, and takes long for so many files.
  */
-import { readdirSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { build } from 'rolldown';
+import { type BuildOptions, build } from 'rolldown';
 import type { Plugin } from 'vitest/config';
 
 /** `npm run reach` bundles this file into another folder. */
 const ROOT = process.cwd();
 const OUTPUT = join(ROOT, 'dist', 'modules');
+/** Has the digest of each source as it was compiled. */
+const RECORD = join(OUTPUT, 'digests.json');
+/** A change of one of these can change every compiled file. */
+const TOOLS = ['test/native-sources.ts', 'tsconfig.json', 'node_modules/.package-lock.json'];
 const TYPESCRIPT = /\.tsx?$/;
 
 const PACKAGE = /^(?!@oxc-project\/runtime|src\/|commands\/|test\/)[\w@#]/;
@@ -20,13 +25,13 @@ const INK_FOR_TESTS = 'test/ui/ink.ts';
 /** Matches the compiled files, which Vitest must leave to Node.js. */
 export const NATIVE_SOURCES = /\/dist\/modules\//;
 
-function isLeftOut(id: string, importer = ''): boolean {
+function isLeftOut(id: string, importer: string): boolean {
   // Ink loads this file only for those who develop Ink.
   if (importer.includes('/node_modules/')) return id === './devtools.js';
   return PACKAGE.test(id) && !INK_AND_REACT.test(id);
 }
 
-/** Compiles the sources and these further files into `dist/modules`. Returns the paths of all, relative to the project. */
+/** Compiles those of the sources and of these further files into `dist/modules` that have changed. Returns the paths of all, relative to the project. */
 export async function compileSources(further: readonly string[]): Promise<readonly string[]> {
   const sources = ['src', 'commands']
     .flatMap((folder) =>
@@ -36,11 +41,37 @@ export async function compileSources(further: readonly string[]): Promise<readon
     )
     .filter((file) => TYPESCRIPT.test(file))
     .concat(further);
-  await build({
+  const digestOf = (file: string): string => hash('sha1', readFileSync(join(ROOT, file)));
+  const setUp = [...TOOLS.map(digestOf), ...further].join();
+  const digests = Object.fromEntries(sources.map((file) => [file, digestOf(file)]));
+  const known = existsSync(RECORD) ? JSON.parse(readFileSync(RECORD, 'utf8')) : {};
+  const changed = sources.filter((file) => known.setUp !== setUp || known.digests[file] !== digests[file]);
+  if (changed.length === 0) return sources;
+  // Without the record, the run after an interruption compiles everything.
+  rmSync(RECORD, { force: true });
+  // Packages and the compiler's helpers keep only what their users need, so a file that uses them is compiled with all others.
+  const isAlone = changed.length < sources.length && !(await needsSharedCode(changed, sources));
+  await build(optionsFor(isAlone ? changed : sources, sources));
+  // A further file may import files of the tests, of which there are no digests.
+  if (further.every((file) => file === INK_FOR_TESTS))
+    writeFileSync(RECORD, JSON.stringify({ setUp, digests }));
+  return sources;
+}
+
+async function needsSharedCode(files: readonly string[], sources: readonly string[]): Promise<boolean> {
+  const { output } = await build({ ...optionsFor(files, sources), write: false });
+  return output.some((file) => file.type === 'chunk' && !file.isEntry);
+}
+
+/** The imports between sources stay as they are written, so that a compiled file depends only on its own source. */
+function optionsFor(input: readonly string[], sources: readonly string[]): BuildOptions {
+  const imported = new Set(sources.map((file) => join(ROOT, file.replace(TYPESCRIPT, '.js'))));
+  return {
     cwd: ROOT,
-    input: sources,
+    input: [...input],
     platform: 'node',
-    external: isLeftOut,
+    external: (id, importer = '') => imported.has(join(dirname(importer), id)) || isLeftOut(id, importer),
+    makeAbsoluteExternalsRelative: false,
     transform: { define: { 'process.env.NODE_ENV': '"production"' } },
     logLevel: 'silent',
     output: {
@@ -52,8 +83,7 @@ export async function compileSources(further: readonly string[]): Promise<readon
       sourcemap: true,
       sourcemapExcludeSources: true,
     },
-  });
-  return sources;
+  };
 }
 
 /** Compiles the sources, and returns the plugin that leads the imports of tests to the result. */
