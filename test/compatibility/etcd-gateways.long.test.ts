@@ -1,17 +1,15 @@
-/** Gateways of this release beside those of the previous one, on a real etcd. */
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { attach, Etcd, fill, newHome, numbered, scan, startProxy } from '../server/etcd/attached-etcd.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
-import { BUILDING, buildRelease, hasHistory } from './build-release.js';
+import { BUILDING, hasHistory, releasedProgram } from './previous-release.js';
 
 const MARK = 'conclave/parts/enabled';
 const ELEMENTS = numbered(2000);
 const PUSHES = 60;
 
-const previousHome = async () => newHome(join(await buildRelease('268bf2bdf'), 'bin', 'run.js'));
+const previousHome = async () => newHome(await releasedProgram());
 const markIn = async (etcd: Etcd) => atob((await etcd.find(MARK))?.value ?? '');
 
 /** The previous release leaves a prefix without a mark if it finds a key there. */

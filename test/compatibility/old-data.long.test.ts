@@ -44,6 +44,7 @@ const REPEATED = [
   /^7c832f9b-(shards|project|unsynced|stages|trust)/,
   /^c14345d1-(raft|paxos|etcd|project|unsynced|stages|trust)/,
   /^f474347d-(raft|etcd|shards|project|unsynced|stages|trust)/,
+  /^e3ad604fd-(raft|etcd|shards|project|proxy|unsynced|stages|trust)/,
 ];
 const STORED = storedFolders().filter((name) => IS_CAMPAIGN || !REPEATED.some((one) => one.test(name)));
 const storedAs = (kind: string): readonly string[] => STORED.filter((name) => name.endsWith(`-${kind}`));

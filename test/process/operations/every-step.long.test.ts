@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import type { Operation } from '../../../src/cluster/api/operation.js';
 import { operationOf } from '../../../src/cluster/api/operation.js';
 import { readClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
-import { buildRelease } from '../../compatibility/build-release.js';
+import { releasedProgram } from '../../compatibility/previous-release.js';
 import { Site } from './site.js';
 
 /** Choose another one with CONCLAVE_TEST_ENGINE=paxos. */
@@ -38,7 +38,7 @@ async function source(site: Site): Promise<void> {
 }
 
 async function upWithRelease({ env }: Site): Promise<void> {
-  const program = join(await buildRelease('7a08f8db'), 'bin', 'run.js');
+  const program = await releasedProgram();
   await execa(process.execPath, [program, 'up', '--nodes', '2', ...ENGINE.split(' ')], { env });
 }
 
