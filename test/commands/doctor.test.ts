@@ -69,7 +69,7 @@ test('doctor stops a second process of a node, records a lost pid, and stops the
   expect([second.state, desk.pids()]).toEqual(['ended', [identity.pid]]);
   desk.files.remove(desk.home.nodeProcessFile('default', 'n1'));
   await expectRepaired(desk, 'orphan');
-  expect(readNodeProcess(desk.home, 'default', 'n1')).toEqual(identity);
+  expect(readNodeProcess(desk.home, 'default', 'n1')).toEqual({ ...identity, release: null });
   desk.files.remove(desk.home.clusterFolder('default'));
   await expectRepaired(desk, 'orphan');
   expect(desk.pids()).toEqual([]);

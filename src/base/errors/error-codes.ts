@@ -123,7 +123,7 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
       'A write or a change of the members was sent but not confirmed; it may have taken effect, or may still do so.',
     UNREACHABLE:
       'No node or server could be reached, or the connection broke without leaving a write in doubt.',
-    UPGRADE_NEEDED: 'Running nodes have a release that is too old for this; run `conclave upgrade`.',
+    UPGRADE_NEEDED: 'Running processes have a release that is too old for this; run `conclave upgrade`.',
     VALUE_TOO_LONG: 'Standard input is longer than a value may be, so nothing was written.',
     WRONGTYPE: 'The key holds another type than the command works on.',
     WRONG_PASSWORD: 'The password is missing or wrong.',

@@ -86,8 +86,6 @@ export interface NodeConfiguration extends StoredSettings {
   readonly firstPlacementAlgorithm?: number | undefined;
   /** Only for the engine `etcd`: how to reach the cluster that has the data. */
   readonly etcd?: EtcdAccess;
-  /** The prefix is known to have parts, or the cluster is new. Only then may the gateway give parts to an empty prefix. */
-  readonly hasParts?: true | undefined;
   /**
    * The etcd program, for a node that runs a member of etcd as a second process: the one at the first endpoint, which
    * uses the node's peer port. Its settings are in `ETCD_FILE`. Null or left out if etcd runs elsewhere.

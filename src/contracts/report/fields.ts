@@ -57,11 +57,6 @@ export function oneOf<Choice extends string>(choices: readonly Choice[]): Field<
   return { write: (value) => value, read: (reply) => choices.find((choice) => choice === reply) };
 }
 
-/** For fields that nodes started before an upgrade of conclave do not send yet. */
-export function orElse<Value>(field: Field<Value>, missing: Value): Field<Value> {
-  return { ...field, read: (reply) => (reply === undefined ? missing : field.read(reply)) };
-}
-
 export function listOf<Item>(item: Field<Item>): Field<readonly Item[]> {
   return {
     write: (items) => items.map((one) => item.write(one) ?? null),

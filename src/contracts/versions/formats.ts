@@ -20,7 +20,7 @@ export const FORMATS = {
   /** Version 3 is only in a log that is synced in the background, until it is closed. */
   durableMark: { version: 3, title: 'durable mark', code: 'DATA_TOO_NEW', magic: 'DRB' },
   snapshot: { version: 1, title: 'snapshot file', code: 'DATA_TOO_NEW', magic: 'CONCSNP' },
-  /** Version 1 has only strings. Only a store with hash fields that expire has version 3, and only one with receipts version 4. */
+  /** Version 1 has only strings. Version 3 adds hash fields that expire, and version 4 receipts. */
   store: { version: 4, title: 'Raft store', code: 'DATA_TOO_NEW', magic: 'conclave machine ' },
   /** Only in a cluster with shards. */
   sharedLog: { version: 2, title: 'log of shards', code: 'DATA_TOO_NEW', magic: 'CONCGRP' },
@@ -28,7 +28,7 @@ export const FORMATS = {
   placement: { version: 2, title: 'placement of shards', code: 'DATA_TOO_NEW' },
   registers: { version: 1, title: 'Paxos registers', code: 'DATA_TOO_NEW', magic: 'CONCPAX' },
   /**
-   * Saved before a node starts. Version 2 keeps out releases before 0.2.0, which do not check the cluster version. Only a cluster
+   * Saved before a node starts. Only a cluster
    * with shards has version 3, and version 2 of `node`. Only an attachment with a standalone gateway has version 4, and only a cluster
    * whose first placement is even has version 5, and version 4 of `node`. Only a cluster that keeps connections has version 6 under
    * Raft, and version 7 under another engine.
@@ -38,31 +38,30 @@ export const FORMATS = {
   moveJournal: { version: 1, title: 'move journal', code: 'HOME_TOO_NEW' },
   /** The version is in the name of the folder. A release ignores a pin that it does not know. */
   pin: { version: 1, title: 'pinned history', code: 'DATA_TOO_NEW' },
-  /** Only the nodes of a cluster with parts on etcd have version 3. */
+  /** Only gateways to etcd have version 3. */
   node: { version: 4, title: 'node configuration', code: 'HOME_TOO_NEW' },
-  /** Only an endpoint with an address to bind has version 3. Otherwise, only a standalone one has version 2. */
+  /** Version 2 adds `standalone`, and version 3 `bind`. */
   endpoint: { version: 3, title: 'endpoint', code: 'HOME_TOO_NEW' },
-  /** A fault is written in the oldest version that has it: see `formatOf`. */
+  /** Each version adds effects on commands. */
   fault: { version: 5, title: 'fault', code: 'HOME_TOO_NEW' },
   /** Version 1 is one file. Version 2 adds further segments, which have the version in their names. A newer one needs a newer `fault`. */
   faultJournal: { version: 2, title: 'fault journal', code: 'HOME_TOO_NEW' },
   settings: { version: 1, title: 'settings', code: 'HOME_TOO_NEW' },
-  /** Version 2 has the inode of the clone, and is only read. Version 1 is written, so that every release can share the file. */
+  /** Version 2 has the inode of the clone, and is only read. Version 1 is written, because worktrees that pin different releases share the file. */
   trust: { version: 2, title: 'trust', code: 'HOME_TOO_NEW' },
   reservation: { version: 1, title: 'reserved address', code: 'HOME_TOO_NEW' },
   /** Version 1 has only strings, and version 2 no fields that expire. */
   backup: { version: 3, title: 'backup', code: 'BACKUP_TOO_NEW' },
-  // Version 2 adds names outside the databases, for scripts, messages, locks and watchers. Version 3 adds parts. Older gateways ignore them.
-  // Version 4 adds `gateways/` and `turns/`, and version 5 `~receipts/`, which they ignore too.
+  // Version 2 adds names outside the databases, for scripts, messages, locks and watchers. Version 3 adds parts.
+  // Version 4 adds `gateways/` and `turns/`, and version 5 `~receipts/`.
   etcdKeys: { version: 5, title: 'key names in etcd', code: 'DATA_TOO_NEW' },
-  // Version 1 has only strings. Its gateways see the bytes of a collection: see `server/etcd/keys/stored-value.ts`.
-  // Version 3 adds the heads of large collections, but only where `server/etcd/parts/prefix-layout.ts` allows them.
-  // Version 4 adds hash fields that expire, likewise.
+  // Version 1 has only strings: see `server/etcd/keys/stored-value.ts`.
+  // Version 3 adds the heads of large collections, and version 4 hash fields that expire.
   etcdValues: { version: 4, title: 'values in etcd', code: 'DATA_TOO_NEW' },
   // A lease of a later format counts as that of another program: see `server/etcd/keys/lease-ids.ts`.
   // Version 3 adds pledges, which have no keys, and wide ids.
   etcdLease: { version: 3, title: 'lease id in etcd', code: 'DATA_TOO_NEW' },
-  /** Version 3 adds `sentFrom` and `undecided`. A release that ignored them would accept too much. Only a file with the harm `half done` has version 4. */
+  /** Version 3 adds `sentFrom` and `undecided`. Version 4 adds the harm `half done`. */
   accepted: { version: 4, title: 'accepted findings', code: 'ACCEPTED_TOO_NEW' },
   ring: { version: 1, title: 'ring', code: 'RING_TOO_NEW' },
   /** Version 7 adds bursts, and gives each source of chance its own random stream. Version 8 adds read leases, version 9 the adaptive heartbeat, version 10 hash fields that expire, version 11 the workload `failover`, proofs of a leader's death and the turns of Paxos, version 12 the even placement of shards, and version 13 the workload `connections`. */
@@ -70,7 +69,7 @@ export const FORMATS = {
   run: { version: 1, title: 'torture run', code: 'RUN_TOO_NEW' },
   // Raise it for every new kind of entry or register state: see `server/peers/cluster-version.ts`.
   clusterVersion: { version: 13, title: 'cluster version', code: 'DATA_TOO_NEW' },
-  /** Version 4 carries runs, version 5 the order of forwarded writes, version 6 the adaptive heartbeat, version 7 the identity of the sender's process, version 8 the generation of a forwarded write, and version 9 the notices of Paxos acceptors. Each connection uses the newest version that both ends know. */
+  /** Each connection uses the newest version that both ends know, down to the floor in `releases.ts`. */
   peerProtocol: { version: 9, title: 'peer protocol', code: 'PEER_TOO_NEW' },
 } as const satisfies Record<string, Format>;
 
@@ -81,7 +80,6 @@ interface Versioned {
   readonly attached?: { readonly isStandalone?: true | undefined } | undefined;
   readonly engine?: unknown;
   readonly firstPlacementAlgorithm?: unknown;
-  readonly hasParts?: unknown;
   readonly keepsConnections?: unknown;
   readonly proxy?: unknown;
   readonly sharding?: unknown;
@@ -90,21 +88,13 @@ interface Versioned {
 /** The oldest version that keeps out the releases that would misread the shards of a cluster, its proxy, its parts on etcd, or its standalone gateway. */
 export function versionFor(
   format: 'cluster' | 'node',
-  {
-    attached,
-    engine = 'raft',
-    firstPlacementAlgorithm,
-    hasParts,
-    keepsConnections,
-    proxy,
-    sharding,
-  }: Versioned,
+  { attached, engine = 'raft', firstPlacementAlgorithm, keepsConnections, proxy, sharding }: Versioned,
 ): number {
   if (format === 'cluster' && (keepsConnections || proxy !== undefined)) return engine === 'raft' ? 6 : 7;
   if (firstPlacementAlgorithm !== undefined) return format === 'cluster' ? 5 : 4;
   if (format === 'cluster' && attached?.isStandalone) return 4;
   if (format === 'cluster') return sharding === undefined ? 2 : 3;
-  if (hasParts) return 3;
+  if (engine === 'etcd') return 3;
   return sharding === undefined ? 1 : 2;
 }
 

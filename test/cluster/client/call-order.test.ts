@@ -22,7 +22,7 @@ async function start(given: Partial<ClusterClientOptions> = { runsRaft: true }) 
     log: [] as string[],
     /** The verb and the command of each request with an id, and its number. */
     identified: [] as (readonly [string, number])[],
-    version: 11,
+    version: 12,
     numberMin: 5000,
     horizon: 0,
     /** Null leaves the request to the cluster. */
@@ -342,8 +342,8 @@ describe('the id of a write', () => {
     cluster.version = 9;
     passMs(10_000);
     await cluster.call('SET k 1');
-    cluster.version = 11;
-    passMs(1000);
+    cluster.version = 12;
+    passMs(10_000);
     await cluster.call('SET k 2');
     expect([cluster.log, cluster.identified.map(([text]) => text)]).toEqual([
       ['SET k 1', 'SET k 2'],

@@ -8,7 +8,7 @@ import type { Backend } from '../../../src/cluster/api/backend.js';
 import { ClusterKeys } from '../../../src/cluster/client/cluster-keys.js';
 import { nodeLimits } from '../../../src/cluster/local/registry/node-limits.js';
 import { ENGINES } from '../../../src/contracts/report/engines.js';
-import { WRITE_IDS_VERSION } from '../../../src/contracts/versions/write-ids.js';
+import { FLOOR } from '../../../src/contracts/versions/releases.js';
 import { ClusterNode } from '../../../src/server/node/node.js';
 import { RedisLine } from '../../../src/ui/repl/session/redis-line.js';
 import { eventually } from '../../eventually.js';
@@ -98,7 +98,7 @@ async function start(shards: number) {
     const keys = open({}, [address]);
     await eventually(async () => {
       const status = JSON.stringify(await keys.send(['RAFT', 'STATUS', 'NODIGEST']));
-      expect(Number(/"clusterversion",(\d+)/.exec(status)?.[1])).toBeGreaterThanOrEqual(WRITE_IDS_VERSION);
+      expect(Number(/"clusterversion",(\d+)/.exec(status)?.[1])).toBeGreaterThanOrEqual(FLOOR.clusterVersion);
     });
   }
   return { addresses, open, relay };

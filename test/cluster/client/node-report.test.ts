@@ -68,8 +68,8 @@ it('parses every field with its type', async () => {
     dataBytes: null,
     dataBytesMax: null,
     longestPauseMs: 320,
-    conclaveVersion: '0.1.0',
-    clusterVersion: 1,
+    conclaveVersion: '0.14.0',
+    clusterVersion: 13,
     host: '127.0.0.1',
     port: 7402,
     peerPort: 7502,
@@ -99,16 +99,6 @@ it('does not need the digest unless it was requested', async () => {
   expect(await ask(raftStatus({ digest: undefined }))).toMatchObject({ id: 'n2', digest: null });
 });
 
-it('does not need the addresses of the members, which earlier versions do not report', () => {
-  expect(parseReport('raft', raftStatus({ members: undefined }))).toMatchObject({ id: 'n2', members: [] });
-});
-
-it('does not need the longest pause, which earlier versions do not report', () => {
-  expect(parseReport('raft', raftStatus({ longestpausems: undefined }))).toMatchObject({
-    longestPauseMs: null,
-  });
-});
-
 it.each([null, ''])('reads %j as no node', (none) => {
   expect(parseReport('raft', raftStatus({ leader: none, votedfor: none }))).toMatchObject({
     leader: null,
@@ -116,7 +106,7 @@ it.each([null, ''])('reads %j as no node', (none) => {
   });
 });
 
-const OPTIONAL = ['digest', 'members', 'longestpausems', 'recovering'];
+const OPTIONAL = ['digest', 'members', 'longestpausems'];
 const REQUIRED = raftStatus()
   .entries.map(([name]) => String(name))
   .filter((name) => !OPTIONAL.includes(name));
@@ -125,7 +115,7 @@ it.each(REQUIRED)('requires the field %s', (name) => {
   expect(() => parseReport('raft', raftStatus({ [name]: undefined }))).toThrow(
     new TypeError(`the field ${name} is missing or of the wrong type`),
   );
-  expect(() => parseReport('raft', raftStatus({ [name]: false }))).toThrow(TypeError);
+  expect(() => parseReport('raft', raftStatus({ [name]: [[]] }))).toThrow(TypeError);
 });
 
 it.each<[string, Reply]>([

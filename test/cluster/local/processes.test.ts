@@ -1,6 +1,7 @@
 /** The manager touches only processes that are its own and in sight, and deletes no data that one may still use. */
 
 import { expect, test, vi } from 'vitest';
+import { packageVersion } from '../../../src/base/system/package-version.js';
 import { leaveCluster, userLock } from '../../../src/cluster/local/lifetime/dev-users.js';
 import { readNodeProcess, writeNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
 import { listLocks, takeFreeLock } from '../../../src/cluster/local/registry/operation-lock.js';
@@ -41,7 +42,10 @@ test('the data of a process that survives SIGKILL is not deleted', async () => {
   const desk = await deskAfter('up --nodes 1', 'node pause n1');
   desk.node('n1').signal = () => undefined;
   await desk.fails('down --wipe --yes', 'PROCESS_STUCK');
-  expect(readNodeProcess(desk.home, 'default', 'n1')).toEqual(desk.node('n1').identity);
+  expect(readNodeProcess(desk.home, 'default', 'n1')).toEqual({
+    ...desk.node('n1').identity,
+    release: packageVersion(),
+  });
 });
 
 test('no node gets a signal if one belongs to another user', async () => {

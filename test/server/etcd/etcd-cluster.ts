@@ -183,7 +183,6 @@ function gatewayConfiguration(
     password: null,
     limits: { ...LIMITS, requestTimeoutMs },
     etcd,
-    hasParts: true,
   };
 }
 

@@ -38,7 +38,6 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
     ephemeral: record.ephemeral || undefined,
     pastBeginning: record.pastBeginning,
     proxy: record.proxy,
-    hasParts: record.hasParts,
     limits: nodeLimits(record.electionTimeoutMs),
     ...kindOf(record).nodeSettings(node),
   };

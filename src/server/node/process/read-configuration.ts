@@ -68,7 +68,6 @@ const GATEWAY = v.object({
     ...v.entriesFromList(['caFile', 'certificateFile', 'keyFile', 'user', 'passwordFile'], v.nullable(text)),
     passwordSource: v.optional(text),
   }),
-  hasParts: v.optional(v.literal(true)),
   proxy: v.optional(text),
   etcdProgram: v.nullish(text, null),
   idleMsMax: v.nullish(whole(1), null),

@@ -30,6 +30,7 @@ import type {
 } from '../../../api/observer.js';
 import type { ClusterAccess } from '../../../client/connect-to-node.js';
 import { readIfAllowed } from '../../processes/node-files.js';
+import { refuseOldProcesses } from '../../processes/old-processes.js';
 import { type ClusterRecord, idsOf, requireClusterRecord } from '../../registry/cluster-record.js';
 import type { Home } from '../../registry/home.js';
 import { clientPassword } from '../../registry/password.js';
@@ -46,6 +47,7 @@ export class LocalObserver implements Observer {
   ) {}
 
   async recentEvents({ nodes, ...options }: RecentEvents): Promise<readonly ClusterEvent[]> {
+    await refuseOldProcesses(this.home, this.record);
     const { recentEvents } = await import('../../../client/follow-events.js');
     return recentEvents({ ...options, ...this.access(nodes) });
   }
@@ -55,6 +57,7 @@ export class LocalObserver implements Observer {
     nodes,
     ...options
   }: FollowedEvents): Promise<EventStream> {
+    await refuseOldProcesses(this.home, this.record);
     const { ClusterEvents } = await import('../../../client/follow-events.js');
     const stream = new ClusterEvents({ ...options, ...this.access(nodes) });
     const timer = setInterval(() => stream.change(this.access(nodes).members), membersCheckMs);
@@ -64,6 +67,7 @@ export class LocalObserver implements Observer {
   }
 
   async followCommands(options: FollowedCommands): Promise<EventStream> {
+    await refuseOldProcesses(this.home, this.record);
     const { ClusterCommands } = await import('../../../client/follow-commands.js');
     const stream = new ClusterCommands(options);
     const timer = setInterval(() => void stream.change(this.access(null)), MEMBERS_CHECK_MS);
@@ -99,6 +103,7 @@ export class LocalObserver implements Observer {
   }
 
   async observe(observe: (observation: Observation) => void, shard?: ShardId): Promise<Observing> {
+    await refuseOldProcesses(this.home, this.record);
     const { ClusterFollower } = await import('./cluster-follower.js');
     // As the viewer knows it: the follower reports what has changed since.
     return new ClusterFollower(this.home, this.opened, observe, shard);
@@ -140,6 +145,7 @@ export class LocalObserver implements Observer {
   }
 
   async steps(timeoutMs: number): Promise<Steps> {
+    await refuseOldProcesses(this.home, this.record);
     const { StepStream } = await import('../../../client/follow-steps.js');
     const { nodeProcessState } = await import('../../state/status.js');
     const { clusterId, engine, name } = this.record;

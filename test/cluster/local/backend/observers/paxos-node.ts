@@ -5,6 +5,7 @@ const COUNTERS = [
   ...['ballotcounter', 'age', 'registers', 'keys', 'tombstones', 'requests', 'prepared', 'lastlogindex'],
   ...['chosen', 'unanswered', 'rounds', 'roundswithoutprepare', 'conflicts', 'promises', 'acceptances'],
   ...['rejections', 'learned', 'collected', 'pid', 'uptimems', 'rssbytes', 'port', 'peerport'],
+  ...['configurationversion', 'scanned', 'toscan', 'clusterversion'],
 ];
 
 /** Every counter is 7. */
@@ -17,6 +18,8 @@ export function paxosStatusReply(id: string, clusterId: string): Reply {
       ['engine', 'paxos'],
       ['leader', null],
       ['nodes', [id]],
+      ['voters', [id]],
+      ['conclaveversion', '0.14.0'],
       ['recovering', null],
       ['host', '127.0.0.1'],
       ['peers', []],
