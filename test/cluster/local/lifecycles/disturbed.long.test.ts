@@ -1,4 +1,4 @@
-/** The trials of `disturbed.test.ts` in breadth. The campaigns try every place in every set-up. */
+/** Any step of an operation can be the last. The campaigns try every place in every set-up. */
 import { describe, expect, test } from 'vitest';
 import { IS_CAMPAIGN } from '../../../seed.js';
 import { atMost, disturbEverywhere, operationsOn, runTogether } from './trials.js';

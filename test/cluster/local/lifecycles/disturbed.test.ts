@@ -1,4 +1,4 @@
-/** Any step of an operation can be the last. The seed draws a few places here, and the long tests try many more. */
+/** Operations that were disturbed at a certain place. The long tests try many places, and pairs of operations. */
 
 import { expect, test } from 'vitest';
 import {
@@ -18,20 +18,8 @@ import { adding } from '../cluster-record.js';
 import { Computer } from '../memory/computer.js';
 import { unreadable } from './disturbances.js';
 import { down, OPERATIONS, PATIENCE, up } from './operations.js';
-import { atMost, disturbEverywhere, operationsOn, runTogether } from './trials.js';
 
 const ADDITION = OPERATIONS['node add'];
-
-test.each(operationsOn('raft'))('%s can be killed, interrupted or fail', async (name) => {
-  expect(await disturbEverywhere('raft', name, atMost(1))).toEqual([]);
-});
-
-test.each([
-  ['a first up', 'a first up'],
-  ['up', 'down --wipe'],
-  ['node add', 'node add'],
-  ['node remove', 'down'],
-] as const)('%s can run beside %s', (one, other) => runTogether('raft', one, other));
 
 test('under Paxos, an addition that was killed before its node started can be finished after a restart', async () => {
   const computer = new Computer();
