@@ -22,7 +22,6 @@ import { newerComparisonIn } from './commands/conditions.js';
 import { RewordedError } from './errors.js';
 import { RewindCommand } from './rewind/names.js';
 
-export const QUIET_POLLS_VERSION = 9;
 const COUNTING_TRUE_SIZES: ReadonlySet<string> = new Set([
   ...['MGET', 'SORT', 'SORT_RO'],
   ...['HGETALL', 'HGETDEL', 'HGETEX', 'HKEYS', 'HMGET', 'HRANDFIELD', 'HSCAN', 'HVALS'],

@@ -228,13 +228,9 @@ export interface EtcdNodeEngine extends ReplicatedMachine {
   /** The keys of all databases, as one member has them. */
   countKeys(): Promise<number | ErrorReply>;
   /** See `GatewayRegistry`. */
-  readonly registry?: { readonly sightings: Sightings; readonly needsStoredPolls: boolean } | undefined;
+  readonly registry?: { readonly sightings: Sightings } | undefined;
   /** See `CallGate`. */
   readonly client: { readonly gate: { hold(idle: () => void): () => void } };
-  /** Whether the prefix is known to allow hash fields that expire. */
-  readonly hasExpiringFields: boolean;
-  /** Lets all gateways of the prefix store such fields, and large collections in parts. */
-  upgradeLayout(): Promise<Reply>;
   /** How many operations etcd allows in a transaction, up to `OPERATIONS_ADVISED`. */
   probeTransactions(): Promise<Reply>;
   transferLeadership(target: NodeId, answer: Answer): void;

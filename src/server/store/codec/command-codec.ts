@@ -29,7 +29,7 @@ const KIND_SINGLE = 0;
 const KIND_TRANSACTION = 1;
 const KIND_CLOCK = 2;
 const LONGEST_NAME_BYTES = 16;
-const TEXT_PART_BYTES = 256;
+const HASHED_END_BYTES = 256;
 
 const scratch = new Float64Array(1);
 const scratchBytes = new Uint8Array(scratch.buffer);
@@ -135,30 +135,15 @@ export function commandTime(bytes: Uint8Array, start = 0): number {
   return scratch[0] ?? 0;
 }
 
-/**
- * Returns the same text for two encoded commands that differ only in their time. For a long command it
- * contains only the length, the beginning and the end, so different commands may rarely share a text.
- */
-export function commandText(payload: Uint8Array): string {
-  const { length } = payload;
-  if (length <= TIME_BYTES + 2 * TEXT_PART_BYTES) return textOf(payload, TIME_BYTES, length);
-  const beginning = textOf(payload, TIME_BYTES, TIME_BYTES + TEXT_PART_BYTES);
-  return `${length} ${beginning}${textOf(payload, length - TEXT_PART_BYTES, length)}`;
-}
-
-/** A hash of the same parts as `commandText`: 32-bit FNV-1a. */
+/** The same for two encoded commands that differ only in their time: 32-bit FNV-1a. Of a long one, it covers the length and both ends. */
 export function commandHash(payload: Uint8Array): number {
   const { length } = payload;
   let hash = 0x811c9dc5 ^ length;
   for (let at = TIME_BYTES; at < length; at += 1) {
-    if (at === TIME_BYTES + TEXT_PART_BYTES) at = Math.max(at, length - TEXT_PART_BYTES);
+    if (at === TIME_BYTES + HASHED_END_BYTES) at = Math.max(at, length - HASHED_END_BYTES);
     hash = Math.imul(hash ^ (payload[at] ?? 0), 0x01000193);
   }
   return hash >>> 0;
-}
-
-function textOf(bytes: Uint8Array, from: number, to: number): string {
-  return String.fromCharCode(...bytes.subarray(from, to));
 }
 
 /**

@@ -110,21 +110,4 @@ describe('on a node without the shard, whose source falls silent', () => {
     await nodes.keysOf(subscriber);
     expect(subscriber.ended).toBe(true);
   });
-
-  test('the subscriber is closed if the next source is of a release that cannot continue', async () => {
-    const { nodes, subscriber } = await silenced();
-    const { carries } = nodes;
-    nodes.carries = (sent) => {
-      const { from, message, to } = sent;
-      if (!carries(sent)) return false;
-      if (message.type !== 'shard' || message.message.type !== 'stream' || message.message.step !== 'items')
-        return true;
-      const items = message.message.items.filter((item) => typeof item !== 'number');
-      nodes.node(to).receive(from, { ...message, message: { ...message.message, items } });
-      return false;
-    };
-    await nodes.pass(4000);
-    await nodes.keysOf(subscriber);
-    expect(subscriber.ended).toBe(true);
-  });
 });

@@ -3,8 +3,7 @@
  * the logs that scenario files expect have no second attempt.
  *
  * The proof in `receipt-protocol.ts` holds here too, but the log is searched for the command. One that is found may be this write or the same
- * command from another client, so its outcome stays unknown. A request with scripts is not in the log itself, but its effects are, with its
- * fingerprint. One without effects is never found, and running it again does no harm.
+ * command from another client, so its outcome stays unknown. Scenarios have no scripts, whose entries hold only their effects.
  *
  * Without receipts, a broken connection cannot be repaired by a reminder either. So later writes wait until the open ones are decided, and a
  * deposed leader answers its own overwritten writes with TRYAGAIN instead of sending them to the next leader.
@@ -18,12 +17,7 @@ import type {
   Outcomes,
   WriteProtocol,
 } from '../../../../server/replica/engines/raft/writes/forwarded-writes.js';
-import { commandText } from '../../../../server/store/codec/command-codec.js';
-import {
-  encodesScripts,
-  fingerprintIn,
-  fingerprintOf,
-} from '../../../../server/store/commands/scripts/script-entries.js';
+import { commandHash } from '../../../../server/store/codec/command-codec.js';
 import type { SenderRecord } from '../../../../server/store/receipts/receipt-table.js';
 
 export class LogSearchProtocol implements WriteProtocol {
@@ -46,13 +40,12 @@ export class LogSearchProtocol implements WriteProtocol {
   outcomesFrom(_record: SenderRecord, log: CommittedLog): Outcomes {
     const { batches, leader, term } = this.forwarded;
     const from = batches.reduce((least, { afterIndex }) => Math.min(least, afterIndex), Infinity) + 1;
-    const newest = new Map<string, LogIndex>();
+    const newest = new Map<number, LogIndex>();
     for (const entry of log.committedEntries(from))
       if (entry.kind === EntryKind.Command && entry.term === term)
-        newest.set(fingerprintIn(entry.data) ?? commandText(entry.data), entry.index);
+        newest.set(commandHash(entry.data), entry.index);
     return (open, write) => {
-      const { payload } = write;
-      const index = newest.get(encodesScripts(payload) ? fingerprintOf(payload) : commandText(payload)) ?? 0;
+      const index = newest.get(commandHash(write.payload)) ?? 0;
       const isInSnapshot = open.afterIndex + 1 < log.firstLogIndex;
       return index > open.afterIndex || isInSnapshot ? leaderLost(leader) : undefined;
     };
