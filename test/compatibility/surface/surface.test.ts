@@ -1,10 +1,11 @@
-/** Programs that were written for a release keep working: the public surface may only grow. */
-import { writeFileSync } from 'node:fs';
+/** Programs that were written for the latest release keep working, or the changelog has their upgrade step. */
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Command } from '@oclif/core';
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../temporary-folder.js';
+import { LISTED_BREAKS } from './breaks.js';
 import { commandFacts, commandsOf, projectKeyFacts, sourceTexts } from './command-facts.js';
 import { breaks, recorded } from './facts.js';
 import { fieldFacts } from './output-facts.js';
@@ -34,6 +35,11 @@ test('every released type has its shape', () => {
       typeFacts(ROOT, (name) => released.includes(name)),
     ),
   ).toEqual([]);
+});
+
+test.each(LISTED_BREAKS)('the changelog of the next release has the step "$step"', ({ step }) => {
+  const [, newest] = readFileSync(join(ROOT, 'CHANGELOG.md'), 'utf8').split(/^## /m);
+  expect(newest).toContain(`- **${step}`);
 });
 
 describe('the comparison', () => {
