@@ -1,6 +1,6 @@
 /** A draft of a file that the user names. It follows links, explains errors, and does not block the event loop for long content. */
 import { randomUUID } from 'node:crypto';
-import { fsync, lstatSync, readlinkSync, statSync, write, writeFile } from 'node:fs';
+import { fsync, lstatSync, readlinkSync, statSync, writeFile } from 'node:fs';
 import { type FileHandle, open, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, isAbsolute, join } from 'node:path';
@@ -57,10 +57,6 @@ export class NewFile {
         this.bytes += piece.length;
       }
     });
-  }
-
-  async replaceBeginning(bytes: Buffer): Promise<void> {
-    await this.attempt(() => promisify(write)(this.draft.descriptor, bytes, 0, bytes.length, 0));
   }
 
   /** The file is complete: makes it durable and gives it its name. */

@@ -162,9 +162,8 @@ export interface ClusterStatus extends Mode {
   readonly leaderUnknown?: true;
   /** Present if that gateway cannot see the leader, some members, the alarms or the quota: a sentence for each. */
   readonly unknown?: readonly string[];
-  /** Both are present under etcd, if a member answers. */
+  /** Present under etcd, if a member answers. */
   readonly gateways?: PrefixGateways['gateways'];
-  readonly gatewaysVisibleFrom?: string;
   /** The shortest time without a leader after which a node starts an election. */
   readonly electionTimeoutMs: number;
   /** Present if clients need a password. */

@@ -11,7 +11,8 @@ import type { Home } from '../registry/home.js';
 import { withBriefLock } from '../registry/operation-lock.js';
 import { writeJson } from '../registry/write-whole.js';
 import { type PlaceInClone, placeInClone } from './checkouts.js';
-import { ensureIdentity, identityOf, wasCloneOf } from './clone-identity.js';
+import { ensureIdentity, identityOf } from './clone-identity.js';
+import { wasCloneOf } from './migrations/trust.js';
 
 /** No cluster can have this name. */
 const LOCK_NAME = '.trust';
@@ -20,7 +21,7 @@ const WRITTEN_VERSION = 1;
 
 interface Trust {
   readonly digests: readonly unknown[];
-  /** An earlier release has written the file, so it lacks the token of the clone. */
+  /** The file lacks the token of the clone, and is to be migrated. */
   readonly lacksIdentity: boolean;
 }
 

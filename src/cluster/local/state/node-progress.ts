@@ -32,7 +32,6 @@ export class NodeProgress {
         deadline.advance(`${id} works`, (node.progressedAtMs ?? 0) - this.beganAtMs);
       if (behind.length > 0) this.finished.delete(id);
       else if (node.report !== null) this.finished.add(id);
-      // Nodes of earlier releases show their progress only in this way.
       for (const { group, lastApplied } of behind)
         this.advance(deadline, `${id} applies ${group}`, lastApplied);
       for (const { sentBytes, to } of node.report?.engine === 'raft' ? node.report.snapshotsSent : [])
