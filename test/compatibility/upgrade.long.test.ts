@@ -152,7 +152,7 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
       for (const line of [
         'get kept',
         'exec PING',
-        'backup -',
+        `backup ${join(conclave.home.folder, 'backup')}`,
         'events',
         'node restart n1',
         'fault isolate n1',
