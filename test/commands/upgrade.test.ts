@@ -1,6 +1,6 @@
 /** `upgrade`, on a computer in memory whose nodes claim to be of another release. */
 
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { ENDPOINT } from '../../src/cluster/local/registry/endpoint-file.js';
 import { FLOOR } from '../../src/contracts/versions/releases.js';
@@ -143,6 +143,21 @@ test('upgrade stops all processes below the floor before it starts one', async (
   expect(`${stdout}${stderr}`.split('Upgraded the data')).toHaveLength(2);
   expect(left).toEqual([]);
   expect(await desk.json('status')).toMatchObject({ quorum: true, endpoint: { reachable: true } });
+});
+
+test('no node starts beside silent ones of an unknown release, unless another shows that it is recent', async () => {
+  const desk = await clusterOf(TOO_OLD, 'up', 'node kill n3', 'node pause n1,n2');
+  expect((await desk.fails('node start n3', 'UNREACHABLE')).hint).toContain('Resume');
+  const recent = await clusterOf(EARLIER, 'up', 'node kill n3', 'node pause n1');
+  expect(await recent.outcomes('node start n3')).toBe('n3 started');
+});
+
+test('upgrade stops nothing below the floor if a node might not start again', async () => {
+  const desk = await clusterOf(TOO_OLD, 'up --endpoint --no-keep-connections');
+  const pids = desk.pids();
+  vi.spyOn(desk.home.machine, 'isFull').mockReturnValue(true);
+  await desk.fails('upgrade', 'DISK_FULL');
+  expect(desk.pids()).toEqual(pids);
 });
 
 test('down stops processes below the floor, and up then upgrades their data', async () => {

@@ -1,6 +1,7 @@
 /** Upgrades running processes of releases, which are built from the Git history. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { execaNode } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { packageVersion } from '../../src/base/system/package-version.js';
@@ -158,6 +159,9 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
         'fault isolate n1',
       ])
         expect(await conclave.failure(...line.split(' ')), line).toMatchObject({ code: 'UPGRADE_NEEDED' });
+      const port = requireClusterRecord(conclave.home, 'default').members[0]?.clientPort;
+      const urls = [`--from=redis://127.0.0.1:${port}/0`, `--to=redis://127.0.0.1:${port}/1`];
+      expect((await conclave.failure('move', ...urls)).hint).toContain('conclave upgrade');
       expect(conclave.pids()).toEqual(pids);
       await interruptUpgrade(conclave, 'SIGKILL');
       await conclave.output('upgrade');

@@ -73,7 +73,9 @@ class ForegroundGateway {
     // A gateway that has been in etcd may know members that the command does not name.
     const isPinned = known !== null && pinnedId(home, known) !== null;
     const problems = isPinned ? [] : await this.awaitEtcd(() => checkEndpoints(request));
-    const { node, record } = await withNodesInSight(home, request.name, 'attach', options, () =>
+    // A gateway of any release is stopped first.
+    const wait = { ...options, takesOldProcesses: true };
+    const { node, record } = await withNodesInSight(home, request.name, 'attach', wait, () =>
       this.launch(problems),
     );
     try {

@@ -48,25 +48,33 @@ export async function restart(
 ): Promise<readonly NodeActionResult[]> {
   const { home, record, processes } = context;
   requirePermission(home, processes, ids);
-  const failed = ids.flatMap((id) => [...lostData(context, id), ...lacksRoom(context, id)].slice(0, 1));
+  const failed = ids.flatMap((id) => obstacleTo(home, record, id, (processes.get(id) ?? []).length > 0));
   const sound = ids.filter((id) => !failed.some((one) => one.id === id));
   await stopNodes(home, record.name, sound, stopGraceMs(record));
   const left = new Map([...processes].filter(([id]) => !sound.includes(id)));
   return startAll({ ...context, processes: left }, ids, failed, 'restarted');
 }
 
-function lostData({ home, record }: NodeContext, id: string): readonly FailedNode[] {
+/** Throws if `restart` would leave one of these running nodes as it is. */
+export function requireRestartable(home: Home, record: ClusterRecord, ids: readonly string[]): void {
+  const [obstacle] = ids.flatMap((id) => obstacleTo(home, record, id, true));
+  if (obstacle !== undefined) throw obstacle.error;
+}
+
+/** Has one element if the node might not start again. */
+function obstacleTo(
+  home: Home,
+  record: ClusterRecord,
+  id: string,
+  isRunning: boolean,
+): readonly FailedNode[] {
   try {
     checkDataFolders(home, record, [id]);
-    return [];
   } catch (error) {
     return [failedNode(id, error)];
   }
-}
-
-function lacksRoom({ home, record, processes }: NodeContext, id: string): readonly FailedNode[] {
   const folder = nodeDataFolder(home, record, id);
-  if ((processes.get(id) ?? []).length === 0 || !home.machine.isFull(folder)) return [];
+  if (!isRunning || !home.machine.isFull(folder)) return [];
   const message = `${id} was not restarted and is still running: the disk that holds ${folder} is full, so it might not start again.`;
   return [failedNode(id, new UserError('DISK_FULL', message, 'Free some space first.'))];
 }

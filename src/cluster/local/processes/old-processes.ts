@@ -19,16 +19,31 @@ import type { RecordedProcess } from './node-files.js';
 /** Stands for a release that does not name itself, and is before all others. */
 const UNNAMED = '0';
 
-/** The names of such nodes, and `ENDPOINT` if that is one. A node that neither answers nor has its release on file is left out. */
+/** `unknown`: the process is alive, but neither has its release on file nor answers. */
+type Age = 'old' | 'recent' | 'unknown';
+
+/** The names of such nodes, and `ENDPOINT` if that is one. */
 export async function findOldProcesses(home: Home, record: ClusterRecord): Promise<readonly string[]> {
-  const ids = [...idsOf(record), ENDPOINT];
-  const areOld = await Promise.all(ids.map((id) => isOld(home, record, id)));
-  return ids.filter((_, at) => areOld[at]);
+  return (await agesOf(home, record)).get('old') ?? [];
 }
 
-/** Throws `UPGRADE_NEEDED`. */
-export async function refuseOldProcesses(home: Home, record: ClusterRecord): Promise<void> {
-  const old = await findOldProcesses(home, record);
+/**
+ * Throws `UPGRADE_NEEDED`. A command that may start nodes needs more than the lack of evidence: a silent node passes only beside one
+ * that is known to be recent.
+ */
+export async function refuseOldProcesses(
+  home: Home,
+  record: ClusterRecord,
+  startsNodes = false,
+): Promise<void> {
+  const ages = await agesOf(home, record);
+  const [old = [], unknown = []] = [ages.get('old'), ages.get('unknown')];
+  if (startsNodes && old.length === 0 && unknown.length > 0 && !ages.has('recent'))
+    throw new UserError(
+      'UNREACHABLE',
+      `Another release has started ${unknown.join(', ')} of "${record.name}". Without an answer, it is unknown which, so nothing was done.`,
+      `Resume paused nodes, or stop the cluster: conclave down${clusterOption(record)}`,
+    );
   if (old.length === 0) return;
   const names = old.map((id) => (id === ENDPOINT ? 'the endpoint' : id)).join(', ');
   const stop =
@@ -42,18 +57,31 @@ export async function refuseOldProcesses(home: Home, record: ClusterRecord): Pro
   );
 }
 
-/** Every command asks this, so the usual answer costs only one small file. */
-async function isOld(home: Home, record: ClusterRecord, id: string): Promise<boolean> {
+async function agesOf(
+  home: Home,
+  record: ClusterRecord,
+): Promise<ReadonlyMap<Age | undefined, readonly string[]>> {
+  const ids = [...idsOf(record), ENDPOINT];
+  const ages = await Promise.all(ids.map((id) => ageOf(home, record, id)));
+  return Map.groupBy(ids, (_, at) => ages[at]);
+}
+
+/** Undefined if there is nothing to judge. Every command asks this, so the usual answer costs only one small file. */
+async function ageOf(home: Home, record: ClusterRecord, id: string): Promise<Age | undefined> {
   const content = attempt(() => home.machine.readText(home.nodeProcessFile(record.name, id)));
   const onFile: RecordedProcess = Object(tryParseJson(content ?? ''));
-  if (onFile.pid === undefined || onFile.release === packageVersion()) return false;
+  if (onFile.pid === undefined) return undefined;
+  if (onFile.release === packageVersion()) return 'recent';
   const state = home.machine.stateOf(onFile);
+  if (state === 'ended') return undefined;
   const member = record.members.find((one) => one.id === id);
   let { release = UNNAMED } = onFile;
   // The release at the floor puts only the release of its endpoint on file, so its nodes have to be asked.
   if (member !== undefined && !onFile.release)
     release = state === 'running' ? await queryRelease(home, record, member).catch(() => null) : null;
-  return state !== 'ended' && release !== null && isBefore(release, FLOOR.release);
+  // A process that `doctor` has found most likely comes from this release.
+  if (release === null) return onFile.release === null ? undefined : 'unknown';
+  return isBefore(release, FLOOR.release) ? 'old' : 'recent';
 }
 
 /** Reads only what the report of every release has. Null if another node has taken the port. */

@@ -11,6 +11,7 @@ import { clusterOption, type Difference, type UpRequest } from '../../api/cluste
 import { PROJECT_FILE } from '../../api/settings.js';
 import type { ClusterRecord, CommonRecord } from '../registry/cluster-record.js';
 import {
+  ASPECTS,
   type Aspect,
   differingAspects,
   isApplicable,
@@ -83,6 +84,18 @@ export function removedKeys(
     .filter((key) => key !== 'base-port' && !(key === 'password-file' && keepsPassword));
 }
 
+/** The fields of the removed keys. A default that cannot be applied must not make a flag fail that belongs with it. */
+export function resetFields(request: UpRequest, observed: Observed): readonly (keyof Shape)[] {
+  const removed = removedKeys(request, observed);
+  return ASPECTS.filter(({ keys }) => keys.some((key) => removed.includes(key)))
+    .filter((aspect) => isApplicable(aspect, observed.isStopped) || !hasFlag(aspect.keys, request))
+    .flatMap(({ fields }) => fields);
+}
+
+function hasFlag(keys: readonly ClusterSettingName[], { project, settings }: UpRequest): boolean {
+  return keys.some((key) => settings[key] !== undefined && !project?.usedKeys.includes(key));
+}
+
 /** The differences between the cluster and `wanted` that come from the file, and that the cluster cannot get now. */
 export function blockedEdits(request: UpRequest, observed: Observed, wanted: Shape): BlockedEdits {
   const { record } = observed;
@@ -110,8 +123,8 @@ function editsOf(
   request: UpRequest,
   observed: Observed,
 ): readonly Pick<Difference, 'key' | 'isRemoved'>[] {
+  if (hasFlag(keys, request)) return [];
   const isUsed = (key: string): boolean => request.project?.usedKeys.includes(key) === true;
-  if (keys.some((key) => request.settings[key] !== undefined && !isUsed(key))) return [];
   const removed = removedKeys(request, observed).find((key) => keys.includes(key));
   // The endpoint opens only together with its password.
   const opening = keys[0] === 'password-file' && opensEndpoint(request) ? [{ key: 'bind' }] : [];

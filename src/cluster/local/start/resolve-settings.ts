@@ -17,10 +17,15 @@ import { checkEndpointChoice, type EndpointChoice } from '../../api/endpoint.js'
 import { shardingOf } from '../../api/sharding.js';
 import type { CommonRecord } from '../registry/cluster-record.js';
 import { endpointAfter } from '../registry/endpoint-file.js';
-import { ASPECTS } from './differences.js';
 import { chooseTiming } from './election-timing.js';
 import type { Observed } from './observe.js';
-import { blockedEdits, checkProjectPassword, projectMarks, removedKeys } from './project-edits.js';
+import {
+  blockedEdits,
+  checkProjectPassword,
+  projectMarks,
+  removedKeys,
+  resetFields,
+} from './project-edits.js';
 import { fieldsOf, type Shape, shapeOf } from './shape.js';
 import { wantedEndpoint } from './wanted-endpoint.js';
 
@@ -53,9 +58,7 @@ export function resolveSettings(request: UpRequest, observed: Observed): Resolve
   const settings = without(request.settings, lacking);
 
   const removed = removedKeys(request, observed);
-  const reset = ASPECTS.flatMap(({ fields, keys }) =>
-    keys.some((key) => removed.includes(key)) ? fields : [],
-  );
+  const reset = resetFields(request, observed);
   const chosen = withChoices(
     { ...own, ...fieldsOf(usual, reset) },
     { ...request, settings },

@@ -21,6 +21,7 @@ import { startEndpoint, stopEndpoint } from '../endpoint/endpoint-process.js';
 import { hasEarlierData } from '../launch/migrations/earlier-data.js';
 import { leadersLast, restartInTurn, type Turn } from '../nodes/restart-in-turn.js';
 import { LocalRestartable } from '../nodes/restartable.js';
+import { requireRestartable } from '../nodes/start-actions.js';
 import { awaitWholeShards } from '../nodes/whole-shards.js';
 import { findOldProcesses } from '../processes/old-processes.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
@@ -28,7 +29,6 @@ import { processesOf } from '../processes/process-table.js';
 import { processesBeforeStart } from '../processes/stop-nodes.js';
 import { isSupervised, kindOf, upgradeCommand } from '../registry/cluster-kind.js';
 import { type ClusterRecord, neededMembersOf, requireClusterRecord } from '../registry/cluster-record.js';
-import { checkDataFolders } from '../registry/data-folders.js';
 import { ENDPOINT, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { endOperation, operationOf, saveOperation } from '../registry/operations.js';
@@ -85,7 +85,7 @@ async function upgradeLocked(target: UpgradedNodes, onStep: OnUpgradeStep): Prom
     return { ...result, ...ofEndpoint, outcome: 'upgraded' };
   }
   // An upgrade that cannot begin leaves nothing unfinished.
-  if (isAtOnce) checkDataFolders(home, record, plan.outdated);
+  if (isAtOnce) requireRestartable(home, record, plan.outdated);
   else if (plan.absent.length === 0) await target.awaitHealth();
 
   saveOperation(home, record, operation);

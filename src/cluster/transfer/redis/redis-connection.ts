@@ -3,7 +3,9 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import { keySlot } from '../../../base/resp/key-slot.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
+import { FLOOR } from '../../../contracts/versions/releases.js';
 import { ClientError, explainClientError, isOperatingError } from '../../api/client-error.js';
+import { isBefore } from '../../api/upgrade.js';
 import { type ClockOffsets, measureOffset, offsetsOf } from '../backup/clocks.js';
 import type { Certificates, RedisAddress } from './redis-address.js';
 import { RedisCluster } from './redis-cluster.js';
@@ -61,6 +63,12 @@ export class RedisConnection {
       );
     }
     this.isConclave = field('conclave_version') !== '';
+    // Such a gateway may return the heads of large collections as if they were strings.
+    if (this.isConclave && isBefore(field('conclave_version'), FLOOR.release))
+      throw seed.unsuitable(
+        `runs conclave ${field('conclave_version')}`,
+        'Upgrade it first: conclave upgrade',
+      );
     if (this.isConclave) await this.selectAllShards();
     else if (mode === 'cluster') this.cluster = await RedisCluster.open(address.name, seed, this.connect);
     await this.verify();

@@ -325,6 +325,15 @@ describe('a key that is removed from the file', () => {
     expect(planOf('stopped', { project }, { ...record, ...having() }).shape.sync).toBe(false);
   });
 
+  test('a default that cannot be applied makes no flag fail, and hides none that differs', () => {
+    const record = {
+      sharding: { shards: 4, replicas: 2, redirects: false },
+      ...having('shards', 'replicas'),
+    };
+    expect(planOf('stopped', { project, settings: { shards: 4 } }, record).refused).toEqual([]);
+    expect(planOf('stopped', { project, settings: { shards: 8 } }, record).refused).toHaveLength(1);
+  });
+
   test('a default that needs another cluster is only named', () => {
     const plan = planOf('stopped', { project }, { ...SHARDED, ...having('shards') });
     expect(plan).toMatchObject({
