@@ -1,6 +1,6 @@
 /** `upgrade`, on a computer in memory whose nodes claim to be of another release. */
 
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { ENDPOINT } from '../../src/cluster/local/registry/endpoint-file.js';
 import { FLOOR } from '../../src/contracts/versions/releases.js';
@@ -22,7 +22,7 @@ async function clusterOf(release: typeof EARLIER, ...lines: readonly string[]): 
   await desk.output(...lines);
   desk.behave({});
   // Such a release does not put itself on file.
-  for (const id of desk.running()) recordRelease(desk, id, undefined);
+  for (const { id } of desk.record().members) recordRelease(desk, id, undefined);
   recordRelease(desk, ENDPOINT, release === TOO_OLD ? undefined : release.version);
   return desk;
 }
@@ -155,7 +155,7 @@ test('no node starts beside silent ones of an unknown release, unless another sh
 test('upgrade stops nothing below the floor if a node might not start again', async () => {
   const desk = await clusterOf(TOO_OLD, 'up --endpoint --no-keep-connections');
   const pids = desk.pids();
-  vi.spyOn(desk.home.machine, 'isFull').mockReturnValue(true);
+  desk.system.disk.isFull = true;
   await desk.fails('upgrade', 'DISK_FULL');
   expect(desk.pids()).toEqual(pids);
 });

@@ -64,8 +64,8 @@ export const FORMATS = {
   /** Version 3 adds `sentFrom` and `undecided`. Version 4 adds the harm `half done`. */
   accepted: { version: 4, title: 'accepted findings', code: 'ACCEPTED_TOO_NEW' },
   ring: { version: 1, title: 'ring', code: 'RING_TOO_NEW' },
-  /** Version 7 adds bursts, and gives each source of chance its own random stream. Version 8 adds read leases, version 9 the adaptive heartbeat, version 10 hash fields that expire, version 11 the workload `failover`, proofs of a leader's death and the turns of Paxos, version 12 the even placement of shards, and version 13 the workload `connections`. */
-  plan: { version: 14, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
+  /** Each version adds choices that a plan can make. `ui/cli/sim/migrations` converts the older ones. */
+  plan: { version: 15, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
   run: { version: 1, title: 'torture run', code: 'RUN_TOO_NEW' },
   // Raise it for every new kind of entry or register state: see `server/peers/cluster-version.ts`.
   clusterVersion: { version: 13, title: 'cluster version', code: 'DATA_TOO_NEW' },

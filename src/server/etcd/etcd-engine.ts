@@ -82,8 +82,6 @@ export class EtcdEngine implements EtcdNodeEngine {
   readonly memory = null;
   readonly changeMembers = null;
   readonly takeSnapshot = null;
-  readonly hasExpiringFields = true;
-  readonly upgradeLayout = (): Promise<Reply> => Promise.resolve(null);
   readonly changes: ChangeWatch;
   readonly history: EtcdHistory;
   readonly messages: WatchedMessages;

@@ -8,10 +8,7 @@ import { TEST_SEED } from '../../seed.js';
 const ignore = () => undefined;
 
 /** A gateway has no files and no peers, and the test drives its ticks. The compiler demands all the rest, which a slow run may need. */
-type GatewayHost = Omit<
-  Host,
-  'clusterVersion' | 'every' | 'failed' | 'fileSystem' | 'record' | 'send' | 'steps'
->;
+type GatewayHost = Omit<Host, 'every' | 'failed' | 'fileSystem' | 'record' | 'send' | 'steps'>;
 
 const HOST: GatewayHost = {
   after: (delayMs: number, action: () => void) => {

@@ -9,8 +9,8 @@ import { Desk } from './hand-fed-source.js';
 import { shardedReports } from './sharded-cluster.js';
 import { Shown } from './view/shown.js';
 
-function campaigning(isPreCandidate: boolean | null, votedFor: string, lastLogTerm = 2): Observation {
-  return reported('n2', report({ role: 'candidate', isPreCandidate, votedFor, lastLogTerm }));
+function campaigning(isPreCandidate: boolean | null, votedFor: string): Observation {
+  return reported('n2', report({ role: 'candidate', isPreCandidate, votedFor }));
 }
 
 function began(preVote: boolean): Observation {
@@ -21,10 +21,7 @@ it.each([
   ['a node that says so', [campaigning(true, 'n2')], 'pre-candidate'],
   ['a node in an election', [campaigning(false, 'n2')], 'candidate'],
   ['a node whose election began after its report', [campaigning(true, 'n1'), began(false)], 'candidate'],
-  ['an earlier release without its own vote', [campaigning(null, 'n1')], 'pre-candidate'],
-  ['an earlier release with its own vote', [campaigning(null, 'n2')], 'candidate'],
-  ['an earlier release that has led this term', [campaigning(null, 'n2', 3)], 'pre-candidate'],
-  ['an earlier release whose events tell', [began(true), campaigning(null, 'n2')], 'pre-candidate'],
+  ['a node whose events tell', [began(true), campaigning(null, 'n2')], 'pre-candidate'],
 ])('the line of the dashboard names the role of %s', (_, observations, name) => {
   const state = stateAfter(...HEALTHY, ...observations);
   expect(statusLine(state)).toContain(`n2 ${name},`);

@@ -110,7 +110,6 @@ export const serverCommands = onNode('server', [
       STATUS: 2,
       LEADER: 2,
       TRANSFER: 3,
-      UPGRADE: 2,
       PROBE: 2,
       HOLD: 2,
       ...MEMBER_SUBCOMMANDS,
@@ -118,7 +117,7 @@ export const serverCommands = onNode('server', [
     },
     changesNothing: ['STATUS', 'LEADER', 'PROBE', 'HOLD', 'MEMBERS'],
     // The others only answer why they are not supported.
-    syntax: 'STATUS|LEADER|TRANSFER|UPGRADE|PROBE|HOLD|MEMBERS [argument …]',
+    syntax: 'STATUS|LEADER|TRANSFER|PROBE|HOLD|MEMBERS [argument …]',
     since: '0.1.0',
     summary: 'Shows the members of etcd behind this node, or transfers their leadership',
   },

@@ -44,7 +44,6 @@ interface Dependencies {
 
 export class GatewayRegistry implements Neighbours {
   readonly sightings: GatewaySightings;
-  readonly needsStoredPolls = false;
   isListed = false;
   refusal: ErrorReply | null = null;
   private readonly range: NameRange;

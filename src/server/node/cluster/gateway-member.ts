@@ -28,7 +28,6 @@ export async function openGatewayMember(runtime: Runtime, open: OpenReplica): Pr
   // This is for a stop during the start. After `close`, etcd has ended already.
   runtime.teardown.add(() => etcd?.stop(electionTimeoutMs));
   const replica = await open({
-    clusterVersion: () => FORMATS.clusterVersion.version,
     send: () => false,
     flush: () => undefined,
     record: (event) => runtime.events.record(event),

@@ -23,8 +23,6 @@ export interface Host {
   readonly machineMs?: (() => number) | undefined;
   /** Milliseconds since the epoch; may jump. */
   wallMs(): number;
-  /** No replica reads it. */
-  readonly clusterVersion?: () => number;
   /** Uniform in [0, 1). The simulator has a stream for each purpose, so that one more draw does not shift the others. */
   random(purpose?: string): number;
   randomBytes(count: number): Uint8Array;

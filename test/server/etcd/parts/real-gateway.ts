@@ -2,7 +2,6 @@
 import { onTestFinished } from 'vitest';
 import { flatReply } from '../../../../src/base/resp/flat-reply.js';
 import { ErrorReply, type Reply } from '../../../../src/base/resp/reply.js';
-import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { newConfiguration } from '../../../../src/protocols/consensus/configuration.js';
 import { EtcdEngine } from '../../../../src/server/etcd/etcd-engine.js';
 import type { PartSettings } from '../../../../src/server/etcd/parts/part-layout.js';
@@ -26,11 +25,9 @@ export class RealGateway {
       pin: { id: null, save: () => undefined },
       parts: { ...SMALL_PARTS, ...parts },
     };
-    const clusterVersion = () => FORMATS.clusterVersion.version;
     this.engine = new EtcdEngine(settings, {
       ...REAL_TIME,
       interpreter: UNTIMED,
-      clusterVersion,
     });
     const timer = setInterval(() => this.engine.tick(), 20);
     onTestFinished(() => {
