@@ -22,11 +22,11 @@ test('invalid input is rejected before a cluster starts', async () => {
     exit: 2,
     code: 'TOO_FEW_NODES',
   });
-  expect(await conclave.failure('compare', '-d', '5x')).toMatchObject({ exit: 2, code: 'BAD_DURATION' });
+  expect(await conclave.failure('compare', '-t', '5x')).toMatchObject({ exit: 2, code: 'BAD_DURATION' });
 });
 
 test('a signal deletes the temporary cluster', async () => {
-  const { child, outcome } = conclave.start(['compare', '-f', 'pause', '-d', '60s']);
+  const { child, outcome } = conclave.start(['compare', '-f', 'pause', '-t', '60s']);
   await expect.poll(() => conclave.pids().length, { interval: 50, timeout: 60_000 }).toBe(3);
   child.kill('SIGTERM');
   const { code, stderr } = await outcome;

@@ -20,7 +20,7 @@ interface Json {
 }
 
 test('both engines survive SIGKILL of a node and keep every acknowledged write', async () => {
-  const { engines }: Json = await conclave.json('compare', 'raft', 'paxos', '-f', 'kill-leader', '-d', '3s');
+  const { engines }: Json = await conclave.json('compare', 'raft', 'paxos', '-f', 'kill-leader', '-t', '3s');
   expect(engines.map(({ engine }) => engine)).toEqual(['raft', 'paxos']);
   for (const { engine, series, ...run } of engines) {
     expect(run).toMatchObject({
@@ -67,7 +67,7 @@ test('one engine can be measured alone', async () => {
     'paxos',
     '-f',
     'pause',
-    '-d',
+    '-t',
     '2s',
     '--clients',
     '3',

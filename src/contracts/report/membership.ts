@@ -6,9 +6,7 @@ export type Observed = ObservedRaft | ObservedPaxos | ObservedEtcd;
 /** Groups of voters that each need a majority: one, or two while the voters change (dissertation, section 4.3). */
 export type Electorates = readonly [readonly string[], ...(readonly string[])[]];
 
-export function electoratesOf(report: Observed): Electorates {
-  const { votersOutgoing } = report;
-  const voters = report.engine === 'paxos' && report.voters.length === 0 ? report.nodes : report.voters;
+export function electoratesOf({ voters, votersOutgoing }: Observed): Electorates {
   return votersOutgoing.length === 0 ? [voters] : [voters, votersOutgoing];
 }
 

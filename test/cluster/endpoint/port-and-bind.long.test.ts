@@ -60,10 +60,10 @@ test('the port changes only when the user asks', async () => {
   expect(await cluster.up('--bind', LAST_HOST)).toMatchObject({ host: LAST_HOST, port });
   const { REDIS_URL } = await cluster.json('env');
   expect(await increment(REDIS_URL)).toBe(1);
-  const version = () => JSON.parse(readFileSync(endpointFile(cluster.home, 'default'), 'utf8')).version;
-  expect(version()).toBe(HAS_IPV6 ? 3 : 2);
+  const bound = () => JSON.parse(readFileSync(endpointFile(cluster.home, 'default'), 'utf8')).bind;
+  expect(bound()).toBe(HAS_IPV6 ? '::1' : undefined);
   await cluster.up('--bind', 'localhost');
-  expect(version()).toBe(2);
+  expect(bound()).toBeUndefined();
 });
 
 test('the library serves both meanings of localhost, with a password', async () => {

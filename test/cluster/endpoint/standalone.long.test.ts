@@ -112,15 +112,19 @@ test('the mode changes on a running cluster, and outlasts a restart', async () =
   const cluster = new EndpointCluster();
   const { port, standalone } = await cluster.up('--nodes', '1', '--endpoint');
   const stored = () => JSON.parse(readFileSync(endpointFile(cluster.home, 'default'), 'utf8'));
-  expect([standalone, await modeAt(port), stored()]).toEqual([undefined, 'cluster', { version: 1, port }]);
+  expect([standalone, await modeAt(port), stored()]).toEqual([
+    undefined,
+    'cluster',
+    { version: 3, port, standalone: false },
+  ]);
   const { closed } = await cluster.connect();
   expect(await cluster.up('--standalone')).toMatchObject({ port, standalone: true });
   await closed;
   await cluster.output('down');
   expect(await cluster.output('up', '--endpoint')).toContain(`:${port}   standalone   running`);
-  expect([await modeAt(port), stored().version]).toEqual(['standalone', 2]);
+  expect([await modeAt(port), stored().standalone]).toEqual(['standalone', true]);
   await cluster.up('--no-standalone');
-  expect([await modeAt(port), stored()]).toEqual(['cluster', { version: 1, port }]);
+  expect([await modeAt(port), stored()]).toEqual(['cluster', { version: 3, port, standalone: false }]);
 });
 
 test('restore and run take the flag, and move knows the endpoint as an address of its cluster', async () => {

@@ -8,10 +8,6 @@ test('a Paxos node without a vote is a member, but belongs to no electorate', ()
   expect(membersOf(status)).toEqual(['n1', 'n2', 'n3', 'n4']);
 });
 
-test('nodes of earlier versions do not send the voters: every member is one', () => {
-  expect(electoratesOf(paxosReport({ nodes: ['n1', 'n2'], voters: [] }))).toEqual([['n1', 'n2']]);
-});
-
 test('while the voters change, the old and the new ones are electorates of their own', () => {
   const change = { voters: ['n1', 'n4'], votersOutgoing: ['n1', 'n2'] };
   for (const status of [report(change), paxosReport(change)]) {

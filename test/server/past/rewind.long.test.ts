@@ -397,9 +397,9 @@ describe('failures', () => {
     expect(strings(cluster)).toEqual(AT_POINT);
   });
 
-  test('nodes of an earlier release are told to upgrade', async () => {
+  test('nodes that lack a step of the rewind are told to upgrade', async () => {
     const cluster = usualCluster();
-    cluster.answer = () => new ErrorReply("ERR unknown command 'STAGE', with args beginning with: ");
+    cluster.answer = () => new ErrorReply("ERR unknown subcommand 'BEGINDB'. Try STAGE HELP.");
     await expect(cluster.rewind(FIRST)).rejects.toMatchObject({
       code: 'NOT_SUPPORTED',
       hint: 'Run: conclave upgrade -c default',

@@ -211,7 +211,7 @@ describe('a history that cannot be checked exits with code 2 and a hint', () => 
     [
       'a binary file',
       () => write('bytes.ndjson', Buffer.from([0x1f, 0x8b, 0xff, 0xfe])),
-      /is not UTF-8\.\n.*base64/,
+      /is not UTF-8 text\.\n.*base64/,
     ],
     ['half a character at the end', () => write('half.ndjson', Buffer.from([0x7b, 0xc3])), /is not UTF-8/],
     [

@@ -28,7 +28,7 @@ export interface ClusterFault {
   readonly evicted?: number;
 }
 
-/** The id alone does not tell, since a cluster that has lost its counter gives it out again. */
+/** The id alone does not tell, since a cluster whose disk is full cannot note that it was given out. */
 export function isSameFault(one: ClusterFault, other: ClusterFault): boolean {
   return one.id === other.id && one.sinceMs === other.sinceMs;
 }

@@ -156,7 +156,11 @@ function planChanges(
     nodes: down,
     data: isLoading ? (settings.data ?? record.data ?? []) : null,
     refused,
-    unapplied: [...(isLoading ? [] : editedData(request, existing)), ...unapplied],
+    unapplied: [
+      ...unapplied.filter(({ isRemoved }) => isRemoved),
+      ...(isLoading ? [] : editedData(request, existing)),
+      ...unapplied.filter(({ isRemoved }) => !isRemoved),
+    ],
   };
 }
 

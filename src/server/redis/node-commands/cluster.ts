@@ -33,9 +33,6 @@ type Caller = Viewer & Uses<'stale', 'notes'>;
 
 const INVALID_SLOT = new ErrorReply('ERR Invalid slot');
 const INVALID_SLOT_OR_LIMIT = new ErrorReply('ERR Invalid slot or number of keys');
-const OLD_REPLICA = new ErrorReply(
-  'NOTSUPPORTED a node of this shard is too old for CLUSTER GETKEYSINSLOT. Run: conclave upgrade',
-);
 
 /** How clients of Redis Cluster find their masters. */
 const DISCOVERY: ReadonlySet<string> = new Set(['SLOTS', 'SHARDS', 'NODES']);
@@ -131,8 +128,7 @@ function getKeysInSlot(
   else {
     readSlot(client, [slotText, limitText], (reply) => {
       // Under Paxos the limit applies to each page of keys.
-      if (Array.isArray(reply)) answer(reply.slice(0, Number(limit)));
-      else answer(typeof reply === 'number' ? OLD_REPLICA : reply);
+      answer(Array.isArray(reply) ? reply.slice(0, Number(limit)) : reply);
     });
   }
 }

@@ -72,7 +72,7 @@ test.each(
   expect(await isOffered(port)).toBe(true);
 });
 
-test('down frees the ports, also for 0.10.0, which only looks at the claims', async () => {
+test('down removes the claims on the ports', async () => {
   const { home, port } = await claimed();
   saveNode(home, port);
   await stopCluster(home, requireClusterRecord(home, name));

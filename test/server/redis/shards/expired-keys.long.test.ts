@@ -22,7 +22,7 @@ it('watches a key that has expired', async () => {
   expect(await ask(`GET ${key}`)).toEqual(['7']);
 });
 
-it('a node of 0.2.0 gets an integer for that key, since it would take anything else for an error', async () => {
+it('a node that does not ask for the exact version gets an integer for that key', async () => {
   const { key, nodes } = await withExpiredKey();
   const [version] = await nodes.ask(nodes.stranger(0), `#VERSION ${key}`);
   expect(Number.isInteger(version)).toBe(true);
