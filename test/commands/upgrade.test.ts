@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { ENDPOINT } from '../../src/cluster/local/registry/endpoint-file.js';
 import { FLOOR } from '../../src/contracts/versions/releases.js';
+import { lookForLeader } from '../../src/ui/repl/prompt/leader-watch.js';
 import { dies, isDeaf, once } from '../cluster/local/memory/behaviours.js';
 import { Desk } from '../cluster/local/memory/desk.js';
 import { INSTALLED_RELEASE } from '../cluster/local/memory/node.js';
@@ -130,6 +131,7 @@ test('commands refuse processes below the floor with one error, and change nothi
     expect(hint, line).toMatch(/conclave upgrade\n.*conclave down$/);
   }
   expect((await desk.type('doctor --fix')).stdout).toMatch(/n1, n2, the endpoint.*conclave upgrade/s);
+  expect(await lookForLeader(desk.clusters, 'default')).toMatchObject({ leader: null, quorum: false });
   expect(desk.pids()).toEqual(pids);
 });
 
@@ -148,7 +150,7 @@ test('upgrade stops all processes below the floor before it starts one', async (
 test('no node starts beside silent ones of an unknown release, unless another shows that it is recent', async () => {
   const desk = await clusterOf(TOO_OLD, 'up', 'node kill n3', 'node pause n1,n2');
   expect((await desk.fails('node start n3', 'UNREACHABLE')).hint).toContain('Resume');
-  const recent = await clusterOf(EARLIER, 'up', 'node kill n3', 'node pause n1');
+  const recent = await clusterOf({ ...EARLIER, clusterVersion: 11 }, 'up', 'node kill n3', 'node pause n1');
   expect(await recent.outcomes('node start n3')).toBe('n3 started');
 });
 

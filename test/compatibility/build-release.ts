@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 
-export const PROJECT = fileURLToPath(new URL('../..', import.meta.url));
+const PROJECT = fileURLToPath(new URL('../..', import.meta.url));
 /** A release borrows the packages of the project or of one of these releases if it can, because installing takes longer than building. */
 const LENDING_RELEASES = ['268bf2bdf', '7c832f9b', '925ddaf8'];
 /**

@@ -43,6 +43,9 @@ export const REMOVED_CODE = 'NODE_REMOVED';
  */
 export const SURVIVOR_FILE = 'sole-survivor';
 
+/** An empty file in the data folder. With the version in its name, it cannot be half written. */
+export const CLUSTER_VERSION_PREFIX = 'cluster-version-';
+
 export type { MemberAddress };
 
 /** One node's own view of its cluster. Ports and folders are fixed: a node never chooses them itself. */

@@ -7,6 +7,7 @@
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { CLUSTER_VERSION_PREFIX } from '../../contracts/configuration/configuration.js';
 import { type BinaryFormat, FORMATS } from '../../contracts/versions/formats.js';
 import { NewerFormatError, refuseNewer } from '../../contracts/versions/newer-format.js';
 import { DURABLE_MARK_POSITION, MARK_BYTES } from './log/durable-mark.js';
@@ -16,9 +17,6 @@ import { HEADER_BYTES_MAX, TRAILER_BYTES } from './snapshots/snapshot-format.js'
 
 const CHECKSUM_BYTES = 4;
 const PIECE_BYTES = 1024 * 1024;
-
-/** An empty file in the data folder. With the version in its name, it cannot be half written. */
-export const CLUSTER_VERSION_PREFIX = 'cluster-version-';
 
 /** Throws NewerFormatError if the cluster has moved past this version of conclave, or the error of the disk. */
 export function readClusterVersion(

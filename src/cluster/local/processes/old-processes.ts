@@ -1,8 +1,10 @@
 /** Finds the processes of a cluster that are older than the `FLOOR`. Commands can stop them, and do nothing else with them. */
 
+import { join } from 'node:path';
 import { attempt, UserError } from '../../../base/errors/user-error.js';
 import { packageVersion } from '../../../base/system/package-version.js';
 import { tryParseJson } from '../../../base/text/json.js';
+import { CLUSTER_VERSION_PREFIX } from '../../../contracts/configuration/configuration.js';
 import { optionalText, readFields, text } from '../../../contracts/report/fields.js';
 import { FLOOR } from '../../../contracts/versions/releases.js';
 import { clusterOption } from '../../api/clusters.js';
@@ -10,7 +12,7 @@ import { answerTimeoutMs } from '../../api/timeouts.js';
 import { isBefore } from '../../api/upgrade.js';
 import { statusRequest } from '../../client/node-report.js';
 import { isSupervised, upgradeCommand } from '../registry/cluster-kind.js';
-import { type ClusterRecord, idsOf, type MemberAddress } from '../registry/cluster-record.js';
+import { type ClusterRecord, idsOf, type MemberAddress, nodeDataFolder } from '../registry/cluster-record.js';
 import { ENDPOINT } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { credentialsOf } from '../registry/password.js';
@@ -41,7 +43,7 @@ export async function refuseOldProcesses(
   if (startsNodes && old.length === 0 && unknown.length > 0 && !ages.has('recent'))
     throw new UserError(
       'UNREACHABLE',
-      `Another release has started ${unknown.join(', ')} of "${record.name}". Without an answer, it is unknown which, so nothing was done.`,
+      `Another release has started ${unknown.join(', ')} of "${record.name}".\nWithout an answer, it is unknown which, so nothing was done.`,
       `Resume paused nodes, or stop the cluster: conclave down${clusterOption(record)}`,
     );
   if (old.length === 0) return;
@@ -50,7 +52,7 @@ export async function refuseOldProcesses(
     record.attached === undefined ? `\nTo only stop them: conclave down${clusterOption(record)}` : '';
   throw new UserError(
     'UPGRADE_NEEDED',
-    `"${record.name}" has processes of a release before ${FLOOR.release}: ${names}.\nconclave ${packageVersion()} cannot work with them, so nothing was done.`,
+    `"${record.name}" runs a release before ${FLOOR.release}: ${names}.\nconclave ${packageVersion()} cannot work with these processes, so nothing was done.`,
     isSupervised(record)
       ? 'Restart the service that runs "conclave attach --foreground".'
       : `To restart them with all their data: ${upgradeCommand(record)}${stop}`,
@@ -75,8 +77,11 @@ async function ageOf(home: Home, record: ClusterRecord, id: string): Promise<Age
   const state = home.machine.stateOf(onFile);
   if (state === 'ended') return undefined;
   const member = record.members.find((one) => one.id === id);
+  // No process below the floor opens data that has reached it.
+  const floorFile = join(nodeDataFolder(home, record, id), CLUSTER_VERSION_PREFIX + FLOOR.clusterVersion);
+  if (member !== undefined && attempt(() => home.machine.isThere(floorFile))) return 'recent';
   let { release = UNNAMED } = onFile;
-  // The release at the floor puts only the release of its endpoint on file, so its nodes have to be asked.
+  // The release at the floor puts only the release of its endpoint on file, so a node has to be asked.
   if (member !== undefined && !onFile.release)
     release = state === 'running' ? await queryRelease(home, record, member).catch(() => null) : null;
   // A process that `doctor` has found most likely comes from this release.

@@ -3,9 +3,10 @@
 import { closeSync, fsyncSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Log } from '../../../base/host/log.js';
+import { CLUSTER_VERSION_PREFIX } from '../../../contracts/configuration/configuration.js';
 import { FLOOR } from '../../../contracts/versions/releases.js';
 import type { ClusterVersion } from '../../peers/cluster-version.js';
-import { CLUSTER_VERSION_PREFIX, readClusterVersion, refuseNewerData } from '../../wal/newer-data.js';
+import { readClusterVersion, refuseNewerData } from '../../wal/newer-data.js';
 
 export class VersionFile implements ClusterVersion {
   inForce: number;

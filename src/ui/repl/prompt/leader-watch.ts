@@ -1,3 +1,4 @@
+import { attempt } from '../../../base/errors/user-error.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
 import { leaderlessShards, type SeenLeader } from '../session/leader-news.js';
 
@@ -5,11 +6,12 @@ const PERIOD_MS = 1000;
 
 /** Queries the nodes; null if the cluster does not exist or its files cannot be read. */
 export async function lookForLeader(clusters: Clusters, cluster: string): Promise<SeenLeader | null> {
-  try {
-    return (await clusters.find(cluster)?.describe(undefined, true)) ?? null;
-  } catch {
-    return null;
-  }
+  const backend = attempt(() => clusters.find(cluster));
+  if (!backend) return null;
+  // The next command shows the error.
+  return backend
+    .describe(undefined, true)
+    .catch(() => ({ leader: null, term: null, quorum: false, engine: backend.engine }));
 }
 
 export class LeaderWatch {

@@ -9,6 +9,7 @@ import { ErrorReply, type Reply } from '../../../../src/base/resp/reply.js';
 import { packageVersion } from '../../../../src/base/system/package-version.js';
 import type { NodeOrder } from '../../../../src/cluster/local/machine.js';
 import {
+  CLUSTER_VERSION_PREFIX,
   type NodeConfiguration,
   PROCESS_FILE,
   REMOVED_CODE,
@@ -29,7 +30,7 @@ import { PaxosReplica } from '../../../../src/server/replica/engines/paxos/paxos
 import { RaftReplica } from '../../../../src/server/replica/engines/raft/raft-replica.js';
 import { ShardedReplica } from '../../../../src/server/replica/engines/shards/sharded-replica.js';
 import { FolderLockedError } from '../../../../src/server/wal/errors.js';
-import { CLUSTER_VERSION_PREFIX, readClusterVersion } from '../../../../src/server/wal/newer-data.js';
+import { readClusterVersion } from '../../../../src/server/wal/newer-data.js';
 import { NodeClock } from '../../../../src/verify/sim/world/clock.js';
 import { simulatedHost } from '../../../../src/verify/sim/world/simulated-host.js';
 import { MemoryProcess, type MemorySystem } from './system.js';

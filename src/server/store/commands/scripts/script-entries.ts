@@ -50,7 +50,7 @@ export function encodesScripts(payload: Uint8Array): boolean {
 }
 
 /** The same for equal requests, and rarely for different ones. A node that forwards without ids looks for it in the log. */
-export function fingerprintOf(request: Uint8Array): string {
+function fingerprintOf(request: Uint8Array): string {
   return commandHash(request).toString(36);
 }
 

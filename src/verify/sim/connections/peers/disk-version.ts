@@ -1,8 +1,9 @@
 /** The cluster version of a simulated node. As on a real one it is an empty file, so it is lost with the disk. */
 
+import { CLUSTER_VERSION_PREFIX } from '../../../../contracts/configuration/configuration.js';
 import { FLOOR } from '../../../../contracts/versions/releases.js';
 import type { ClusterVersion } from '../../../../server/peers/cluster-version.js';
-import { CLUSTER_VERSION_PREFIX, readClusterVersion } from '../../../../server/wal/newer-data.js';
+import { readClusterVersion } from '../../../../server/wal/newer-data.js';
 import type { SimulatedNode } from '../../world/simulated-node.js';
 
 export class DiskVersion implements ClusterVersion {
