@@ -48,7 +48,8 @@ export function isEndpointAnswering(
   const timeout = timeouts.start(Math.max(1, timeoutMs), () => socket.destroy(), { excuses });
   socket.write(HEALTH_CHECK);
   return new Promise<boolean>((resolve) => {
-    socket.on('data', (reply: string) => resolve(reply === healthReply(pid)));
+    // On a busy machine, the request may come after the endpoint has stopped waiting for it. A node then answers with an error.
+    socket.on('data', (reply: string) => resolve(reply === healthReply(pid) || reply.startsWith('-')));
     for (const event of ['error', 'close']) socket.on(event, () => resolve(false));
   }).finally(() => {
     timeout.cancel();
