@@ -69,13 +69,14 @@ export default class Env extends BaseCommand {
       );
     const seen = flags.host === undefined ? address : withHost(address, flags.host);
     const variables = environmentOf(seen, this.clusters.files.folder, project?.env);
+    // This fails for processes that are too old, and must do so before any output.
+    if (backend !== null) await this.warnOfState(backend, flags.host);
     if (address.password !== null && this.context.makeOutputPrivate?.())
       this.remark('The file has the password, so it is now readable only by its owner.\n');
     this.print(exportText(variables, flags.shell));
     if (flags.shell === 'dotenv') this.remark(dotenvWarning(variables));
     if (backend === null)
       this.remark('The cluster does not exist yet. It gets this address when you run: conclave dev\n');
-    else await this.warnOfState(backend, flags.host);
     if (!isNew && project !== null) await this.warnOfPendingChange(project);
     return variables;
   }
