@@ -1,5 +1,4 @@
 /** Builds an earlier commit of conclave, so that it can write data or run nodes. */
-import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,10 +12,6 @@ const LENDING_RELEASES = ['268bf2bdf', '7c832f9b', '925ddaf8'];
  * from Redis, but no test has an earlier release do that.
  */
 const TOOLS = /^(@biomejs\/.*|@types\/.*|fast-check|ioredis|knip|oxc-parser|redis|rolldown|typescript)$/;
-
-/** The first test of each release builds it and may have to install it, which takes minutes on a busy machine. */
-export const BUILDING = { timeout: 600_000 };
-export const hasHistory = spawnSync('git', ['cat-file', '-e', '2cb29b9']).status === 0;
 
 /**
  * Returns the folder of the build, whose program is `bin/run.js`. It has no type declarations, which take longest to build.

@@ -1,8 +1,11 @@
 /** The release at the floor, whose processes work beside those of this build. */
+import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { buildRelease } from './build-release.js';
 
-export { BUILDING, hasHistory } from './build-release.js';
+/** The first test of each release builds it and may have to install it, which takes minutes on a busy machine. */
+export const BUILDING = { timeout: 600_000 };
+export const hasHistory = spawnSync('git', ['cat-file', '-e', '2cb29b9']).status === 0;
 
 export const PREVIOUS_RELEASE = '268bf2bdf';
 
