@@ -86,7 +86,8 @@ describe.skipIf(!hasEtcd)('a gateway that gets no answer to a write (needs etcd)
     const cluster = EtcdCluster.start(ports, { access: { endpoints: [`http://127.0.0.1:${proxyPort}`] } });
     const ask = await clientOf(cluster);
     expect(await ask('INCR', 'counter')).toBe(1);
-    proxy.isMuted = true;
+    // Muting at once could drop an answer that the gateway needs before it sends the write.
+    proxy.mutingTexts = ['0/counter', '~receipts/'];
     const reply = ask('INCR', 'counter');
     await eventually(async () => {
       const key = Buffer.from('conclave/0/counter').toString('base64');

@@ -3,6 +3,8 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 
 export class MutedProxy {
   isMuted = false;
+  /** The proxy mutes itself when it forwards a request that has all of these texts. */
+  mutingTexts: readonly string[] | null = null;
   private readonly clients = new Set<Socket>();
   private readonly server: Server;
 
@@ -10,6 +12,9 @@ export class MutedProxy {
     this.server = createServer((client) => {
       const etcd = connect(etcdPort, '127.0.0.1');
       this.clients.add(client);
+      client.on('data', (bytes) => {
+        this.isMuted ||= this.mutingTexts?.every((text) => bytes.includes(text)) === true;
+      });
       client.pipe(etcd);
       etcd.on('data', (bytes) => {
         if (!this.isMuted) client.write(bytes);
@@ -30,6 +35,7 @@ export class MutedProxy {
   /** Ends all connections. New ones are not muted. */
   disconnect(): void {
     this.isMuted = false;
+    this.mutingTexts = null;
     for (const client of this.clients) client.destroy();
   }
 
