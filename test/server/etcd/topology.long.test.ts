@@ -5,7 +5,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { ETCD_CLUSTER_FILE } from '../../../src/contracts/configuration/configuration.js';
 import { METHODS } from '../../../src/contracts/etcd/messages.js';
-import { KEY_PREFIX } from '../../../src/verify/bench/protocols/request-template.js';
 import { eventually } from '../../eventually.js';
 import { attach, Etcd, freeUrl, type Gateway, newHome, numbered, startProxy } from './attached-etcd.js';
 import { hasEtcd, RestartableProcess } from './etcd-cluster.js';
@@ -174,9 +173,8 @@ describe.skipIf(!hasEtcd)('a gateway (needs etcd)', () => {
 
   test('a benchmark deletes its keys within a low --max-txn-ops', async () => {
     const { ask, conclave } = await attach(await Etcd.start('--max-txn-ops=2'));
-    await Promise.all(numbered(150).map((key) => ask(`SET ${KEY_PREFIX}${key} 1`)));
     await ask('SET other 1');
-    await conclave.output('bench', '--requests', '20', '--clients', '2');
+    await conclave.output('bench', '--requests', '150', '--clients', '2');
     expect(await ask('KEYS *')).toEqual(['other']);
   });
 
