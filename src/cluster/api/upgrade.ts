@@ -34,11 +34,6 @@ export interface UpgradeResult {
 /** Receives a sentence before each step. */
 export type OnUpgradeStep = (text: string) => void;
 
-/** Compares two versions of conclave. */
-export function isBefore(version: string, other: string): boolean {
-  return version.localeCompare(other, 'en', { numeric: true }) < 0;
-}
-
 export function describeDataUpgrade(cluster: string, version: string): string {
   return `Upgraded the data of "${cluster}" to conclave ${version}.\nEarlier releases can no longer open it.`;
 }

@@ -15,3 +15,11 @@ export const GATES = {
   /** The frame with which a Paxos acceptor tells the proxy of a change. */
   acceptorNotices: { peerProtocol: 9 },
 } as const;
+
+export function isEarlierRelease(release: string, other: string): boolean {
+  return release.localeCompare(other, 'en', { numeric: true }) < 0;
+}
+
+export function isBelowFloor(release: string): boolean {
+  return isEarlierRelease(release, FLOOR.release);
+}

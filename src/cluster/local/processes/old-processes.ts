@@ -6,10 +6,9 @@ import { packageVersion } from '../../../base/system/package-version.js';
 import { tryParseJson } from '../../../base/text/json.js';
 import { CLUSTER_VERSION_PREFIX } from '../../../contracts/configuration/configuration.js';
 import { optionalText, readFields, text } from '../../../contracts/report/fields.js';
-import { FLOOR } from '../../../contracts/versions/releases.js';
+import { FLOOR, isBelowFloor } from '../../../contracts/versions/releases.js';
 import { clusterOption } from '../../api/clusters.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
-import { isBefore } from '../../api/upgrade.js';
 import { statusRequest } from '../../client/node-report.js';
 import { isSupervised, upgradeCommand } from '../registry/cluster-kind.js';
 import { type ClusterRecord, idsOf, type MemberAddress, nodeDataFolder } from '../registry/cluster-record.js';
@@ -86,7 +85,7 @@ async function ageOf(home: Home, record: ClusterRecord, id: string): Promise<Age
     release = state === 'running' ? await queryRelease(home, record, member).catch(() => null) : null;
   // A process that `doctor` has found most likely comes from this release.
   if (release === null) return onFile.release === null ? undefined : 'unknown';
-  return isBefore(release, FLOOR.release) ? 'old' : 'recent';
+  return isBelowFloor(release) ? 'old' : 'recent';
 }
 
 /** Reads only what the report of every release has. Null if another node has taken the port. */

@@ -2,7 +2,8 @@
 
 import { packageVersion } from '../../../base/system/package-version.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
-import { isBefore, type OtherVersion } from '../../api/upgrade.js';
+import { isEarlierRelease } from '../../../contracts/versions/releases.js';
+import type { OtherVersion } from '../../api/upgrade.js';
 import { readIfAllowed } from '../processes/node-files.js';
 import { kindOf, upgradeCommand } from '../registry/cluster-kind.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
@@ -64,5 +65,10 @@ function otherVersion(
   installed: string,
   nodes: readonly string[],
 ): OtherVersion {
-  return { version, nodes, installed, command: isBefore(installed, version) ? null : upgradeCommand(record) };
+  return {
+    version,
+    nodes,
+    installed,
+    command: isEarlierRelease(installed, version) ? null : upgradeCommand(record),
+  };
 }

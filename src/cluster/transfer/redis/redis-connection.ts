@@ -3,9 +3,8 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import { keySlot } from '../../../base/resp/key-slot.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
-import { FLOOR } from '../../../contracts/versions/releases.js';
+import { isBelowFloor } from '../../../contracts/versions/releases.js';
 import { ClientError, explainClientError, isOperatingError } from '../../api/client-error.js';
-import { isBefore } from '../../api/upgrade.js';
 import { type ClockOffsets, measureOffset, offsetsOf } from '../backup/clocks.js';
 import type { Certificates, RedisAddress } from './redis-address.js';
 import { RedisCluster } from './redis-cluster.js';
@@ -64,7 +63,7 @@ export class RedisConnection {
     }
     this.isConclave = field('conclave_version') !== '';
     // Such a gateway may return the heads of large collections as if they were strings.
-    if (this.isConclave && isBefore(field('conclave_version'), FLOOR.release))
+    if (this.isConclave && isBelowFloor(field('conclave_version')))
       throw seed.unsuitable(
         `runs conclave ${field('conclave_version')}`,
         'Upgrade it first: conclave upgrade',

@@ -9,7 +9,7 @@
 import type { ErrorReply } from '../../../base/resp/reply.js';
 import { LESS, METHODS, type Method, MOD_REVISION } from '../../../contracts/etcd/messages.js';
 import type { GatewayReport } from '../../../contracts/report/etcd-report.js';
-import { FLOOR } from '../../../contracts/versions/releases.js';
+import { isBelowFloor } from '../../../contracts/versions/releases.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Host } from '../../replica/contract/host.js';
 import { type CallFailure, isPermissionDenied } from '../client/call-failure.js';
@@ -212,10 +212,6 @@ export class GatewayRegistry implements Neighbours {
     if ('type' in answer && isPermissionDenied(answer as CallFailure)) this.dueMs = host.nowMs() + DENIED_MS;
     return answer;
   }
-}
-
-function isBelowFloor(release: string): boolean {
-  return release.localeCompare(FLOOR.release, 'en', { numeric: true }) < 0;
 }
 
 function byAddress(one: GatewayReport, other: GatewayReport): number {
