@@ -1,6 +1,6 @@
 /** `upgrade`, on a computer in memory whose nodes claim to be of another release. */
 
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { ENDPOINT } from '../../src/cluster/local/registry/endpoint-file.js';
 import { FLOOR } from '../../src/contracts/versions/releases.js';
@@ -157,7 +157,8 @@ test('no node starts beside silent ones of an unknown release, unless another sh
 test('upgrade stops nothing below the floor if a node might not start again', async () => {
   const desk = await clusterOf(TOO_OLD, 'up --endpoint --no-keep-connections');
   const pids = desk.pids();
-  desk.system.disk.isFull = true;
+  // A disk that takes no byte at all would already stop the upgrade when it saves its intent.
+  vi.spyOn(desk.home.machine, 'isFull').mockReturnValue(true);
   await desk.fails('upgrade', 'DISK_FULL');
   expect(desk.pids()).toEqual(pids);
 });
