@@ -19,7 +19,7 @@ export default class Attach extends BaseCommand {
   static override description =
     `Gives a running etcd cluster a name, so that all commands work with it: data, status, the dashboard, the transfer of its leadership. Its keys and settings stay as they are, and conclave uses only the keys under the prefix. Nodes that others operate cannot be killed, paused or wiped.
 
-Commands go through a gateway on this machine, which starts when it is needed and stops after a minute without use. With --gateway it keeps running, so that your applications can use etcd as if it were Redis.
+Commands go through a gateway on this machine, which starts when it is needed and stops after a minute without use. With --gateway it keeps running, so that your applications can use etcd as if it were Redis. It serves only you and root, unless you give it a --client-password-file.
 
 For a supervisor or a container, use --foreground. The same line works at every start. It logs to standard error, waits for etcd, and finishes running commands on SIGTERM. Other commands use this gateway, and never start it.
 

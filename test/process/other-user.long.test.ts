@@ -7,6 +7,8 @@ import { findProgram } from '../../src/base/system/programs.js';
 import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { Conclave } from '../commands/conclave.js';
 import { CAN_BE_OTHER_USER, sendAndLeaveAsOtherUser, sendAsOtherUser } from '../other-user.js';
+import { attach, Etcd } from '../server/etcd/attached-etcd.js';
+import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { temporaryFolder } from '../temporary-folder.js';
 
 const MACOS = `--import ${new URL('../commands/fixtures/like-macos.js', import.meta.url)}`;
@@ -50,6 +52,18 @@ for (const { name, flags, env, needs } of [
       }
     },
   );
+
+test.runIf(CAN_BE_OTHER_USER && hasEtcd)(
+  'the gateway to an attached etcd serves only its owner',
+  async () => {
+    const { port } = (await attach(await Etcd.start())).result;
+    sendAndLeaveAsOtherUser(HOST, port, 'SET theirs 1\r\n');
+    expect(await sendAsOtherUser(HOST, port, 'SET theirs 1\r\n')).toMatch(
+      /^-DENIED .* user with id 65534.*--client-password-file FILE.\r\n$/,
+    );
+    expect(await sendAsOwner(port, 'EXISTS theirs\r\n')).toBe(':0\r\n');
+  },
+);
 
 test.runIf(CAN_BE_OTHER_USER)('with a password, another user who knows it is served', async () => {
   const file = join(temporaryFolder(), 'password');

@@ -63,7 +63,10 @@ export type ErrorText = `${ErrorCode} ${string}`;
 export const TOO_MANY_CLIENTS = 'ERR max number of clients reached' satisfies ErrorText;
 
 /** The only line that a client gets who is not the owner. Redis answers with the same code in its protected mode. */
-export function deniedLine(reason: string): string {
-  const text: ErrorText = `DENIED This connection is refused, because ${reason}. Without a password, only the user who owns the cluster gets in. To let others in, its owner can stop it, and start it with --password-file FILE.`;
+export function deniedLine(reason: string, isAttached = false): string {
+  const remedy = isAttached
+    ? 'attach it again with --client-password-file FILE'
+    : 'stop it, and start it with --password-file FILE';
+  const text: ErrorText = `DENIED This connection is refused, because ${reason}. Without a password, only the user who owns the cluster gets in. To let others in, its owner can ${remedy}.`;
   return `-${text.replace(/\s/g, ' ')}\r\n`;
 }

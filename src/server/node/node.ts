@@ -167,11 +167,11 @@ export class ClusterNode {
 
 /** With a password, the password decides. */
 function ownerCheckOf({ clusterFolder, configuration, log }: Runtime): OwnerCheck | null {
-  if (configuration.password !== null || isAttached(configuration)) return null;
+  if (configuration.password !== null) return null;
   return new OwnerCheck({
     folder: clusterFolder,
     secret: () => configuration.clusterSecret,
-    refusal: deniedLine,
+    refusal: (reason) => deniedLine(reason, isAttached(configuration)),
     log: (message) => log.warn({}, message),
   });
 }

@@ -120,14 +120,16 @@ class ForegroundGateway {
     const fresh = await recordOf(home, { ...usableFirst(request, problems), port });
     const foreground = home.machine.ownIdentity();
     const { password: formerPassword, ...kept } = known ?? fresh;
-    if (formerPassword !== undefined && fresh.password === undefined)
+    // Where a password is needed, a new one at each start would lock the applications out.
+    const password = fresh.password ?? ((await home.machine.canTellUsers()) ? undefined : formerPassword);
+    if (formerPassword !== undefined && password === undefined)
       this.log(
         'warn',
-        'Clients no longer need a password, because this command has no --client-password-file.',
+        'Clients no longer need a password, because this command has no --client-password-file. Only this user and root can connect.',
       );
     const record = {
       ...kept,
-      ...(fresh.password !== undefined && { password: fresh.password }),
+      password,
       members: fresh.members,
       heartbeatMs: fresh.heartbeatMs,
       electionTimeoutMs: fresh.electionTimeoutMs,

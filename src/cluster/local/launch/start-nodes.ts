@@ -5,6 +5,7 @@ import type { NodeOrder } from '../machine.js';
 import { Ports } from '../ports/ports.js';
 import { type ClusterRecord, idsOf, isMajority, nodeDataFolder } from '../registry/cluster-record.js';
 import { claimDataFolders } from '../registry/data-folders.js';
+import { neededPassword } from '../registry/generated-password.js';
 import type { Home } from '../registry/home.js';
 import { completeRecovery } from '../registry/recovered-cluster.js';
 import { saveClusterRecord } from '../registry/registry.js';
@@ -28,6 +29,9 @@ export async function startEachNode(
 ): Promise<StartedNodes> {
   const failed: FailedNode[] = [];
   let record = notePowerFailure(home, completeRecovery(home, planned));
+  // Any command may start the gateway to an attached etcd. Other clusters get their password from `up`, while all nodes are stopped.
+  if (record.attached !== undefined && ids.length > 0)
+    record = { ...record, password: record.password ?? (await neededPassword(home, record.name)) };
   for (const id of ids) {
     try {
       record = claimDataFolders(home, record, [id]);

@@ -109,8 +109,8 @@ async function startAll(
 
 /** Resolves with the nodes that failed once each of the others has answered. */
 async function awaitAnswers(
-  { home, record, wait }: NodeContext,
-  { launched, failed }: StartedNodes,
+  { home, wait }: NodeContext,
+  { failed, launched, record }: StartedNodes,
 ): Promise<readonly FailedNode[]> {
   const answered = new Set<string>();
   const progress = new NodeProgress();

@@ -1,5 +1,4 @@
 /** Chooses the password and the port that a request leaves open, for a start or, before the first one, for `env`. */
-import { randomBytes } from 'node:crypto';
 import { readPasswordFile } from '../../../base/input/password-file.js';
 import { toBinary } from '../../../base/text/binary-text.js';
 import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
@@ -14,8 +13,8 @@ import {
   saveReservation,
 } from '../ports/reservations.js';
 import { hostOf } from '../registry/endpoint-file.js';
+import { neededPassword, newPassword } from '../registry/generated-password.js';
 import type { Home } from '../registry/home.js';
-import { leaveNotice } from '../registry/notices.js';
 import { withOperationLock } from '../registry/operation-lock.js';
 import { findBasePort } from '../settings/settings-sources.js';
 import type { Observed } from './observe.js';
@@ -100,23 +99,11 @@ function passwordFor(
   return opensEndpoint(request) && !hasSecret ? (reservation?.password ?? newPassword()) : undefined;
 }
 
-/** Without a password, the nodes admit only their owner. Where the system does not show who connects, they would admit no application. */
-async function passwordForLackOfUsers(
+/** A temporary cluster hands its password to the only program that uses it, so its user needs no notice. */
+function passwordForLackOfUsers(
   home: Home,
   { firstPort, name }: UpRequest,
   reservation: Reservation | null,
 ): Promise<string | undefined> {
-  if (await home.machine.canTellUsers()) return undefined;
-  // A temporary cluster hands its password to the only program that uses it.
-  if (firstPort === undefined)
-    leaveNotice(
-      home,
-      `Note: "${name}" gets a generated password, because this system does not show\nwhich user connects to a port. To see it: conclave env -c ${name}\n`,
-    );
-  return reservation?.password ?? newPassword();
-}
-
-/** It needs no escapes in a URL, a shell or a dotenv file. */
-function newPassword(): string {
-  return randomBytes(24).toString('hex');
+  return neededPassword(home, name, { reserved: reservation?.password, isQuiet: firstPort !== undefined });
 }
