@@ -4,6 +4,7 @@
  * `npm run benchmark -- gateways [SECTION...] [--other OTHER/bin/run.js] [--rounds 5] [--seconds 8] [--concurrency 4]`
  *
  * - `commands`: GET, SET and SET EX on one gateway, from 1 and from 20 clients, also against the other build.
+ * - `pipelines`: pipelines of SET EX and of INCR on one gateway, against the other build.
  * - `shared`: the queue on three gateways, against the other build.
  * - `queue`: jobs a second on three gateways against one, and the lost races for each job.
  * - `adds`: the slowest `add` on three gateways, beside a backlog and beside a producer that adds in bulk.
@@ -31,7 +32,7 @@ interface MachineReport {
   readonly errors: readonly string[];
 }
 
-const SECTIONS = { commands, shared, queue, adds, holder, rates, mixed };
+const SECTIONS = { commands, pipelines, shared, queue, adds, holder, rates, mixed };
 const THREE = [RUN, RUN, RUN];
 const BACKLOG = 20_000;
 const { positionals, values } = parseArgs({
@@ -94,8 +95,36 @@ async function commands(etcd: string): Promise<void> {
               () => rateAt(ours!),
               () => rateAt(theirs),
             );
-            report(`${title}, this build and the other`, both, 'a second', 'at least 0.9');
+            report(`${title}, this build and the other`, both, 'a second', 'at least 0.95');
           }
+        }
+      }
+    }),
+  );
+}
+
+async function pipelines(etcd: string): Promise<void> {
+  const { other } = values;
+  if (other === undefined) return;
+  const loads = [
+    { clients: 1, pipeline: 16, requests: 2000 * seconds },
+    { clients: 16, pipeline: 16, requests: 6000 * seconds },
+    { clients: 1, pipeline: 1000, requests: 6000 * seconds },
+  ];
+  await withGateways(etcd, [RUN], ([ours]) =>
+    withGateways(etcd, [other], async ([theirs]) => {
+      for (const [name, command, goal] of [
+        ['SET EX', `SET key:__rand_int__ ${'v'.repeat(100)} EX 3600`, 'at least 0.7'],
+        ['INCR', 'INCR count:__rand_int__', 'none'],
+      ] as const) {
+        for (const load of loads) {
+          const rateAt = ({ port }: Gateway) => commandsPerSecond(port, command, { ...load, keys: 10_000 });
+          const both = await afterWarmingUp(
+            () => rateAt(ours!),
+            () => rateAt(theirs!),
+          );
+          const title = `${name} in ${load.clients} pipelines of ${load.pipeline}, this build and the other`;
+          report(title, both, 'a second', goal);
         }
       }
     }),

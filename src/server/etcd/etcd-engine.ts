@@ -7,14 +7,14 @@ import { ErrorReply, type Reply } from '../../base/resp/reply.js';
 import type { Consistency } from '../../contracts/report/engines.js';
 import { type EtcdStatus, isServing } from '../../contracts/report/etcd-report.js';
 import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
-import type { Answer, EtcdNodeEngine, KeyCopy } from '../replica/contract/engine.js';
+import type { Answer, EnginePipeline, EtcdNodeEngine, KeyCopy } from '../replica/contract/engine.js';
 import { asReadReply, stopping } from '../replica/contract/error-replies.js';
 import { type Host, isLeftBehind } from '../replica/contract/host.js';
 import { RequestBatcher, Turns } from '../replica/shared/batcher.js';
 import { SharedScripts } from '../replica/shared/shared-scripts.js';
 import { SlowScriptGate } from '../replica/shared/slow-script-gate.js';
 import { scanByType } from '../replica/shared/typed-scan.js';
-import type { ClientCommand, ReadCommand, SingleCommand, WriteCommand } from '../store/command.js';
+import type { ClientCommand, ReadCommand, WriteCommand } from '../store/command.js';
 import { LocalScripts } from '../store/commands/scripts/local-scripts.js';
 import { hasScripts, hasSlowScript } from '../store/commands/scripts/script-entries.js';
 import { isAboutDatabases } from '../store/fetched-keys.js';
@@ -58,7 +58,7 @@ import { deletedBy } from './writes/delete-ranges.js';
 import { FieldSweeper } from './writes/field-sweeper.js';
 import { LeaseCollector } from './writes/lease-collector.js';
 import { LeaseReaper } from './writes/lease-reaper.js';
-import { type Place, ScriptPipeline } from './writes/script-pipeline.js';
+import { Pipeline, type Place } from './writes/pipeline.js';
 import type { Write } from './writes/write.js';
 import { WriteQueue } from './writes/write-queue.js';
 import { NO_TIME } from './writes/write-times.js';
@@ -76,7 +76,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   readonly hasOwnLog = false;
   readonly answeringIndex = null;
   readonly replicaCounts = null;
-  /** Writes of a key always keep their order. */
+  /** Writes of a key, and those of a `pipeline`, always keep their order. */
   readonly orderedTerm = 0;
   readonly shards = null;
   readonly memory = null;
@@ -197,29 +197,36 @@ export class EtcdEngine implements EtcdNodeEngine {
     return this.registry ?? NO_NEIGHBOURS;
   }
 
-  write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
+  write(command: WriteCommand, answer: Answer, isWanted?: () => boolean, place?: Place): void {
     if (this.isStopping) answer(stopping());
     else if (command.kind === 'clock') answer(null);
     else {
       const deletes = deletedBy(command, this.machine, this.names);
       if (deletes instanceof ErrorReply) answer(deletes);
-      else if (hasScripts(command)) this.scripts.write(command, answer);
-      else this.enqueue(command, deletes, answer, isWanted);
+      else if (!hasScripts(command)) this.enqueue(command, deletes, answer, isWanted, place);
+      else
+        this.scripts.write(command, answer, (script) => this.enqueue(script, null, answer, undefined, place));
     }
   }
 
-  scriptPipeline(): (command: SingleCommand, answer: Answer) => void {
-    const pipeline = new ScriptPipeline();
-    return (command, answer) => {
-      const place = pipeline.enter();
-      const leave: Answer = (reply) => {
+  pipeline(): EnginePipeline {
+    const pipeline = new Pipeline();
+    const leaving =
+      (place: Place, answer: Answer): Answer =>
+      (reply) => {
         pipeline.leave(place, reply, this.host.nowMs());
-        this.turns.wake();
+        if (place.next !== null) this.turns.wake();
         answer(reply);
       };
-      if (this.isStopping) leave(stopping());
-      else
-        this.scripts.write(command, leave, (script) => this.enqueue(script, null, leave, undefined, place));
+    return {
+      write: (command, answer) => {
+        const place = pipeline.enter(hasScripts(command));
+        this.write(command, leaving(place, answer), undefined, place);
+      },
+      readInOrder: (command, answer) => {
+        const place = pipeline.enter(false);
+        this.readInOrder(command, leaving(place, answer), place);
+      },
     };
   }
 
@@ -228,9 +235,10 @@ export class EtcdEngine implements EtcdNodeEngine {
     return deletes instanceof ErrorReply ? deletes : null;
   }
 
-  readInOrder(command: ReadCommand, answer: Answer): void {
+  readInOrder(command: ReadCommand, answer: Answer, place?: Place): void {
     const startedMs = this.host.nowMs();
-    this.enqueue(command, null, (reply) => answer(asReadReply(reply, this.host.nowMs() - startedMs)));
+    const done: Answer = (reply) => answer(asReadReply(reply, this.host.nowMs() - startedMs));
+    this.enqueue(command, null, done, undefined, place);
   }
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {

@@ -167,19 +167,27 @@ function rangeOf(name: string, isPrefix: boolean): NameRange {
 /** The changes of one revision. Whether an overwritten key had expired depends on when one asks, so that is left out. */
 function watchedOf(changes: readonly Change[]): readonly WatchedChange[] {
   const placeOf = ({ database, key }: WatchedChange): string => `${database}/${key}`;
-  const overwritten = changes.flatMap((change) =>
-    change.kind === 'note' && change.name.startsWith(OVERWRITTEN_NAME)
-      ? [...decodeOverwritten(change.value)]
-      : [],
-  );
-  const last = new Map<string, WatchedChange>();
-  // etcd has no event for a key that one revision creates and deletes.
-  for (const change of overwritten) last.set(placeOf(change), { ...change, type: 'delete', value: null });
-  for (const change of changes) {
-    if (!('key' in change)) continue;
-    const { database, key, kind: type } = change;
-    const watched = { type, database, key, value: change.kind === 'put' ? stringIn(change.record) : null };
-    last.set(placeOf(watched), watched);
+  const watched: WatchedChange[] = [];
+  /** The last listed change of each key, until etcd's own event follows. */
+  const listed = new Map<string, WatchedChange>();
+  for (const [position, change] of changes.entries()) {
+    if (change.kind === 'note' && change.name.startsWith(OVERWRITTEN_NAME)) {
+      for (const one of decodeOverwritten(change.value)) {
+        watched.push(one);
+        listed.set(placeOf(one), one);
+      }
+    } else if ('key' in change) {
+      const { database, key, kind: type } = change;
+      const next = changes[position + 1];
+      if (type === 'expire' && next?.kind === 'put' && next.key === key && next.database === database)
+        continue;
+      const one = { type, database, key, value: change.kind === 'put' ? stringIn(change.record) : null };
+      if (type === 'put' || listed.get(placeOf(one))?.type !== 'delete') watched.push(one);
+      listed.delete(placeOf(one));
+    }
   }
-  return [...overwritten, ...last.values()];
+  // A list without `v` leaves out the deletion of a key that the revision has created.
+  for (const one of listed.values())
+    if (one.type === 'put') watched.push({ ...one, type: 'delete', value: null });
+  return watched;
 }

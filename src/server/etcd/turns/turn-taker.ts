@@ -157,9 +157,7 @@ export class TurnTaker {
   admits(write: Contender): boolean {
     const { current, turn } = this;
     if ((current.length === 0 && write.contested.size === 0) || !this.isAvailable) return true;
-    const names = write.names.filter(
-      (name) => write.contested.has(name) || current.some((claim) => claim.names.has(name)),
-    );
+    const names = this.contestedBy(write);
     if (names.length === 0) return true;
     if (turn !== null && !this.isChanging) {
       const isInTime = write.turn === turn.claim.revision || !(turn.isShareOver && turn.isAwaited);
@@ -172,6 +170,11 @@ export class TurnTaker {
     }
     for (const name of names) this.wanted.add(name);
     return false;
+  }
+
+  /** For a write that waits behind another. The next claim covers its keys too, or a pipeline would need a turn for each. */
+  expect(write: Contender): void {
+    if (this.wanted.size > 0) for (const name of this.contestedBy(write)) this.wanted.add(name);
   }
 
   /**
@@ -203,6 +206,10 @@ export class TurnTaker {
 
   private get isReadDue(): boolean {
     return this.nowMs - this.readMs >= (this.feed.isLive ? READ_WITH_FEED_MS : READ_MS);
+  }
+
+  private contestedBy({ contested, names }: Contender): readonly string[] {
+    return names.filter((name) => contested.has(name) || this.current.some((claim) => claim.names.has(name)));
   }
 
   /** A turn also covers the keys that only its waiters have claimed. */

@@ -5,7 +5,8 @@ import { type CallFailure, isTooLong, TOO_LARGE } from '../client/call-failure.j
 import { NEEDS_PARTS, tooManyKeys } from '../error-replies.js';
 import { lengthOf, RECEIPT_OPERATIONS } from '../receipts/transaction-limits.js';
 import type { Piggyback } from '../turns/turn-taker.js';
-import type { Outcome, WriteBatch } from './write-batch.js';
+import type { WriteBatch } from './write-batch.js';
+import type { Outcome } from './write-unit.js';
 
 export class BatchCall {
   readonly transaction: SentTransaction;

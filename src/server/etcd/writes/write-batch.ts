@@ -1,14 +1,6 @@
-/**
- * The writes of one call. Those that share keys form a unit: they run here one after the other, and etcd stores their result
- * if their keys are still as this gateway believes. Each unit is a transaction of its own within that of the call, so one
- * that fails does not affect the others.
- */
-
-import type { Reply } from '../../../base/resp/reply.js';
 import {
   LEASE,
   MOD_REVISION,
-  type OperationAnswer,
   type SentCompare,
   type SentOperation,
   type SentTransaction,
@@ -17,15 +9,25 @@ import {
 } from '../../../contracts/etcd/messages.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { SingleRecord } from '../../store/keyspace/single-record.js';
-import { ABSENT, type HeldKey, heldKeyOf, isSame } from '../keys/held-key.js';
+import { type HeldKey, isSame } from '../keys/held-key.js';
 import type { KeyNames } from '../keys/key-names.js';
-import { encodeOverwritten } from '../keys/overwritten.js';
+import { encodeOverwritten, encodeVanished } from '../keys/overwritten.js';
 import { PartedRecord } from '../keys/parted-record.js';
 import { encodeValue, hasOneForm } from '../keys/stored-value.js';
 import { PlannedRecord } from '../parts/planned-record.js';
 import { TO_BE_DECIDED, type Trial } from '../trial.js';
-import type { Place } from './script-pipeline.js';
+import type { Place } from './pipeline.js';
 import type { Write } from './write.js';
+import {
+  type Outcome,
+  operationsIn,
+  outcomeOf,
+  sizeOfAll,
+  transactionOf,
+  type Unit,
+  type UnitKey,
+  type UnitSize,
+} from './write-unit.js';
 
 /** etcd accepts 1.5 MiB in one request by default. A single write may be longer, if etcd is configured to accept it. */
 const BYTES_MAX = 1024 * 1024;
@@ -40,42 +42,16 @@ const COMPARES_PER_KEY = 3;
 /** A batch of several writes leaves room for the receipt and for what turns add. A gateway under full load would otherwise never learn that others wait. */
 const SPARE_OPERATIONS = 5;
 
-interface UnitKey {
-  /** What must still be so; null if the result does not depend on it. */
-  readonly expected: HeldKey | null;
-  readonly compare: readonly SentCompare[];
-  lease: bigint;
-  /** What the key holds afterwards; undefined if it does not change. */
-  after: SingleRecord | null | undefined;
-}
-
-interface RunWrite {
-  readonly write: Write;
-  readonly reply: Reply;
-}
-
-interface Unit {
-  readonly keys: Map<string, UnitKey>;
-  readonly writes: RunWrite[];
-  /** The latest time at which one of its writes runs. */
-  reachedMs: number;
-  /** As etcd counts them, at most. */
-  operations: number;
-  /** For watchers: the changes that later writes of the unit have replaced. Null if there are none. */
-  overwritten: { readonly key: string; value: string } | null;
-}
-
-/** The outcome of a unit. */
-export interface Outcome {
-  readonly writes: readonly RunWrite[];
-  /** Whether its changes were stored. If not, another client has changed one of its keys. */
-  readonly isDone: boolean;
-  /** What etcd now has. */
-  readonly states: readonly (readonly [name: string, held: HeldKey])[];
+/** What a write has to list for watchers about a key that the batch has changed before. */
+interface Listed {
+  readonly earlier: string;
+  readonly vanished: string;
 }
 
 export class WriteBatch {
-  private readonly units: Unit[] = [];
+  private readonly units = new Set<Unit>();
+  /** These go first, in this order. */
+  private readonly closed: Unit[] = [];
   private readonly unitOf = new Map<string, Unit>();
   private readonly unitAt = new Map<Place, Unit>();
   /** No write that uses other keys can be added. */
@@ -83,7 +59,6 @@ export class WriteBatch {
   private longest = 0;
   private bytes = 0;
   private writeCount = 0;
-  private listCount = 0;
 
   constructor(
     readonly operationsMax: number,
@@ -91,7 +66,7 @@ export class WriteBatch {
   ) {}
 
   get operations(): number {
-    return operationsOf(this.units.length, this.longest);
+    return operationsOf(this.units.size, this.longest);
   }
 
   /** The keys that it stores with a lease. */
@@ -107,7 +82,7 @@ export class WriteBatch {
   }
 
   get isEmpty(): boolean {
-    return this.units.length === 0;
+    return this.units.size === 0;
   }
 
   get names(): Iterable<string> {
@@ -115,12 +90,12 @@ export class WriteBatch {
   }
 
   get writes(): readonly Write[] {
-    return this.units.flatMap(({ writes }) => writes.map(({ write }) => write));
+    return this.inOrder.flatMap(({ writes }) => writes.map(({ write }) => write));
   }
 
   /** What a key holds after the writes that are already in the batch; undefined if it is in none of them. */
   find(name: string): HeldKey | undefined {
-    const key = this.unitOf.get(name)?.keys.get(name);
+    const key = this.keyOf(name);
     if (key === undefined) return undefined;
     if (key.after === undefined) return key.expected ?? undefined;
     return { record: key.after, modRevision: TO_BE_DECIDED, lease: key.lease };
@@ -168,55 +143,45 @@ export class WriteBatch {
   add(write: Write, trial: Trial, leaseFor: (name: string) => bigint | undefined): boolean {
     invariant(trial.missing.size === 0, 'a write is sent although it lacks keys');
     const names = trial.used;
-    const units = new Set(names.flatMap((name) => this.unitOf.get(name) ?? []));
-    const previous = write.place?.pipeline.before(write.place);
-    const followed = previous && this.unitAt.get(previous);
-    if (followed !== undefined) units.add(followed);
-    if (units.size > 1) return false;
-    const [unit = newUnit()] = units;
+    const units = this.unitsFor(write, names);
+    if (units.some(({ isClosed }) => isClosed)) return false;
     const added = names
-      .filter((name) => !unit.keys.has(name))
-      .map(
-        (name) =>
-          [
-            name,
-            this.newKey(name, trial.looked.get(name) ?? null, names.length + write.drafts.size),
-          ] as const,
-      );
-    const overwritten = this.overwrittenBy(trial, unit);
-    const operations = added.reduce(
-      (sum, [, { compare }]) => sum + Math.max(1, compare.length),
-      unit.operations +
-        furtherOperations(trial, unit) +
-        Number(overwritten !== '' && unit.overwritten === null),
-    );
-    const longest = Math.max(this.longest, operations);
-    const spare = this.operationsMax > 2 * SPARE_OPERATIONS ? SPARE_OPERATIONS : 0;
-    const isTooMuch = operationsOf(this.units.length + 1 - units.size, longest) > this.operationsMax - spare;
-    const bytes = this.bytes + bytesOf(names, trial, unit) + overwritten.length;
+      .filter((name) => !this.unitOf.has(name))
+      .map((name) => this.newKey(name, trial.looked.get(name) ?? null, names.length + write.drafts.size));
+    const listed = this.listedBy(trial);
+    const size = sizeOfAll(units);
+    size.keys += added.length;
+    for (const { vanished } of listed.values()) size.listed += vanished === '' ? 1 : 2;
+    for (const { compare } of added) size.compares += compare.length;
+    for (const [name, record] of trial.changes)
+      size.further += furtherOf(record) - furtherOf(this.keyOf(name)?.after);
+    const longest = Math.max(this.longest, operationsIn(size));
+    const isTooMuch = operationsOf(this.units.size + 1 - units.length, longest) > this.room;
+    const bytes = this.bytes + this.bytesOf(names, trial, listed);
     if (!this.isEmpty && (isTooMuch || bytes > BYTES_MAX || this.writeCount === WRITES_MAX)) {
       this.isFull = true;
       return false;
     }
-    if (units.size === 0) this.units.push(unit);
-    unit.operations = operations;
+    const unit = this.merge(units, size);
     unit.reachedMs = Math.max(unit.reachedMs, trial.nowMs);
-    if (overwritten !== '') this.list(overwritten, unit);
+    unit.writes.push({ write, reply: trial.reply });
     this.longest = longest;
     this.bytes = bytes;
     this.writeCount += 1;
-    if (write.place !== undefined) this.unitAt.set(write.place, unit);
-    for (const [name, key] of added) {
-      unit.keys.set(name, key);
-      this.unitOf.set(name, unit);
+    if (write.place?.next) this.unitAt.set(write.place, unit);
+    for (const key of added) {
+      unit.keys.set(key.name, key);
+      this.unitOf.set(key.name, unit);
     }
     for (const [name, record] of trial.changes) {
       const key = unit.keys.get(name);
       invariant(key !== undefined, 'a write changes a key outside its unit');
+      if (key.change !== null) key.change.listed = listed.get(name)?.earlier ?? '';
+      key.change = { key, listed: listed.get(name)?.vanished ?? '' };
       key.after = record;
       key.lease = leaseFor(name) ?? 0n;
+      unit.changes.push(key.change);
     }
-    unit.writes.push({ write, reply: trial.reply });
     return true;
   }
 
@@ -226,26 +191,27 @@ export class WriteBatch {
    */
   get mayEndTurn(): boolean {
     return (
-      this.units.length === 1 ||
-      this.units.every(({ writes }) => writes.every(({ write }) => write.conflicts === 0))
+      this.units.size === 1 ||
+      this.units.values().every(({ writes }) => writes.every(({ write }) => write.conflicts === 0))
     );
   }
 
   /** Call it once, after the last write was added. */
   toTransaction(): SentTransaction {
-    const [first] = this.units;
-    if (first !== undefined && this.units.length === 1) return transactionOf(first);
-    return { success: this.units.map(operationOf) };
+    let lists = 0;
+    const newList = (): string => `${this.keyNames.overwritten}${lists++}`;
+    const transactions = this.inOrder.map((unit) => transactionOf(unit, newList));
+    const [first] = transactions;
+    return first !== undefined && transactions.length === 1
+      ? first
+      : { success: transactions.map(operationOf) };
   }
 
   /** What became of each unit. */
   outcomes(answer: TransactionAnswer): readonly Outcome[] {
     const revision = answer.header?.revision ?? 0;
-    if (this.units.length === 1) {
-      return this.units.map((unit) => outcomeOf(unit, answer.succeeded, answer.answers, revision));
-    }
-    return this.units.map((unit, position) => {
-      const inner = answer.answers[position]?.transaction ?? null;
+    return this.inOrder.map((unit, position) => {
+      const inner = this.units.size === 1 ? answer : answer.answers[position]?.transaction;
       return outcomeOf(unit, inner?.succeeded ?? true, inner?.answers ?? [], revision);
     });
   }
@@ -257,24 +223,88 @@ export class WriteBatch {
     );
   }
 
-  private overwrittenBy({ changes }: Trial, { keys }: Unit): string {
-    let list = '';
-    for (const name of changes.keys()) {
-      const earlier = keys.get(name)?.after;
-      if (earlier === undefined) continue;
-      const place = this.keyNames.placeOf(name);
-      if (place !== null) list += encodeOverwritten(place.database, place.key, earlier);
-    }
-    return list;
+  private get inOrder(): readonly Unit[] {
+    return [...this.closed, ...this.units.values().filter(({ isClosed }) => !isClosed)];
   }
 
-  private list(overwritten: string, unit: Unit): void {
-    if (unit.overwritten === null) {
-      unit.overwritten = { key: `${this.keyNames.overwritten}${this.listCount}`, value: '' };
-      this.listCount += 1;
-      this.bytes += KEY_BYTES + unit.overwritten.key.length;
+  private get room(): number {
+    return this.operationsMax - (this.operationsMax > 2 * SPARE_OPERATIONS ? SPARE_OPERATIONS : 0);
+  }
+
+  private keyOf(name: string): UnitKey | undefined {
+    return this.unitOf.get(name)?.keys.get(name);
+  }
+
+  /**
+   * The units whose fate a write must share. A unit without conditions cannot fail by itself, so a long pipeline of such writes continues in a
+   * further unit. A call holds the most if its units are as long as they are many.
+   */
+  private unitsFor({ place }: Write, names: readonly string[]): readonly Unit[] {
+    const units = new Set(names.flatMap((name) => this.unitOf.get(name) ?? []));
+    const followed = place?.previous ? this.unitAt.get(place.previous) : undefined;
+    if (followed === undefined || followed.isClosed) return [...units];
+    const { size } = followed;
+    if (units.size > 0 || size.compares + size.further > 0 || operationsIn(size) < this.room / 2)
+      return [...units.add(followed)];
+    followed.isClosed = true;
+    this.closed.push(followed);
+    return [];
+  }
+
+  /** Units have no key and no connection in common, so their writes may follow each other in any order. */
+  private merge(units: readonly Unit[], size: UnitSize): Unit {
+    const [longest, ...others] = units.toSorted((one, other) => other.writes.length - one.writes.length);
+    const unit: Unit = longest ?? {
+      keys: new Map(),
+      writes: [],
+      changes: [],
+      reachedMs: 0,
+      size,
+      isClosed: false,
+    };
+    for (const other of others) {
+      this.units.delete(other);
+      for (const [name, key] of other.keys) {
+        unit.keys.set(name, key);
+        this.unitOf.set(name, unit);
+      }
+      for (const { write } of other.writes) if (write.place?.next) this.unitAt.set(write.place, unit);
+      unit.writes.push(...other.writes);
+      for (const change of other.changes) unit.changes.push(change);
+      unit.reachedMs = Math.max(unit.reachedMs, other.reachedMs);
     }
-    unit.overwritten.value += overwritten;
+    unit.size = size;
+    this.units.add(unit);
+    return unit;
+  }
+
+  private listedBy({ changes }: Trial): ReadonlyMap<string, Listed> {
+    const listed = new Map<string, Listed>();
+    for (const [name, record] of changes) {
+      const key = this.keyOf(name);
+      const place = key?.after === undefined ? null : this.keyNames.placeOf(name);
+      if (key?.after === undefined || place === null) continue;
+      listed.set(name, {
+        earlier: encodeOverwritten(place.database, place.key, key.after),
+        vanished: record === null && !key.expected?.record ? encodeVanished(place.database, place.key) : '',
+      });
+    }
+    return listed;
+  }
+
+  /** What a write adds to the call. */
+  private bytesOf(names: readonly string[], trial: Trial, listed: ReadonlyMap<string, Listed>): number {
+    const { changes, looked } = trial;
+    let bytes = 0;
+    for (const { earlier, vanished } of listed.values())
+      bytes += KEY_BYTES + earlier.length + vanished.length;
+    for (const name of names) {
+      const key = this.keyOf(name);
+      if (changes.has(name)) bytes += sentBytes(changes.get(name)) - sentBytes(key?.after);
+      if (key !== undefined) continue;
+      bytes += KEY_BYTES + name.length + Math.min(COMPARED_BYTES_MAX, sentBytes(looked.get(name)?.record));
+    }
+    return bytes;
   }
 
   private comparesContent({ record }: HeldKey, keyCount: number): boolean {
@@ -297,7 +327,7 @@ export class WriteBatch {
         { target: LEASE, key, lease: expected.lease },
       );
     }
-    return { expected, compare, lease: 0n, after: undefined };
+    return { name: key, expected, compare, lease: 0n, after: undefined, change: null };
   }
 }
 
@@ -306,17 +336,7 @@ function operationsOf(unitCount: number, longest: number): number {
   return unitCount > 1 ? unitCount + longest + 1 : longest;
 }
 
-function newUnit(): Unit {
-  return { keys: new Map(), writes: [], reachedMs: 0, operations: 0, overwritten: null };
-}
-
-/** The operations that a write adds for the parts of its collections, at most. */
-function furtherOperations({ changes }: Trial, { keys }: Unit): number {
-  let count = 0;
-  for (const [name, record] of changes) count += furtherOf(record) - furtherOf(keys.get(name)?.after);
-  return count;
-}
-
+/** The operations for the parts of a collection, at most. */
 function furtherOf(record: SingleRecord | null | undefined): number {
   return record instanceof PlannedRecord ? record.furtherOperations : 0;
 }
@@ -326,84 +346,9 @@ function sentBytes(record: SingleRecord | null | undefined): number {
   return record instanceof PartedRecord ? record.stored.length : (record?.valueLength ?? 0);
 }
 
-/** What a write adds to the call. Only the last value of a key is counted here. */
-function bytesOf(names: readonly string[], { changes, looked }: Trial, { keys }: Unit): number {
-  let bytes = 0;
-  for (const name of names) {
-    const key = keys.get(name);
-    if (changes.has(name)) bytes += sentBytes(changes.get(name)) - sentBytes(key?.after);
-    if (key !== undefined) continue;
-    bytes += KEY_BYTES + name.length + Math.min(COMPARED_BYTES_MAX, sentBytes(looked.get(name)?.record));
-  }
-  return bytes;
-}
-
 /** A single change without conditions needs no transaction of its own. */
-function operationOf(unit: Unit): SentOperation {
-  const transaction = transactionOf(unit);
+function operationOf(transaction: SentTransaction): SentOperation {
   const [only, ...others] = transaction.success ?? [];
   const isPlain = only !== undefined && others.length === 0 && transaction.compare?.length === 0;
   return isPlain ? only : { transaction };
-}
-
-/** If a condition fails, the answer has the current state of all keys that are compared. */
-function transactionOf({ keys, overwritten, writes }: Unit): SentTransaction {
-  const compare: SentCompare[] = [];
-  const success: SentOperation[] = overwritten === null ? [] : [{ put: overwritten }];
-  const failure: SentOperation[] = [];
-  for (const [name, key] of keys) {
-    if (key.expected !== null) {
-      compare.push(...key.compare);
-      failure.push({ range: { key: name } });
-    }
-    if (key.after instanceof PlannedRecord) {
-      const { origin } = key.after.plan;
-      invariant(
-        origin === null || (keys.get(origin.name)?.compare.length ?? 0) > 0,
-        'a log grows although its head is not compared',
-      );
-      const publication = key.after.publish(
-        name,
-        !writes.some(({ write }) => write.keepsTails),
-        writes.some(({ write }) => write.turn !== 0),
-      );
-      compare.push(...publication.compare);
-      success.push(...publication.success);
-      key.after = publication.record;
-    }
-    if (key.after === null) success.push({ deleteRange: { key: name } });
-    else if (key.after !== undefined) {
-      success.push({ put: { key: name, value: encodeValue(name, key.after), ...leaseOfPut(key) } });
-    }
-  }
-  return { compare, success, failure };
-}
-
-/** etcd may check the user's right to every key of a lease that a put names, so a key that keeps its lease does not name it. */
-function leaseOfPut({ expected, lease }: UnitKey): { lease: bigint } | { ignoreLease: true } {
-  return lease !== 0n && lease === expected?.lease ? { ignoreLease: true } : { lease };
-}
-
-function outcomeOf(
-  { keys, writes }: Unit,
-  isDone: boolean,
-  answers: readonly OperationAnswer[],
-  revision: number,
-): Outcome {
-  const states: [string, HeldKey][] = [];
-  if (isDone) {
-    for (const [name, key] of keys) {
-      if (key.after === null) states.push([name, ABSENT]);
-      else if (key.after) {
-        states.push([name, { record: key.after, modRevision: revision, lease: key.lease }]);
-      }
-    }
-  } else {
-    const compared = [...keys].filter(([, { expected }]) => expected !== null);
-    for (const [position, [name, { expected }]] of compared.entries()) {
-      const found = answers[position]?.range?.keyValues[0];
-      states.push([name, found === undefined ? ABSENT : heldKeyOf(found, expected)]);
-    }
-  }
-  return { writes, isDone, states };
 }

@@ -18,6 +18,7 @@ import type { TrialReader } from '../parts/trial-reader.js';
 import { resultOf } from '../reads/range-pages.js';
 import { TO_BE_DECIDED, Trial } from '../trial.js';
 import { ScriptForecasts } from '../turns/script-forecasts.js';
+import type { Place } from './pipeline.js';
 import type { Write } from './write.js';
 import type { WriteBatch } from './write-batch.js';
 import { WriteTimes } from './write-times.js';
@@ -47,6 +48,8 @@ export interface LeftQueue {
   readonly resume: (writes: readonly Write[]) => void;
   /** Sends nothing for a moment. */
   readonly pause: () => void;
+  /** Has it look at its writes again. */
+  readonly wake: () => void;
 }
 
 export class WritePreparation {
@@ -65,7 +68,7 @@ export class WritePreparation {
   forecast(write: Write): void {
     const { command, place } = write;
     // The times of a connection's scripts must not go back.
-    if (place?.pipeline.before(place)?.hasTime === false) return;
+    if (place?.previous?.hasTime === false) return;
     write.names = this.forecasts.namesOf(command);
     const ttlMs = this.forecasts.ttlMsOf(command);
     if (write.names.length === 0 || ttlMs === null) return;
@@ -73,6 +76,49 @@ export class WritePreparation {
     const { leases } = this.parts;
     const { wallMs } = write.time;
     if (leases.find(wallMs + ttlMs) === undefined) leases.grant(wallMs + ttlMs, wallMs, () => undefined);
+  }
+
+  /** Gets the keys and leases for a write that stays in the queue, behind another of its connection. Failures show when it is next. */
+  lookAhead(write: Write, place: Place, batch: WriteBatch, busy: ReadonlySet<string>): void {
+    const { cache, reader } = this.parts;
+    if (this.times.renew(write, false)) write.trial = null;
+    const trial = this.try(write, (name) => cache.find(name) ?? write.known.get(name));
+    write.names = this.namesOf(write, trial);
+    if (isCheckable(write, trial, batch) || write.names.some((name) => busy.has(name))) {
+      this.grantAhead(write, trial);
+      return;
+    }
+    const end = (): void => {
+      place.isReading = false;
+      this.queue.wake();
+    };
+    const cached = write.names.map((name) => [name, cache.find(name)] as const);
+    place.isReading = true;
+    reader.read(write.names, {
+      run: (states) => this.try(write, (name) => states.get(name)),
+      done: (last, states) => {
+        write.known = states;
+        // The keys are not held, so another write may have left a newer state in the cache.
+        for (const [name, earlier] of cached) {
+          const held = states.get(name);
+          if (held !== undefined && cache.find(name) === earlier) cache.put(name, held);
+        }
+        this.grantAhead(write, last);
+        end();
+      },
+      failed: end,
+    });
+  }
+
+  /** The time of the write grows old only from when it has its leases. On a slow etcd, it would otherwise need new ones at once. */
+  private grantAhead(write: Write, trial: Trial): void {
+    for (const timeMs of this.missingLeases(trial)) {
+      write.leaseWaits += 1;
+      this.parts.leases.grant(timeMs, write.time.wallMs, () => {
+        write.leaseWaits -= 1;
+        write.time = { ...write.time, atMs: this.parts.host.nowMs() };
+      });
+    }
   }
 
   /** Runs a write on keys as `find` knows them, after the writes that `earlier` has. */
@@ -149,6 +195,7 @@ export class WritePreparation {
     const { leases } = this.parts;
     const release = this.queue.hold(write);
     write.leaseWaits += 1;
+    if (write.place !== undefined) write.place.pipeline.round += 1;
     let left = needed.length;
     let refused: ErrorReply | null = null;
     const created = (refusal: ErrorReply | null): void => {
@@ -214,6 +261,11 @@ export class WritePreparation {
       failed: end,
     });
   }
+}
+
+/** Whether the trial had all that it asked for, in a form that etcd can check. */
+export function isCheckable(write: Write, trial: Trial, batch: WriteBatch): boolean {
+  return trial.missing.size === 0 && !(trial.reply instanceof ContentNeeded) && batch.canCheck(write, trial);
 }
 
 /** Whether running the command again would be in vain. That saves time, and a draft fits only the result that it was made from. */

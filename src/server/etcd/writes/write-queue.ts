@@ -1,6 +1,6 @@
 /**
  * Sends writes to etcd. All that are due in one turn share a call, so a gateway under load makes few large calls. Writes of
- * the same key keep their order: a key is in one call at a time.
+ * the same key keep their order: a key is in one call at a time. So do those of a connection (`pipeline.ts`).
  *
  * A write that depends on a key which this gateway has not seen reads it first. So does one that would change nothing: its
  * answer must not rest on a guess. Writes of keys that other gateways contest wait for a turn (`turns/turn-taker.ts`).
@@ -16,7 +16,6 @@ import { type CallFailure, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { keepsFailing, outcomeUnknown } from '../error-replies.js';
 import type { ClockGuard } from '../gateways/clock-guard.js';
-import { ContentNeeded } from '../keys/parted-record.js';
 import type { LeaderWatchdog } from '../members/leader-watchdog.js';
 import type { Outages } from '../members/outages.js';
 import type { Neighbours } from '../parts/prefix-mark.js';
@@ -27,9 +26,10 @@ import { deleteRanges } from './delete-ranges.js';
 import type { LeaseCollector } from './lease-collector.js';
 import { QuotaAlarm } from './quota-alarm.js';
 import type { Write } from './write.js';
-import { type Outcome, WriteBatch } from './write-batch.js';
+import { WriteBatch } from './write-batch.js';
 import { WriteConflicts } from './write-conflicts.js';
-import { type LeftQueue, type PreparationParts, WritePreparation } from './write-preparation.js';
+import { isCheckable, type LeftQueue, type PreparationParts, WritePreparation } from './write-preparation.js';
+import type { Outcome } from './write-unit.js';
 
 /** Further writes wait, and share the next call. */
 const CALLS_MAX = 8;
@@ -39,6 +39,8 @@ const WAITING_MAX = 100_000;
 /** The barrier gets through after each loss. So if a write is lost this often, the cause is in its own calls. */
 const EXPLAINING_LOSSES_MIN = 4;
 const RETRY_MS = 20;
+/** A write that changes nothing is read again after so many lost races, so that a busy key cannot starve the writes beside it. */
+const COMPARED_CONFLICTS_MAX = 3;
 /** Progress with large collections extends the timeout of a write by at most this. */
 const EXTENSION_MS_MAX = 60_000;
 
@@ -82,6 +84,7 @@ export class WriteQueue {
       hold: (write) => this.hold(write),
       resume: (writes) => this.resume(writes),
       pause: () => this.pause(),
+      wake: parts.wake,
     };
     this.preparation = new WritePreparation(parts, queue);
     this.conflicts = new WriteConflicts(parts.host, queue, this.turns);
@@ -133,21 +136,31 @@ export class WriteQueue {
     const left: Write[] = [];
     this.waiting = left;
     for (const [position, write] of waiting.entries()) {
-      if (batch.isFull || write.deletes !== null) {
+      const previous = write.place?.previous ?? null;
+      if (batch.isFull || (write.deletes !== null && previous === null)) {
         this.waiting = [...left, ...waiting.slice(position)];
-        // The scripts of other connections need not come first, and one may be waiting for a script behind this write.
+        // The writes of other connections need not come first, and one may be waiting for a write behind this one.
         const isNext = batch.isEmpty && left.every(({ place }) => place !== undefined);
         if (isNext && this.parts.large.mark.isSettled) this.deleteRange(write);
         break;
       }
-      const previous = write.place?.pipeline.before(write.place);
-      if (previous === undefined || batch.has(previous)) {
+      // A write that waits for its own connection blocks no key, so it holds up no other connection.
+      if (previous !== null && !batch.has(previous)) this.lookAhead(write, batch);
+      else if (write.deletes === null && !write.place?.isReading) {
         if (!isBlocked(write) && this.place(write, batch, isBlocked)) continue;
         for (const name of write.names) blocked.add(name);
       }
       left.push(write);
     }
     return batch;
+  }
+
+  /** Otherwise each write of a pipeline would wait in turn for its own keys, leases and claim. A script costs too much to run it on a guess. */
+  private lookAhead(write: Write, batch: WriteBatch): void {
+    const { place } = write;
+    if (place === undefined || place.isScript || write.deletes !== null || this.cancelPause !== null) return;
+    if (place.pipeline.takesLookAhead(place)) this.preparation.lookAhead(write, place, batch, this.busy);
+    this.turns.expect(write);
   }
 
   /** Returns false if the write has to wait. */
@@ -175,8 +188,7 @@ export class WriteQueue {
     if (isBlocked(write)) return false;
     // A write that follows others in this batch keeps its place.
     const isNext = (): boolean =>
-      write.place?.pipeline.before(write.place) === undefined &&
-      write.names.every((name) => batch.find(name) === undefined);
+      !write.place?.previous && write.names.every((name) => batch.find(name) === undefined);
     if (leases.length > 0) {
       if (!isNext()) return false;
       this.preparation.createLeases(write, leases);
@@ -186,12 +198,10 @@ export class WriteQueue {
       if (!batch.isEmpty) return false;
       batch.isFull = true;
     }
-    const isKnown =
-      trial.missing.size === 0 && !(trial.reply instanceof ContentNeeded) && batch.canCheck(write, trial);
-    // In a turn, a write that changes nothing is compared along with the others, because a read would keep them all waiting.
-    const joinsTurn = write.turn !== 0 && batch.canCompare(write.names.length);
+    const isKnown = isCheckable(write, trial, batch);
+    const isCompared = keepsOthersWaiting(write) && batch.canCompare(write.names.length);
     const isDisputed = clock.disputedIn(trial.looked, trial.nowMs).length > 0;
-    if (isKnown && !isDisputed && (trial.changes.size > 0 || joinsTurn || batch.decides(write.names))) {
+    if (isKnown && !isDisputed && (trial.changes.size > 0 || isCompared || batch.decides(write.names))) {
       const wanted = large.planner.plan(trial, write.drafts);
       if (wanted instanceof ErrorReply) write.answer(wanted);
       else if (wanted.size === 0) {
@@ -347,7 +357,7 @@ export class WriteQueue {
     if (failure.type === 'notDone') {
       if (failure.reason === 'lease') this.parts.leases.forget();
       // etcd may come back from a snapshot.
-      for (const write of writes) write.known = new Map();
+      for (const write of [...writes, ...this.waiting]) if (write.known.size > 0) write.known = new Map();
       const { lossText: text } = failure;
       if (text !== undefined)
         for (const write of writes) write.losses = { count: (write.losses?.count ?? 0) + 1, text };
@@ -395,6 +405,12 @@ export class WriteQueue {
       answer(isOwnFault ? keepsFailing(losses.count, losses.text) : outages.explainWait(startedMs));
     }
   }
+}
+
+/** In a turn or a pipeline, a write that changes nothing is compared along with the others, because a read would keep them all waiting. */
+function keepsOthersWaiting({ conflicts, isAlone, place, turn }: Write): boolean {
+  if (turn !== 0) return true;
+  return Boolean(place?.previous ?? place?.next) && !isAlone && conflicts < COMPARED_CONFLICTS_MAX;
 }
 
 /** A full etcd takes such a write if it comes by itself. */

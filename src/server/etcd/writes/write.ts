@@ -7,7 +7,7 @@ import type { NameRange } from '../keys/key-names.js';
 import type { Draft } from '../parts/drafts.js';
 import type { Trial } from '../trial.js';
 import type { Contender } from '../turns/turn-taker.js';
-import type { Place } from './script-pipeline.js';
+import type { Place } from './pipeline.js';
 
 export interface WriteTime {
   /** In milliseconds since the epoch. */
@@ -23,7 +23,7 @@ export interface Write extends Contender {
   /** Not null for a command that deletes every key in these ranges, whatever it is. */
   readonly deletes: readonly NameRange[] | null;
   readonly answer: Answer;
-  /** Only for a script that must follow the earlier ones of its connection. */
+  /** Among the writes of its connection. Left out for one that has no others beside it. */
   readonly place?: Place | undefined;
   /** How many of its calls were lost without an effect, and why the last one was. */
   losses?: { readonly count: number; readonly text: string };

@@ -5,7 +5,7 @@ import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/re
 import { shardOfSlot } from '../../../contracts/shards/slots.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Term } from '../../../protocols/consensus/types.js';
-import type { Answer, Engine } from '../../replica/contract/engine.js';
+import type { Answer, Engine, EnginePipeline } from '../../replica/contract/engine.js';
 import type { ReadRequest } from '../../replica/services/dispatch.js';
 import { slotOfCommand } from '../../replica/shared/command-shard.js';
 import type { SingleCommand } from '../../store/command.js';
@@ -44,7 +44,7 @@ export class RequestRunner {
   private readonly putOff: PutOffReads;
   /** Null in a cluster without shards. */
   private readonly pipelined: PipelinedReads | null;
-  private readonly writeScript: ((command: SingleCommand, answer: Answer) => void) | undefined;
+  private readonly ordered: EnginePipeline;
   /** When the last reply was timed; 0 once it has left. */
   private answeredMs = 0;
 
@@ -61,7 +61,7 @@ export class RequestRunner {
       client.server.monitors.clients,
       client.server.notifications,
     );
-    this.writeScript = client.server.engine.scriptPipeline?.();
+    this.ordered = client.server.engine.pipeline?.() ?? client.server.engine;
     this.readWeight = new ReadWeight(client.server.engine);
     this.share = new WindowShare(client.server.writeWindow);
     this.forecast = new ReplyForecast(client.server.memory);
@@ -276,7 +276,8 @@ export class RequestRunner {
       this.write(askingForCalls(request.command), (reply) => answer(withoutCalls(record, reply)));
     else if (request.type === 'write') this.write(request.command, answer);
     else if (request.type !== 'read') request.run(answer);
-    else if (followsWrites && engine.readInOrder !== null) engine.readInOrder(request.command, answer);
+    else if (followsWrites && this.ordered.readInOrder !== null)
+      this.ordered.readInOrder(request.command, answer);
     else if (this.pipelined !== null && request.consistency !== 'stale')
       this.pipelined.start(request.command, answer);
     else if (!engine.readAtOnce?.(request.command, answer))
@@ -290,9 +291,7 @@ export class RequestRunner {
 
   private write(command: SingleCommand, answer: Answer): void {
     const isMessage = isPublishing(command.arguments[0] ?? '');
-    if (this.writeScript !== undefined && runsScript(command)) this.writeScript(command, answer);
-    else
-      this.client.server.engine.write(command, isMessage ? this.countingReceivers(command, answer) : answer);
+    this.ordered.write(command, isMessage ? this.countingReceivers(command, answer) : answer);
   }
 
   private countingReceivers(command: SingleCommand, answer: Answer): Answer {
@@ -390,7 +389,7 @@ class RunningRequests {
     const isAwaited = request.isScript && (this.cache.options !== null || this.monitors.size > 0);
     if (isAwaited) return 'alone';
     if (this.engine.hasOwnLog) return this.typeOfWrite(request.command);
-    return this.engine.scriptPipeline !== undefined && runsScript(request.command) ? 'script' : 'alone';
+    return this.engine.pipeline !== undefined && runsScript(request.command) ? 'script' : 'alone';
   }
 
   /** Each shard reports its own events, so those of a pipeline keep their order only if it waits whenever it turns to another shard. */

@@ -47,6 +47,12 @@ export interface MessageSource {
   catchUp(done: (failure: ErrorReply | null) => void): void;
 }
 
+/** Its commands take effect in the order of the calls. */
+export interface EnginePipeline {
+  write(command: SingleCommand, answer: Answer): void;
+  readonly readInOrder: ReplicatedMachine['readInOrder'];
+}
+
 /** What every engine does for clients: it provides one replicated machine. */
 interface ReplicatedMachine {
   /** Whether a write may have several keys, as with MULTI. */
@@ -58,8 +64,8 @@ interface ReplicatedMachine {
    * `UNKNOWNOUTCOME` or `NOTSUPPORTED`. A write that has had to wait, as for a leader, is dropped if `isWanted` returns false.
    */
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void;
-  /** For an engine that orders writes only by their keys: a `write` for scripts, which take effect in the order of its calls. */
-  scriptPipeline?(): (command: SingleCommand, answer: Answer) => void;
+  /** For an engine that otherwise orders writes only by their keys. Each connection takes one. */
+  pipeline?(): EnginePipeline;
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
   /**
    * While this term lasts, writes take effect in the order in which they were submitted. Null if there is no such order, as when

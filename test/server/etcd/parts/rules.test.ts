@@ -174,7 +174,7 @@ describe('large collections', () => {
       const gateway = smallGateway(world);
       await gateway.ask('SET target wrong');
       await other.ask('SET target l');
-      const write = gateway.engine.scriptPipeline();
+      const { write } = gateway.engine.pipeline();
       const run = (...words: string[]) => new Promise((answer) => write(singleCommand(words), answer));
       const direct = (word: string) => run('EVAL', "return redis.call('RPUSH', 'l', ARGV[1])", '0', word);
       const indirect = (word: string) => run('EVALSHA', String(sha), '0', word);

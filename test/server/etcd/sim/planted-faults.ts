@@ -5,6 +5,8 @@ import { Logins } from '../../../../src/server/etcd/client/logins.js';
 import { ExpiryClock } from '../../../../src/server/etcd/expiry/expiry-clock.js';
 import { PartedRecord } from '../../../../src/server/etcd/keys/parted-record.js';
 import { SilenceCheck } from '../../../../src/server/etcd/silence-check.js';
+import { Pipeline } from '../../../../src/server/etcd/writes/pipeline.js';
+import { WriteBatch } from '../../../../src/server/etcd/writes/write-batch.js';
 import { randomRun } from './random-run.js';
 import type { ThemeName } from './themes.js';
 
@@ -17,6 +19,9 @@ interface PlantedFault {
   /** A random run in which all gateways have it. */
   run(seed: number): Promise<unknown>;
 }
+
+const { enter } = Pipeline.prototype;
+const { add } = WriteBatch.prototype;
 
 export const PLANTED_FAULTS: readonly PlantedFault[] = [
   {
@@ -99,6 +104,27 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
     finding: /MISCONF the clock/,
     theme: 'late copies',
     run: (seed) => withoutComparisons(seed, /gateways\//),
+  },
+  {
+    name: 'a write does not wait for the one before it',
+    finding: /has overtaken/,
+    theme: 'pipelines',
+    run: (seed) =>
+      withMethod(seed, Pipeline.prototype, 'enter', (isScript) => enter.call(new Pipeline(), isScript)),
+  },
+  {
+    name: 'a write is stored although the one before it has lost a race in the same call',
+    finding: /has overtaken/,
+    theme: 'pipelines',
+    run: (seed) =>
+      withMethod(seed, WriteBatch.prototype, 'add', function (this: WriteBatch, write, ...rest) {
+        const place = write.place ?? { previous: null };
+        const { previous } = place;
+        place.previous = null;
+        const isAdded = add.call(this, write, ...rest);
+        place.previous = previous;
+        return isAdded;
+      }),
   },
   {
     name: 'a refused stream leads to no login',

@@ -8,6 +8,7 @@ import type { CommandWords, HistoryCommand } from '../../../../src/verify/check/
 import { APPLICATION_KINDS } from '../../../../src/verify/workload/application-source.js';
 import { plainReply } from '../../../../src/verify/workload/plain-reply.js';
 import { drawWorkload, OperationSource } from '../../../../src/verify/workload/workload.js';
+import { overtakingIn } from './ordered-writes.js';
 import type { SimulatedGateway } from './simulated-gateway.js';
 import type { ListStep, Theme } from './themes.js';
 import { isRefusal, isUnknown, type Timelines } from './timelines.js';
@@ -99,6 +100,7 @@ export class RandomClients {
       commands: () => this.session(this.sources[1]!),
       overwrite: () => Promise.all([1, 2, 3].map(() => this.repeat(1, () => this.overwrite()))),
       pipeline: () => this.repeat(3, () => this.pipeline()),
+      order: () => this.repeat(3, () => this.order()),
       lock: () => this.repeat(5, () => this.contend()),
       mutex: () => this.mutex(),
       probe: () => this.probe(),
@@ -171,6 +173,12 @@ export class RandomClients {
         throw new Error(`A pipeline lost its order: ${problem}.`);
     };
     await Promise.all([0, 0, 3, 6, 9].map(write));
+  }
+
+  private async order(): Promise<void> {
+    const { restores } = this;
+    const problem = await overtakingIn(this.world, this.gateways, this.random, this.newName());
+    if (problem !== null && restores === this.restores) throw new Error(problem);
   }
 
   private async contend(): Promise<void> {

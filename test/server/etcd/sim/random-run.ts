@@ -2,7 +2,7 @@
  * One seeded run: several gateways serve random clients under faults. The run fails unless all of this holds:
  *
  * - The history is linearizable. A restore of etcd begins a new history, which is checked separately.
- * - Pipelines keep their order, fencing tokens rise, subscribers get only committed messages, and no late call undoes a
+ * - Pipelines keep their order, also across keys, fencing tokens rise, subscribers get only committed messages, and no late call undoes a
  *   later write.
  * - No outcome is unknown before its timeout, unless the gateway was killed or etcd was compacted. If all faults are
  *   short, no request fails at all.

@@ -7,6 +7,8 @@ import type { EtcdEngine } from '../../../../src/server/etcd/etcd-engine.js';
 import { EtcdReplica } from '../../../../src/server/etcd/etcd-replica.js';
 import type { EtcdSettings } from '../../../../src/server/etcd/settings.js';
 import type { Host } from '../../../../src/server/replica/contract/host.js';
+import { routeOf } from '../../../../src/server/replica/services/dispatch.js';
+import { singleCommand } from '../../../../src/server/store/command.js';
 import type { HistoryCommand } from '../../../../src/verify/check/history.js';
 import { NodeClock } from '../../../../src/verify/sim/world/clock.js';
 import type { EventQueue } from '../../../../src/verify/sim/world/event-queue.js';
@@ -152,6 +154,23 @@ export class SimulatedGateway extends Pausable {
       commands.length > 1 ? { kind: 'transaction', commands } : { kind: 'single', words: commands[0]! },
     );
     return plain(reply instanceof ErrorReply ? reply : flatReply(reply));
+  }
+
+  /** Opens a connection. The returned function sends a command on it, as a session does with the writes of a pipeline and the reads between them. */
+  connect(): (line: string | string[]) => Promise<unknown> {
+    const { readInOrder, write } = this.engine.pipeline();
+    return async (line) => {
+      const command = singleCommand(Array.isArray(line) ? line : line.split(' '));
+      const reply = await new Promise<Reply>((answer) => {
+        if (this.isKilled) return answer(KILLED);
+        this.pending.add(answer);
+        (routeOf(command.arguments[0]!)!.isWrite ? write : readInOrder!)(command, (given) => {
+          this.pending.delete(answer);
+          answer(given);
+        });
+      });
+      return plain(reply instanceof ErrorReply ? reply : flatReply(reply));
+    };
   }
 
   /** Resolves with the next such call, which stays in the gateway until the test sends it. */

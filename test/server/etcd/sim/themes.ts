@@ -32,7 +32,16 @@ export type Fault = (typeof FAULTS)[number] | ThemeFault;
 export type ListStep = (typeof LIST_STEPS)[number];
 
 export interface Theme {
-  readonly clients: readonly ('lists' | 'commands' | 'overwrite' | 'pipeline' | 'lock' | 'mutex' | 'probe')[];
+  readonly clients: readonly (
+    | 'lists'
+    | 'commands'
+    | 'overwrite'
+    | 'pipeline'
+    | 'order'
+    | 'lock'
+    | 'mutex'
+    | 'probe'
+  )[];
   readonly listSteps: readonly ListStep[];
   readonly faults: readonly Fault[];
   /** Kinds of calls, each with the chance that one is struck. The first kind that matches counts. */
@@ -124,6 +133,13 @@ const THEMES = {
     sweepMs: 1000,
     isUnnoticed: true,
   },
+  pipelines: {
+    clients: ['order', 'order', 'order'],
+    listSteps: [],
+    faults: ['lost answer', 'lost call', 'slow call', 'late call', 'late copy', 'stopped member'],
+    targets: [[ANY, 0.05]],
+    sweepMs: 1000,
+  },
   'wrong clocks': {
     clients: ['mutex'],
     listSteps: [],
@@ -182,6 +198,7 @@ export function themeOf(seed: number, random: Random): Theme {
         'commands',
         'overwrite',
         'pipeline',
+        'order',
         'lock',
         'lock',
       ] as const),
