@@ -70,7 +70,8 @@ Exits with code 1 if no member of etcd can be used. With --foreground, it does s
       helpValue: 'FILE',
     }),
     prefix: string({
-      description: 'Keys of conclave start with it in etcd (default: "conclave/").',
+      description:
+        'Keys of conclave start with it in etcd (default: "conclave/", unless a cluster of another name has taken that).',
       helpValue: 'TEXT',
     }),
     'election-timeout': settingFlag(

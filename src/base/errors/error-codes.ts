@@ -103,7 +103,7 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     PORT_TAKEN: 'Another program or cluster has a port that a node or the endpoint needs.',
     PRECONDITION_FAILED:
       'Nothing was written, because a condition such as `--if-value` did not hold, or the key changed during `edit`.',
-    PREFIX_OVERLAP: 'Another attached cluster uses a prefix in the same etcd that overlaps with this one.',
+    PREFIX_OVERLAP: 'In this etcd, the prefix, or one that overlaps with it, belongs to another cluster.',
     PROCESS_STUCK: 'A process did not exit even after `SIGKILL`, probably because a disk does not respond.',
     PROTOCOL:
       'The answer was not what a node of this release sends; another program or release may have the port.',

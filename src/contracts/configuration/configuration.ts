@@ -89,6 +89,8 @@ export interface NodeConfiguration extends StoredSettings {
   readonly firstPlacementAlgorithm?: number | undefined;
   /** Only for the engine `etcd`: how to reach the cluster that has the data. */
   readonly etcd?: EtcdAccess;
+  /** The cluster of this home that was the first on the same prefix of the same etcd; left out if that is this one. */
+  readonly firstOnPrefix?: string | undefined;
   /**
    * The etcd program, for a node that runs a member of etcd as a second process: the one at the first endpoint, which
    * uses the node's peer port. Its settings are in `ETCD_FILE`. Null or left out if etcd runs elsewhere.
@@ -117,6 +119,11 @@ export interface EtcdAccess {
   readonly endpoints: readonly string[];
   /** Keys of this cluster start with it. Other keys are neither seen nor changed. */
   readonly prefix: string;
+  /**
+   * Whether the user has given the prefix to `attach`, and so means to share it if another name owns it. Left out for a cluster that
+   * had its prefix before prefixes had owners, and for an etcd that conclave runs. Their gateways are never refused.
+   */
+  readonly prefixOrigin?: 'default' | 'given' | undefined;
   /** The certificate that signed those of the members; null: the usual authorities. */
   readonly caFile: string | null;
   /** The certificate and the key with which the node identifies itself; null if etcd does not ask for one. */

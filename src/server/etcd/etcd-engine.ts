@@ -150,8 +150,8 @@ export class EtcdEngine implements EtcdNodeEngine {
       readPastValues(client, names.messages, after, timeoutMs);
     this.messages = new WatchedMessages({ ...basics, reader, readPast });
     this.guarded = new GuardedCalls(basics);
-    const { hasEnded, identity } = settings;
-    this.registry = identity && new GatewayRegistry({ ...basics, guard, hasEnded }, identity);
+    const { hasEnded, identity, prefixUser } = settings;
+    this.registry = identity && new GatewayRegistry({ ...basics, guard, hasEnded, prefixUser }, identity);
     const { neighbours } = this;
     const common = { ...basics, cache, clock, guard, neighbours, witness, guarded: this.guarded };
     this.large = new LargeCollections(common, settings.parts);
@@ -267,7 +267,10 @@ export class EtcdEngine implements EtcdNodeEngine {
     // With an alarm, etcd refuses the entries of gateways that start.
     const gateways = status.alarms.length > 0 ? null : (this.registry?.gateways ?? null);
     const { refusal } = this.neighbours;
-    const warnings = refusal === null ? [] : [`The gateway refuses commands: ${refusal.message}.`];
+    const warnings =
+      refusal === null
+        ? (this.registry?.owner?.warnings ?? [])
+        : [`The gateway refuses commands: ${refusal.message}.`];
     return { ...status, gateways, warnings: [...warnings, ...status.warnings] };
   }
 

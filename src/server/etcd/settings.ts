@@ -3,6 +3,7 @@
 import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
 import type { ClusterPin, EtcdAccess } from './client/access.js';
 import type { GatewayIdentity } from './gateways/gateway-entry.js';
+import type { PrefixUser } from './gateways/prefix-owner.js';
 import type { PartSettings } from './parts/part-layout.js';
 
 export interface EtcdSettings {
@@ -18,6 +19,8 @@ export interface EtcdSettings {
   readonly identity?: GatewayIdentity;
   /** Whether the process behind the entry of a gateway that is too old is known to be gone. Left out, only the end of the entry shows that. */
   readonly hasEnded?: (gateway: GatewayIdentity) => boolean;
+  /** Left out, or without `identity`, it does not ask who owns the prefix. */
+  readonly prefixUser?: PrefixUser;
   /** Left out: `PART_SETTINGS`. */
   readonly parts?: PartSettings | undefined;
   /** Only for an etcd that conclave has started. The history of any other belongs to its operator. */

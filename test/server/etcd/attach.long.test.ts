@@ -18,6 +18,9 @@ import { Conclave } from '../../commands/conclave.js';
 import { EtcdCluster, hasEtcd } from './etcd-cluster.js';
 import { PASSWORD, SecuredEtcd, USER } from './secured-etcd.js';
 
+/** The tests of one etcd share its keys under several names. */
+const sharing = (name: string): string[] => ['--cluster', name, '--prefix', 'conclave/'];
+
 async function ports(count: number): Promise<number[]> {
   const found = new Set<number>();
   while (found.size < count) found.add(await freePort());
@@ -79,7 +82,7 @@ describe.skipIf(!hasEtcd)('an etcd with TLS and a password', () => {
     expect((await conclave.run(['env'])).stderr).toContain('--gateway');
     expect(await conclave.output('detach')).toContain('unchanged');
     expect(conclave.pids()).toEqual([]);
-    await conclave.output(...attach('--user', USER, '--password-file', password, '--cluster', 'again'));
+    await conclave.output(...attach('--user', USER, '--password-file', password, ...sharing('again')));
     expect(await conclave.output('get', 'greeting', '--cluster', 'again')).toBe('hello');
     await conclave.output('detach', '--cluster', 'again');
   });
@@ -114,7 +117,7 @@ describe.skipIf(!hasEtcd)('an etcd with TLS and a password', () => {
   test('if the password is changed in etcd, the status says so until the file has the new one', async () => {
     const password = etcd.file('password', PASSWORD);
     const cluster = ['--cluster', 'outdated'];
-    await conclave.output(...attach('--user', USER, '--password-file', password, ...cluster));
+    await conclave.output(...attach('--user', USER, '--password-file', password, ...sharing('outdated')));
     await etcd.changePassword('another');
     onTestFinished(() => etcd.changePassword(PASSWORD));
     expect(await conclave.failure('put', 'a', '1', ...cluster)).toMatchObject({
@@ -124,7 +127,7 @@ describe.skipIf(!hasEtcd)('an etcd with TLS and a password', () => {
     const doctor = (await conclave.run(['doctor'])).stdout;
     expect(doctor).toContain('secured uses a different password than the one on record');
     expect(doctor).toContain(
-      `conclave detach -c outdated ; conclave attach --etcd ${etcd.url} --cacert ${etcd.authority} --user ${USER} --password-file FILE -c outdated`,
+      `conclave detach -c outdated ; conclave attach --etcd ${etcd.url} --cacert ${etcd.authority} --prefix conclave/ --user ${USER} --password-file FILE -c outdated`,
     );
     etcd.file('password', 'another');
     await conclave.output('put', 'a', '1', ...cluster);
@@ -188,7 +191,7 @@ describe.skipIf(!hasEtcd)('an etcd of three members', () => {
         return nodes.filter(({ reachable }) => !reachable).map(({ id }) => id);
       })
       .toEqual([before.leader]);
-    const again = await conclave.output('attach', '--etcd', urls, '--cluster', 'again');
+    const again = await conclave.output('attach', '--etcd', urls, ...sharing('again'));
     expect(again).toContain(`${victim?.endpoint} cannot be used: nothing listens there`);
     victim?.member.start();
     expect(await conclave.output('wait', '--for', 'healthy')).toContain('healthy');
@@ -198,7 +201,7 @@ describe.skipIf(!hasEtcd)('an etcd of three members', () => {
     const cluster = ['--cluster', 'preferring'];
     const [preferred] = etcd.nodes;
     const urls = etcd.nodes.map(({ endpoint }) => endpoint).join();
-    await conclave.output('attach', '--etcd', urls, ...cluster);
+    await conclave.output('attach', '--etcd', urls, ...sharing('preferring'));
     expect(await conclave.output('leader', 'transfer', preferred!.id, ...cluster)).toContain('n1 leads');
     await preferred?.member.kill();
     onTestFinished(() => preferred?.member.start());
@@ -208,7 +211,7 @@ describe.skipIf(!hasEtcd)('an etcd of three members', () => {
 
   test('a gateway moves to another port if its own was taken while it did not run', async () => {
     const urls = etcd.nodes.map(({ endpoint }) => endpoint).join();
-    const { port }: AttachResult = await conclave.json('attach', '--etcd', urls, '--cluster', 'moving');
+    const { port }: AttachResult = await conclave.json('attach', '--etcd', urls, ...sharing('moving'));
     const gateway = readNodeProcess(conclave.home, 'moving', 'gateway');
     if (gateway === null) throw new Error('the gateway has no process');
     process.kill(gateway.pid, 'SIGTERM');
@@ -226,7 +229,7 @@ describe.skipIf(!hasEtcd)('an etcd of three members', () => {
 
   test('a command that finds its gateway about to stop starts another one', async () => {
     const urls = etcd.nodes.map(({ endpoint }) => endpoint).join();
-    const { port }: AttachResult = await conclave.json('attach', '--etcd', urls, '--cluster', 'idle');
+    const { port }: AttachResult = await conclave.json('attach', '--etcd', urls, ...sharing('idle'));
     const gateway = readNodeProcess(conclave.home, 'idle', 'gateway');
     if (gateway === null) throw new Error('the gateway has no process');
     process.kill(gateway.pid, 'SIGTERM');
@@ -248,7 +251,7 @@ describe.skipIf(!hasEtcd)('an etcd of three members', () => {
 
   test('status names the long script of a gateway instead of waiting for it', async () => {
     const urls = etcd.nodes.map(({ endpoint }) => endpoint).join();
-    await conclave.output('attach', '--etcd', urls, '--cluster', 'busy');
+    await conclave.output('attach', '--etcd', urls, ...sharing('busy'));
     const endless = "while true do redis.call('ping') end";
     const failure = conclave.failure('exec', '--cluster', 'busy', 'EVAL', endless, '0');
     await expect.poll(() => longScriptsIn(conclave.home.clusterFolder('busy'))).toHaveLength(1);
@@ -261,7 +264,7 @@ describe.skipIf(!hasEtcd)('an etcd of three members', () => {
 
   test('stays an attached cluster when its damaged file is restored', async () => {
     const urls = etcd.nodes.map(({ endpoint }) => endpoint).join();
-    await conclave.output('attach', '--etcd', urls, '--gateway', '--cluster', 'damaged');
+    await conclave.output('attach', '--etcd', urls, '--gateway', ...sharing('damaged'));
     const file = conclave.home.recordFile('damaged');
     const before = JSON.parse(readFileSync(file, 'utf8'));
     rmSync(file);

@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { listClusterNames } from '../../../src/cluster/local/registry/cluster-record.js';
 import { ETCD_CLUSTER_FILE } from '../../../src/contracts/configuration/configuration.js';
 import { METHODS } from '../../../src/contracts/etcd/messages.js';
 import { eventually } from '../../eventually.js';
@@ -102,6 +103,20 @@ describe.skipIf(!hasEtcd)('a gateway (needs etcd)', () => {
     expect(await etcd.find('conclave/15/a')).toBeUndefined();
   });
 
+  test('is not attached under a second name, in the background or the foreground, after the first was detached', async () => {
+    const etcd = await Etcd.start();
+    const { conclave } = await attach(etcd, ['--cluster', 'prod']);
+    await conclave.output('detach', '--cluster', 'prod');
+    const second = ['attach', '--etcd', etcd.url, '--cluster', 'staging'];
+    for (const flags of [[], ['--foreground']]) {
+      expect(await conclave.run([...second, ...flags])).toMatchObject({
+        code: 1,
+        stderr: expect.stringMatching(/in this etcd belongs to the cluster "prod".*--prefix conclave\/\n/s),
+      });
+      expect([listClusterNames(conclave.home), conclave.pids()]).toEqual([[], []]);
+    }
+  });
+
   test('is not attached with a prefix that overlaps another', async () => {
     const etcd = await Etcd.start();
     const { conclave, result } = await attach(etcd, ['--prefix', 'app1']);
@@ -109,6 +124,11 @@ describe.skipIf(!hasEtcd)('a gateway (needs etcd)', () => {
     for (const prefix of ['app', 'app13/x/']) {
       expect(await conclave.failure(...second, prefix)).toMatchObject({ code: 'PREFIX_OVERLAP' });
     }
+    expect(await newHome().failure(...second, 'app')).toMatchObject({
+      code: 'PREFIX_OVERLAP',
+      message: expect.stringContaining('overlaps the prefix "app1" of "default"'),
+    });
+    expect([await etcd.find('app~owner'), await etcd.find('app13/x/~owner')]).toEqual([undefined, undefined]);
     expect(result.status.warnings).toEqual([expect.stringContaining('overlaps the prefix "app"')]);
     expect(await conclave.output(...second, 'app12')).not.toContain('overlaps');
   });

@@ -4,6 +4,7 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { hasCode, UserError } from '../../../base/errors/user-error.js';
 import type { EtcdAccess } from '../../../contracts/configuration/configuration.js';
+import { enclosingPrefixes, otherOwnerIn } from '../../../contracts/etcd/prefixes.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
 import {
   type AttachRequest,
@@ -36,7 +37,7 @@ import { observeLocalNodes } from '../state/status.js';
 import { AttachedBackend } from './attached-backend.js';
 import { checkEndpoint } from './check-endpoint.js';
 import { GATEWAY } from './gateway.js';
-import { describeOverlaps, enclosingPrefixes } from './shared-keys.js';
+import { ownedByOther, refuseOverlap } from './shared-keys.js';
 
 /** For a member that is down, or behind a firewall. */
 const ENDPOINT_MS_MAX = 3000;
@@ -54,6 +55,8 @@ export async function attach(home: Home, request: AttachRequest, patience: Patie
     saveAttachment(home, await recordOf(home, usableFirst(request, problems)), request);
   });
   try {
+    // A gateway that starts writes under its prefix, so what the addresses show is refused first. Later, the ids of etcd are known.
+    refuseOverlap(home, name);
     await checkUser(home, request, patience);
     refuseOverlap(home, name);
     const describe = (): Promise<ClusterStatus> => openAttached(home, name).describe(patience.timeoutMs);
@@ -90,17 +93,7 @@ function openAttached(home: Home, name: string): AttachedBackend {
   return new AttachedBackend(home, requireClusterRecord(home, name));
 }
 
-export function refuseOverlap(home: Home, name: string): void {
-  const [overlap] = describeOverlaps(home, requireClusterRecord(home, name));
-  if (overlap === undefined) return;
-  throw new UserError(
-    'PREFIX_OVERLAP',
-    overlap,
-    'Nothing was attached. Choose a prefix that does not start like the other one. To reach keys that are stored under this one already, detach the other cluster first; its keys stay in etcd.',
-  );
-}
-
-/** Attachments on other machines cannot be checked. A shorter prefix that ends within a word of this one is too unlikely. */
+/** A later attachment on another machine may not notice this one. A shorter prefix that ends within a word of this one is too unlikely. */
 export function prefixWarning(prefix: string): string | null {
   const other = enclosingPrefixes(prefix).find((one) => one.endsWith('/') || !prefix.endsWith('/'));
   if (other === undefined) return null;
@@ -112,6 +105,7 @@ function withPrefixWarning(status: ClusterStatus, prefix: string): ClusterStatus
   return warning === null ? status : { ...status, warnings: [...(status.warnings ?? []), warning] };
 }
 
+/** Throws if etcd rejects the user, or if the prefix belongs to another cluster. */
 export async function checkUser(
   home: Home,
   { etcd, name }: AttachRequest,
@@ -121,6 +115,8 @@ export async function checkUser(
   try {
     await keys.send(quorumRead('etcd'));
   } catch (error) {
+    const other = hasCode(error, 'MISCONF') ? otherOwnerIn(error.message) : null;
+    if (other !== null) throw ownedByOther(name, etcd.prefix ?? PREFIX, other);
     throw hasCode(error, 'NOPERM') ? explainRejection(error, etcd) : error;
   } finally {
     keys.close();
@@ -264,6 +260,7 @@ function accessOf({ etcd }: AttachRequest, passwordFile: string | null): EtcdAcc
   return {
     endpoints,
     prefix,
+    prefixOrigin: etcd.prefix === undefined ? 'default' : 'given',
     caFile,
     certificateFile,
     keyFile,

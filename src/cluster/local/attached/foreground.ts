@@ -20,6 +20,7 @@ import { type AttachedRecord, type ClusterRecord, readClusterRecord } from '../r
 import { PREFIX } from '../registry/etcd-settings.js';
 import type { Home } from '../registry/home.js';
 import { LOOPBACK } from '../registry/node-ports.js';
+import { removeCluster } from '../registry/registry.js';
 import { findEtcdAdvice } from '../state/etcd-advice.js';
 import {
   checkEndpoints,
@@ -27,12 +28,11 @@ import {
   detach,
   prefixWarning,
   recordOf,
-  refuseOverlap,
   saveAttachment,
   usableFirst,
 } from './attach.js';
 import { GATEWAY, isListening } from './gateway.js';
-import { pinnedId } from './shared-keys.js';
+import { pinnedId, refuseOverlap } from './shared-keys.js';
 
 const RETRY_MS = 500;
 /** Waiting does not help against these. */
@@ -127,15 +127,26 @@ class ForegroundGateway {
         'warn',
         'Clients no longer need a password, because this command has no --client-password-file. Only this user and root can connect.',
       );
+    // A name that has been allowed to share its prefix stays allowed.
+    const former = known !== null && pinnedId(home, known) !== null ? known.attached.access : null;
+    const { prefixOrigin } =
+      former === null || former.prefixOrigin === 'default' ? fresh.attached.access : former;
     const record = {
       ...kept,
       password,
       members: fresh.members,
       heartbeatMs: fresh.heartbeatMs,
       electionTimeoutMs: fresh.electionTimeoutMs,
-      attached: { ...fresh.attached, foreground },
+      attached: { ...fresh.attached, access: { ...fresh.attached.access, prefixOrigin }, foreground },
     };
     saveAttachment(home, record, request);
+    try {
+      // A gateway that starts writes under its prefix.
+      if (known === null) refuseOverlap(home, name);
+    } catch (error) {
+      removeCluster(home, name);
+      throw error;
+    }
     const { failed, launched } = await startEachNode(home, record, [GATEWAY], options.onLog);
     if (launched[0] === undefined) throw failed[0]?.error;
     return { node: launched[0], record };

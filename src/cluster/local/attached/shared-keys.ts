@@ -1,21 +1,48 @@
-/**
- * Finds attachments that share keys although their prefixes differ. In etcd, a key has the prefix, the number of its database and a
- * slash before it, so database 10 of `app` is database 0 of `app1`. Other machines rely on these names, so they cannot change.
- */
+/** Finds attachments that would share keys by accident, and explains that. */
 
 import { join } from 'node:path';
+import { UserError } from '../../../base/errors/user-error.js';
 import { ETCD_CLUSTER_FILE } from '../../../contracts/configuration/configuration.js';
-import { type ClusterRecord, nodeDataFolder, readableRecords } from '../registry/cluster-record.js';
+import { enclosingPrefixes, type OtherOwner } from '../../../contracts/etcd/prefixes.js';
+import {
+  type ClusterRecord,
+  nodeDataFolder,
+  readableRecords,
+  requireClusterRecord,
+} from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { GATEWAY } from './gateway.js';
 
-const DATABASE = /^(\d|1[0-5])\//;
+const CHOOSE_ANOTHER = 'Nothing was attached. Choose a prefix that does not start like the other one.';
 
-/** The other prefixes whose databases contain keys of this one. */
-export function enclosingPrefixes(prefix: string): readonly string[] {
-  return Array.from({ length: prefix.length }, (_, length) => prefix.slice(0, length)).filter(
-    (shorter) => shorter !== '' && DATABASE.test(`${prefix.slice(shorter.length)}0/`),
+/** The error for a gateway that has found another owner in etcd. `name` is the cluster that it refuses. */
+export function ownedByOther(name: string, prefix: string, other: OtherOwner): UserError {
+  if (other.prefix !== undefined)
+    return new UserError('PREFIX_OVERLAP', overlapText(prefix, other.prefix, other.name), CHOOSE_ANOTHER);
+  return new UserError(
+    'PREFIX_OVERLAP',
+    `The prefix "${prefix}" in this etcd belongs to the cluster "${other.name}".`,
+    [
+      'Nothing was attached.',
+      `To give "${name}" keys of its own, add: --prefix ${prefix}clusters/${name}/`,
+      `To share the keys of "${other.name}", use that name, or add: --prefix ${prefix}`,
+    ].join('\n'),
   );
+}
+
+/** Throws if an attachment in this home shares keys with `name` although their prefixes differ. */
+export function refuseOverlap(home: Home, name: string): void {
+  const [overlap] = describeOverlaps(home, requireClusterRecord(home, name));
+  if (overlap === undefined) return;
+  throw new UserError(
+    'PREFIX_OVERLAP',
+    overlap,
+    `${CHOOSE_ANOTHER} To reach keys that are stored under this one already, detach the other cluster first; its keys stay in etcd.`,
+  );
+}
+
+function overlapText(prefix: string, otherPrefix: string, otherName: string): string {
+  return `The prefix "${prefix}" overlaps the prefix "${otherPrefix}" of "${otherName}" in the same etcd, so each can change and delete keys of the other.`;
 }
 
 /** A sentence for each attachment in this home that shares keys with `record` by accident. */
@@ -31,9 +58,7 @@ export function describeOverlaps(home: Home, record: ClusterRecord): readonly st
     const [ownId, otherId] = [pinnedId(home, record), pinnedId(home, other)];
     const isSameEtcd =
       ownId && otherId ? ownId === otherId : endpoints.some((url) => own.endpoints.includes(url));
-    return isSameEtcd
-      ? `The prefix "${own.prefix}" overlaps the prefix "${prefix}" of "${name}" in the same etcd, so each can change and delete keys of the other.`
-      : [];
+    return isSameEtcd ? overlapText(own.prefix, prefix, name) : [];
   });
 }
 

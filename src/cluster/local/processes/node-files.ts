@@ -10,6 +10,7 @@ import { FORMATS, versionFor } from '../../../contracts/versions/formats.js';
 import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, foundersOf, nodeDataFolder } from '../registry/cluster-record.js';
 import { etcdFolder, etcdSettings } from '../registry/etcd-settings.js';
+import { firstOnPrefix } from '../registry/first-on-prefix.js';
 import type { Home } from '../registry/home.js';
 import { nodeLimits } from '../registry/node-limits.js';
 import { writeJson, writeWhole } from '../registry/write-whole.js';
@@ -38,6 +39,7 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
     ephemeral: record.ephemeral || undefined,
     pastBeginning: record.pastBeginning,
     proxy: record.proxy,
+    firstOnPrefix: firstOnPrefix(home, record),
     limits: nodeLimits(record.electionTimeoutMs),
     ...kindOf(record).nodeSettings(node),
   };

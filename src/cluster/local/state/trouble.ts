@@ -269,13 +269,13 @@ export function noLeaderError(
 function attachCommand(record: ClusterRecord): string | null {
   const { attached } = record;
   if (attached === undefined) return null;
-  const { caFile, certificateFile, endpoints, keyFile, prefix, user } = attached.access;
+  const { caFile, certificateFile, endpoints, keyFile, prefix, prefixOrigin, user } = attached.access;
   const options: readonly (readonly [flag: string, value: string | null])[] = [
     ['--etcd', endpoints.join()],
     ['--cacert', caFile],
     ['--cert', certificateFile],
     ['--key', keyFile],
-    ['--prefix', prefix === PREFIX ? null : prefix],
+    ['--prefix', prefix === PREFIX && prefixOrigin !== 'given' ? null : prefix],
     ['--user', user ?? 'USER'],
   ];
   return [

@@ -62,6 +62,6 @@ function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && Number(value) >= 0;
 }
 
-function printable(text: string): string {
+export function printable(text: string): string {
   return text.slice(0, TEXT_LENGTH_MAX).replaceAll(/[^!-~]/g, '?');
 }

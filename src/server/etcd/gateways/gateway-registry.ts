@@ -21,6 +21,7 @@ import type { Neighbours } from '../parts/prefix-mark.js';
 import type { ClockGuard } from './clock-guard.js';
 import { decodeEntry, encodeEntry, type GatewayIdentity, sightingsIn } from './gateway-entry.js';
 import { GatewaySightings, packListing } from './gateway-sightings.js';
+import { PrefixOwner, type PrefixUser } from './prefix-owner.js';
 
 /** An entry survives two renewals that fail. */
 const TTL_SECONDS = 10;
@@ -40,12 +41,14 @@ interface Dependencies {
   readonly host: Pick<Host, 'nowMs' | 'randomBytes' | 'wallMs'>;
   readonly hasEnded: ((gateway: GatewayIdentity) => boolean) | undefined;
   readonly names: KeyNames;
+  readonly prefixUser: PrefixUser | undefined;
 }
 
 export class GatewayRegistry implements Neighbours {
   readonly sightings: GatewaySightings;
+  readonly owner: PrefixOwner | undefined;
   isListed = false;
-  refusal: ErrorReply | null = null;
+  private tooOld: ErrorReply | null = null;
   private readonly range: NameRange;
   private entry: { readonly key: string; readonly value: string; readonly lease: bigint };
   private readonly own: GatewayReport;
@@ -75,7 +78,9 @@ export class GatewayRegistry implements Neighbours {
       read: () => (this.reading === null ? this.refresh() : this.reading.then(() => this.refresh())),
       write: () => this.share(),
     });
-    const lease = gatewayLease(dependencies.host);
+    const { client, host, prefixUser } = dependencies;
+    this.owner = prefixUser && new PrefixOwner(client, host, prefixUser);
+    const lease = gatewayLease(host);
     this.range = namesAfter(dependencies.names.withPrefix(GATEWAYS_NAME));
     this.entry = { key: this.range.key + lease.toString(16), value: encodeEntry(identity), lease };
     const own = decodeEntry(this.entry.value);
@@ -86,6 +91,10 @@ export class GatewayRegistry implements Neighbours {
   /** The gateways of the prefix, with this one, by host and port. Null if they are unknown. */
   get gateways(): readonly GatewayReport[] | null {
     return this.isRefused ? null : this.listed;
+  }
+
+  get refusal(): ErrorReply | null {
+    return this.owner?.refusal ?? this.tooOld;
   }
 
   tick(): void {
@@ -119,14 +128,16 @@ export class GatewayRegistry implements Neighbours {
 
   private async read(): Promise<boolean | null> {
     const { guard, hasEnded, host } = this.dependencies;
-    const page = await this.call(METHODS.range, { ...this.range, limit: ENTRIES_MAX });
+    // Commands wait for the first list, and so for the owner too.
+    const page =
+      (await this.owner?.check()) ?? (await this.call(METHODS.range, { ...this.range, limit: ENTRIES_MAX }));
     this.listed = null;
     this.isListed ||= !('type' in page) || page.type === 'refused';
     if ('type' in page) {
       // Any other refusal, such as that of a wrong password, may end at once, and says nothing of the entries.
       if (isPermissionDenied(page)) {
         guard.peers.adopt([], '');
-        this.refusal = null;
+        this.tooOld = null;
       }
       // Commands wait for the first list, so it cannot be left to the next renewal.
       if (!guard.peers.isListed) this.dueMs = host.nowMs();
@@ -139,7 +150,7 @@ export class GatewayRegistry implements Neighbours {
     this.sightings.adopt(new Map(others.map(({ key, value }) => [key, sightingsIn(value)])));
     const reports = others.flatMap(({ value }) => decodeEntry(value) ?? []).sort(byAddress);
     const tooOld = reports.find((report) => isBelowFloor(report.release) && !hasEnded?.(report));
-    this.refusal = tooOld === undefined ? null : gatewayTooOld(tooOld);
+    this.tooOld = tooOld === undefined ? null : gatewayTooOld(tooOld);
     if (!page.more) this.listed = [this.own, ...reports].sort(byAddress);
     const found = page.keyValues.find(({ key }) => key === entry.key);
     return found === undefined ? page.more : found.value === entry.value && found.lease === entry.lease;
@@ -149,7 +160,7 @@ export class GatewayRegistry implements Neighbours {
     const isEntered = await this.refresh();
     // The entry would soon have to be written again, with a stamp.
     if (isEntered === false && !this.dependencies.guard.hasJudged) this.dueMs = 0;
-    if (isEntered === null || this.dueMs === 0) return;
+    if (isEntered === null || this.dueMs === 0 || this.owner?.refusal) return;
     this.isKept = true;
     if (this.mayHaveLease) this.dependencies.client.keepAlive(this.entry.lease);
     this.isRefused = !isEntered && (await this.enter())?.type === 'refused';

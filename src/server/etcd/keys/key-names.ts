@@ -11,6 +11,8 @@ export const CONTENT_NAME = '~parts/';
 export const RECEIPTS_NAME = '~receipts/';
 /** The entries of the gateways. The id of an entry's lease follows, in hexadecimal. */
 export const GATEWAYS_NAME = 'gateways/';
+/** See `parts/prefix-mark.ts`. */
+export const MARK_NAME = 'parts/enabled';
 
 /** All names from `key` up to but not including `rangeEnd`. */
 export interface NameRange {

@@ -11,7 +11,7 @@
  */
 import type { Host } from '../../replica/contract/host.js';
 import { newId } from '../keys/head.js';
-import { CONTENT_NAME, type KeyNames, type NameRange, namesAfter } from '../keys/key-names.js';
+import { CONTENT_NAME, type KeyNames, MARK_NAME, type NameRange, namesAfter } from '../keys/key-names.js';
 
 /** The folder of the parts, beside those of the drafts. */
 export const LOG = 'log';
@@ -50,7 +50,7 @@ export class PartNames {
     names: KeyNames,
     private readonly host: Pick<Host, 'randomBytes'>,
   ) {
-    this.enabled = names.withPrefix('parts/enabled');
+    this.enabled = names.withPrefix(MARK_NAME);
     this.owners = namesAfter(names.withPrefix('parts/owners/'));
     this.drafts = namesAfter(names.withPrefix('parts/drafts/'));
     this.content = names.withPrefix(CONTENT_NAME);

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { trySignal } from '../../../base/process/process-identity.js';
 import { ETCD_QUOTA_BYTES } from '../../../base/resp/limits.js';
 import { packageVersion } from '../../../base/system/package-version.js';
+import { toBinary } from '../../../base/text/binary-text.js';
 import { ETCD_CLUSTER_FILE, type NodeConfiguration } from '../../../contracts/configuration/configuration.js';
 import { newConfiguration } from '../../../protocols/consensus/configuration.js';
 import type { ClusterPin } from '../../etcd/client/access.js';
@@ -20,7 +21,7 @@ const MEMBERS_FILE = 'etcd-members';
 
 /** Throws a `FatalError` that names the file if one cannot be used. */
 export async function etcdSettings(configuration: NodeConfiguration): Promise<EtcdSettings> {
-  const { etcd, limits, members, nodeId, proxy } = configuration;
+  const { clusterName: name, etcd, firstOnPrefix = name, limits, members, nodeId, proxy } = configuration;
   if (etcd === undefined) {
     throw new FatalError('BAD_CONFIGURATION', 'The configuration of a gateway to etcd needs a part "etcd".');
   }
@@ -43,6 +44,12 @@ export async function etcdSettings(configuration: NodeConfiguration): Promise<Et
       port: members.find(({ id }) => id === nodeId)?.clientPort ?? 0,
       pid: process.pid,
       release: packageVersion(),
+    },
+    prefixUser: {
+      name,
+      firstName: firstOnPrefix,
+      prefix: toBinary(etcd.prefix),
+      prefixOrigin: etcd.prefixOrigin,
     },
     quotaBytes: configuration.etcdProgram ? ETCD_QUOTA_BYTES : undefined,
     hasEnded: (gateway) => hasEnded(gateway, configuration),

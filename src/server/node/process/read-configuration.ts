@@ -65,9 +65,11 @@ const GATEWAY = v.object({
   etcd: v.object({
     endpoints: v.pipe(v.array(endpoint), v.nonEmpty('a list of URLs')),
     prefix: text,
+    prefixOrigin: v.optional(v.picklist(['default', 'given'])),
     ...v.entriesFromList(['caFile', 'certificateFile', 'keyFile', 'user', 'passwordFile'], v.nullable(text)),
     passwordSource: v.optional(text),
   }),
+  firstOnPrefix: v.optional(text),
   proxy: v.optional(text),
   etcdProgram: v.nullish(text, null),
   idleMsMax: v.nullish(whole(1), null),
