@@ -94,7 +94,10 @@ export class Trial implements Keys {
   }
 
   put(database: number, key: string, record: SingleRecord | null): void {
-    this.changes.set(this.names.nameOf(database, key), record);
+    const name = this.names.nameOf(database, key);
+    // A full etcd takes deletions without a barrier, so only the comparison keeps a late copy from a newer key.
+    if (record === null) this.look(name);
+    this.changes.set(name, record);
   }
 
   /**

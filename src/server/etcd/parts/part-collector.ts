@@ -9,12 +9,13 @@ import {
   LESS,
   METHODS,
   MOD_REVISION,
+  type SentOperation,
   type SentTransaction,
   VALUE,
 } from '../../../contracts/etcd/messages.js';
 import { HEAD_MARK } from '../../../contracts/etcd/value-marks.js';
 import type { Host } from '../../replica/contract/host.js';
-import { FULL, TOO_LARGE, TOO_LONG } from '../client/call-failure.js';
+import { TOO_LARGE, TOO_LONG } from '../client/call-failure.js';
 import type { NameRange } from '../keys/key-names.js';
 import { type RangePages, resultOf } from '../reads/range-pages.js';
 import type { PartNames } from './part-layout.js';
@@ -23,10 +24,6 @@ const consistency = 'linearizable';
 const KEYS_AT_ONCE = 64;
 /** With very many large collections, sweeps take at most a fifth of the time. */
 const PAUSE_PER_SWEEP = 4;
-
-interface Deletion {
-  readonly deleteRange: Partial<NameRange>;
-}
 
 export class PartCollector {
   private dueMs = 0;
@@ -76,22 +73,11 @@ export class PartCollector {
       const seen = earlier.get(key);
       const sinceMs = seen?.revision === modRevision ? seen.sinceMs : nowMs;
       this.drafts.set(key, { revision: modRevision, sinceMs });
-      if (nowMs - sinceMs >= this.sweepMs) await this.deleteDraft(key, modRevision);
-    }
-  }
-
-  private async deleteDraft(key: string, modRevision: number): Promise<void> {
-    const success = this.deletionOf(key, this.names.drafts);
-    try {
+      if (nowMs - sinceMs < this.sweepMs) continue;
       await this.pages.call(METHODS.transaction, {
         compare: [{ target: MOD_REVISION, key, modRevision }],
-        success,
+        success: this.deletionOf(key, this.names.drafts),
       });
-    } catch (error) {
-      if (error !== FULL) throw error;
-      // The draft may be what has filled etcd. If its count still existed, it was not published, and now it cannot be.
-      const { deleted } = await this.pages.call(METHODS.deleteRange, { key });
-      if (deleted > 0) await this.pages.call(METHODS.deleteRange, success[0].deleteRange);
     }
   }
 
@@ -113,13 +99,10 @@ export class PartCollector {
     try {
       await this.pages.call(METHODS.transaction, others.length === 0 ? first : { success });
     } catch (error) {
-      if (error === FULL) await Promise.all(owners.map((owner) => this.deletePlainly(owner)));
-      else if (others.length === 0 || (error !== TOO_LONG && error !== TOO_LARGE)) throw error;
-      else {
-        const half = Math.ceil(owners.length / 2);
-        await this.deleteUnlessNamed(owners.slice(0, half));
-        await this.deleteUnlessNamed(owners.slice(half));
-      }
+      if (others.length === 0 || (error !== TOO_LONG && error !== TOO_LARGE)) throw error;
+      const half = Math.ceil(owners.length / 2);
+      await this.deleteUnlessNamed(owners.slice(0, half));
+      await this.deleteUnlessNamed(owners.slice(half));
     }
   }
 
@@ -138,18 +121,11 @@ export class PartCollector {
     };
   }
 
-  /** A full etcd takes only plain deletions. The owner and its key were read at one revision, and an id never comes back. */
-  private async deletePlainly({ key }: KeyValue): Promise<void> {
-    for (const { deleteRange } of this.deletionOf(key, this.names.owners))
-      await this.pages.call(METHODS.deleteRange, deleteRange);
-  }
-
   private headBeginning(owner: KeyValue): string {
     return HEAD_MARK + owner.key.slice(this.names.owners.key.length);
   }
 
-  /** The content goes first, since only the key in `folder` leads to it. */
-  private deletionOf(key: string, folder: NameRange): readonly [Deletion, Deletion] {
+  private deletionOf(key: string, folder: NameRange): readonly SentOperation[] {
     return [{ deleteRange: this.names.contentOf(key.slice(folder.key.length)) }, { deleteRange: { key } }];
   }
 }

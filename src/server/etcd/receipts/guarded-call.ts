@@ -15,6 +15,8 @@ export interface GuardedRequest {
   readonly timeoutMs: number;
   /** Whether the caller cannot make it smaller, so that it had better lose its receipt than be refused for its size. */
   readonly isIndivisible: boolean;
+  /** Whether it must fail with `NO_BARRIER` rather than go without one, because it deletes keys that it does not compare. */
+  readonly needsBarrier?: boolean;
   /** See `CallRequest`. */
   readonly isLarge?: boolean;
   readonly done: (answer: TransactionAnswer) => void;

@@ -12,6 +12,8 @@
  * - a single command that leaves no room within etcd's --max-txn-ops or --max-request-bytes;
  * - all calls while etcd is full;
  * - all calls of a user who may not write `~receipts/`.
+ *
+ * Even then no late copy deletes a newer key, because a write compares each key that it deletes (`trial.ts`).
  */
 import { ErrorReply } from '../../../base/resp/reply.js';
 import { type KeyValue, METHODS, type TransactionAnswer } from '../../../contracts/etcd/messages.js';
@@ -20,6 +22,7 @@ import type { Host } from '../../replica/contract/host.js';
 import { hasTimedOut } from '../../replica/contract/timeouts.js';
 import {
   type CallFailure,
+  FULL,
   isMomentary,
   isPermissionDenied,
   isTooLong,
@@ -40,6 +43,7 @@ const FULL_MS = 1000;
 /** A user that was denied the barrier may be granted it later. */
 const DENIED_MS = 300_000;
 const STOPPED: CallFailure = { type: 'notDone', reason: 'barrier' };
+export const NO_BARRIER: CallFailure = { ...STOPPED };
 
 interface Dependencies {
   readonly client: Pick<EtcdClient, 'ask' | 'call' | 'keepAlive' | 'revision'>;
@@ -152,6 +156,10 @@ export class GuardedCalls {
   }
 
   private transmit(call: GuardedCall): void {
+    if (call.request.needsBarrier && call.barrier === null) {
+      this.end(call, NO_BARRIER);
+      return;
+    }
     const transaction = call.toTransaction();
     const { isLarge = false, timeoutMs } = call.request;
     const options = { timeoutMs, isLarge, survivesLoss: call.receipt !== null };
@@ -288,7 +296,8 @@ export class GuardedCalls {
   private async repeatUnguarded(call: GuardedCall): Promise<void> {
     this.unguardedUntilMs = Math.max(this.unguardedUntilMs, this.dependencies.host.nowMs() + FULL_MS);
     call.isRecovering = true;
-    const receipt = await this.readReceipt(call);
+    this.isDue = true;
+    const receipt = (await this.barrier.drop()) ? await this.readReceipt(call) : FULL;
     if (!this.open.has(call)) return;
     if (receipt instanceof ErrorReply) this.end(call, { type: 'unknown', text: 'its database is full' });
     else if (receipt !== undefined) await this.recover(call, receipt);

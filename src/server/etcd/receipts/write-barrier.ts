@@ -135,7 +135,10 @@ export class WriteBarrier {
       success: [read, { put: { key, value, lease } }],
       failure: [read],
     });
-    if ('type' in answer) return answer;
+    if ('type' in answer) {
+      if (answer.type === 'refused' && answer.isFull) await this.drop();
+      return answer;
+    }
     const receipts = answer.answers[0]?.range?.keyValues ?? [];
     if (answer.succeeded || receipts.some((found) => found.key === key && found.value === value)) {
       this.current = { ...barrier, value };
@@ -147,6 +150,16 @@ export class WriteBarrier {
     if (typeof isUndone !== 'boolean') return isUndone;
     this.current = null;
     return { receipts: isUndone ? [] : null };
+  }
+
+  /**
+   * Stops all calls on a full etcd, where the barrier cannot be raised. Otherwise a copy of one could take effect once there is room again. The next
+   * barrier has another name, so a late copy of this deletion is harmless. Resolves to whether it has succeeded.
+   */
+  async drop(): Promise<boolean> {
+    return (
+      this.current === null || !('type' in (await this.call(METHODS.deleteRange, { key: this.current.key })))
+    );
   }
 
   /** Deletes the barrier and the receipts, which also stops the calls that are still on their way. */

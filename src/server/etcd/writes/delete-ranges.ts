@@ -1,21 +1,26 @@
-/** Empties databases: all at once if etcd allows it, or else one after the other. */
+/** Empties databases: all at once if etcd allows it, or else page by page. */
 
 import { ErrorReply } from '../../../base/resp/reply.js';
-import { METHODS } from '../../../contracts/etcd/messages.js';
+import { LESS, METHODS, MOD_REVISION } from '../../../contracts/etcd/messages.js';
 import type { ClientCommand } from '../../store/command.js';
 import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
 import { isAboutDatabases } from '../../store/fetched-keys.js';
 import { Keyspace } from '../../store/keyspace/keyspace.js';
 import { StoredKeys } from '../../store/keyspace/stored-keys.js';
-import { type CallFailure, isTooLong } from '../client/call-failure.js';
-import type { EtcdClient } from '../client/etcd-client.js';
-import { notSupported } from '../error-replies.js';
+import { type CallFailure, FULL, isTooLong } from '../client/call-failure.js';
+import { notSupported, writtenByOthers } from '../error-replies.js';
 import type { KeyNames, NameRange } from '../keys/key-names.js';
-import type { GuardedCalls } from '../receipts/guarded-calls.js';
+import { type RangePages, resultOf } from '../reads/range-pages.js';
+import { type GuardedCalls, NO_BARRIER } from '../receipts/guarded-calls.js';
 
 /** etcd takes seconds to delete hundreds of thousands of keys, and does nothing else meanwhile. */
-const OPTIONS = { timeoutMs: 60_000 };
-const PARTLY_DONE: CallFailure = { type: 'unknown', text: 'only some databases were emptied' };
+const TIMEOUT_MS = 60_000;
+/** A page that other clients keep changing is given up after so many attempts. */
+const ATTEMPTS_MAX = 100;
+const PARTLY_DONE: CallFailure = { type: 'unknown', text: 'only some keys may have been deleted' };
+const TOO_OLD = new ErrorReply(
+  'MISCONF etcd is full, and before 3.4.20 and 3.5.7 it then refuses a safe flush; nothing was done. Delete keys with "etcdctl del --prefix", or raise its --quota-backend-bytes',
+);
 
 /** The keys that a command deletes whatever they are; null if it is about certain keys. */
 export function deletedBy(
@@ -39,27 +44,53 @@ export function deletedBy(
 }
 
 export function deleteRanges(
-  client: EtcdClient,
-  guarded: GuardedCalls,
+  { guarded, pages }: { readonly guarded: GuardedCalls; readonly pages: Pick<RangePages, 'call' | 'read'> },
   ranges: readonly NameRange[],
   done: () => void,
   failed: (failure: CallFailure) => void,
 ): void {
-  const deleteFrom = (position: number): void => {
-    const range = ranges[position];
-    const stop = (failure: CallFailure): void => failed(position === 0 ? failure : PARTLY_DONE);
-    if (range === undefined) done();
-    else client.call(METHODS.deleteRange, range, OPTIONS, () => deleteFrom(position + 1), stop);
-  };
   guarded.send({
-    ...OPTIONS,
     transaction: { success: ranges.map((deleteRange) => ({ deleteRange })) },
-    isIndivisible: true,
+    timeoutMs: TIMEOUT_MS,
+    isIndivisible: false,
+    needsBarrier: true,
     done,
     failed: (failure) => {
-      // Above its quota, etcd may refuse every transaction, but never a plain deletion.
-      if (isTooLong(failure) || (failure.type === 'refused' && failure.isFull)) deleteFrom(0);
-      else failed(failure);
+      if (failure !== NO_BARRIER && !isTooLong(failure)) failed(failure);
+      else void deleteByPages(pages, ranges).then((result) => (result === null ? done() : failed(result)));
     },
   });
+}
+
+/**
+ * For a flush that cannot have a barrier, as on a full etcd, which takes only transactions without puts. Each deletion requires that none of its keys
+ * is newer than a revision during the flush, so a late copy is harmless. etcd loads the keys that it compares, so they go page by page.
+ */
+async function deleteByPages(
+  pages: Pick<RangePages, 'call' | 'read'>,
+  ranges: readonly NameRange[],
+): Promise<CallFailure | null> {
+  let hasDeleted = false;
+  const deletePage = async (range: NameRange): Promise<void> => {
+    const page = await pages.read(range, { consistency: 'linearizable', keysOnly: true });
+    const last = page.keyValues.at(-1);
+    if (last === undefined) return;
+    const deleteRange = page.more ? { ...range, rangeEnd: `${last.key}\0` } : range;
+    for (let [attempts, revision] = [0, page.revision]; ; attempts += 1) {
+      if (attempts === ATTEMPTS_MAX) throw writtenByOthers();
+      const compare = [{ ...deleteRange, target: MOD_REVISION, result: LESS, modRevision: revision + 1 }];
+      const answer = await pages.call(METHODS.transaction, { compare, success: [{ deleteRange }] });
+      hasDeleted = true;
+      if (answer.succeeded) break;
+      revision = answer.header?.revision ?? revision;
+    }
+    if (page.more) await deletePage({ ...range, key: deleteRange.rangeEnd });
+  };
+  const reply = await resultOf(async () => {
+    for (const range of ranges) await deletePage(range);
+  }, 0);
+  if (!(reply instanceof ErrorReply)) return null;
+  // A call that has timed out may have been carried out.
+  if (hasDeleted || reply.code === 'CLUSTERDOWN') return PARTLY_DONE;
+  return { type: 'refused', reply: reply === FULL ? TOO_OLD : reply, isAboutOne: false, isFull: false };
 }

@@ -19,6 +19,7 @@ import type { ClockGuard } from '../gateways/clock-guard.js';
 import type { LeaderWatchdog } from '../members/leader-watchdog.js';
 import type { Outages } from '../members/outages.js';
 import type { Neighbours } from '../parts/prefix-mark.js';
+import type { RangePages } from '../reads/range-pages.js';
 import type { GuardedCalls } from '../receipts/guarded-calls.js';
 import { TurnTaker } from '../turns/turn-taker.js';
 import { BatchCall } from './batch-call.js';
@@ -47,6 +48,7 @@ const EXTENSION_MS_MAX = 60_000;
 export interface WriteParts extends PreparationParts {
   readonly client: EtcdClient;
   readonly guarded: GuardedCalls;
+  readonly pages: RangePages;
   readonly changes: ChangeWatch;
   readonly collector: LeaseCollector;
   readonly guard: Pick<ClockGuard, 'mustWait' | 'refusal'>;
@@ -221,7 +223,7 @@ export class WriteQueue {
 
   /** Deletes all keys in a range, once every write before it is done. Later ones wait for it. */
   private deleteRange(write: Write): void {
-    const { cache, client, collector, guarded } = this.parts;
+    const { cache, collector, guarded } = this.parts;
     const { deletes } = write;
     if (deletes === null || this.calls > 0 || this.preparing > 0 || !guarded.prepare()) return;
     this.waiting.splice(this.waiting.indexOf(write), 1);
@@ -233,8 +235,7 @@ export class WriteQueue {
     };
     const wasFull = this.alarm.isRaised;
     deleteRanges(
-      client,
-      guarded,
+      this.parts,
       deletes,
       () => {
         end();

@@ -4,6 +4,7 @@ import type { SentTransaction } from '../../../../src/contracts/etcd/messages.js
 import { Logins } from '../../../../src/server/etcd/client/logins.js';
 import { ExpiryClock } from '../../../../src/server/etcd/expiry/expiry-clock.js';
 import { PartedRecord } from '../../../../src/server/etcd/keys/parted-record.js';
+import { WriteBarrier } from '../../../../src/server/etcd/receipts/write-barrier.js';
 import { SilenceCheck } from '../../../../src/server/etcd/silence-check.js';
 import { Pipeline } from '../../../../src/server/etcd/writes/pipeline.js';
 import { WriteBatch } from '../../../../src/server/etcd/writes/write-batch.js';
@@ -125,6 +126,18 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
         place.previous = previous;
         return isAdded;
       }),
+  },
+  {
+    name: 'a full etcd gets deletions without comparisons',
+    finding: /deleted a newer key/,
+    theme: 'full etcd',
+    run: (seed) => withoutComparisons(seed, /^p\/0\//, /deleteRange/),
+  },
+  {
+    name: 'a flush that a full etcd has refused keeps its barrier',
+    finding: /deleted a newer key/,
+    theme: 'full etcd',
+    run: (seed) => withMethod(seed, WriteBarrier.prototype, 'drop', async () => true),
   },
   {
     name: 'a refused stream leads to no login',

@@ -17,6 +17,8 @@ import type { World } from './world.js';
 type Source = Pick<OperationSource, 'next' | 'noteUnknown' | 'reads'>;
 
 const UNKNOWN_WRITES_MAX = 4;
+/** By then, the late copy of a call has arrived. */
+const LATE_MS_MAX = 2600;
 /** A lease that has this little time left counts as ended. */
 const EARLY_MS_MAX = 2000;
 /** How long a silent watch may delay a waiting client. */
@@ -101,6 +103,7 @@ export class RandomClients {
       overwrite: () => Promise.all([1, 2, 3].map(() => this.repeat(1, () => this.overwrite()))),
       pipeline: () => this.repeat(3, () => this.pipeline()),
       order: () => this.repeat(3, () => this.order()),
+      flush: () => this.repeat(4, () => this.flush()),
       lock: () => this.repeat(5, () => this.contend()),
       mutex: () => this.mutex(),
       probe: () => this.probe(),
@@ -179,6 +182,22 @@ export class RandomClients {
     const { restores } = this;
     const problem = await overtakingIn(this.world, this.gateways, this.random, this.newName());
     if (problem !== null && restores === this.restores) throw new Error(problem);
+  }
+
+  /** Frees a full etcd, and writes again. It deletes the keys of all other clients, so it must be the only one. */
+  private async flush(): Promise<void> {
+    const { gateways, random, world } = this;
+    await Promise.all(gateways.map((gateway) => gateway.ask('SET flushed old')));
+    world.etcd.isFull = true;
+    const reply = await random
+      .pick(gateways)
+      .ask(random.pick(['FLUSHALL', 'FLUSHDB', 'SUNIONSTORE flushed none']));
+    if (!String(reply).startsWith('UNKNOWN') && world.etcd.names(/flushed/).length > 0)
+      throw new Error(`A full etcd cannot be freed: ${reply}`);
+    world.etcd.isFull = false;
+    world.etcd.put('p/0/flushed', 'new');
+    await world.sleep(LATE_MS_MAX);
+    if (world.etcd.names(/flushed/).length === 0) throw new Error('A late call has deleted a newer key.');
   }
 
   private async contend(): Promise<void> {

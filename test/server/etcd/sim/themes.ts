@@ -38,6 +38,7 @@ export interface Theme {
     | 'overwrite'
     | 'pipeline'
     | 'order'
+    | 'flush'
     | 'lock'
     | 'mutex'
     | 'probe'
@@ -132,6 +133,13 @@ const THEMES = {
     ],
     sweepMs: 1000,
     isUnnoticed: true,
+  },
+  'full etcd': {
+    clients: ['flush'],
+    listSteps: [],
+    faults: ['late copy'],
+    targets: [[/deleteRange/, 0.7]],
+    sweepMs: 1000,
   },
   pipelines: {
     clients: ['order', 'order', 'order'],
