@@ -16,7 +16,7 @@ import (
 )
 
 var (
-	port    = flag.Int("port", 2379, "client port of a local member")
+	socket  = flag.String("socket", "", "client socket of a local member")
 	work    = flag.String("work", "lock", "lock or watch")
 	clients = flag.Int("clients", 1, "contenders or watchers, each with its own connection")
 	warmUp  = flag.Duration("warm-up", time.Second, "for how long nothing is measured")
@@ -99,7 +99,7 @@ func medianEventMs() float64 {
 }
 
 func connect() *clientv3.Client {
-	client, err := clientv3.NewFromURL(fmt.Sprintf("127.0.0.1:%d", *port))
+	client, err := clientv3.NewFromURL("unix://" + *socket)
 	check(err)
 	return client
 }

@@ -41,7 +41,7 @@ await BenchmarkCluster.run((raft) =>
       timeoutMs: 10_000,
     } as const;
     for (const { clients, run, title, work } of WORKLOADS) {
-      const flags = `-port ${member.etcdPort} -work ${work} -clients ${clients} -warm-up ${WARM_UP_MS}ms -measure ${MEASURED_MS}ms`;
+      const flags = `-socket ${etcd.etcdSocketOf(member.id)} -work ${work} -clients ${clients} -warm-up ${WARM_UP_MS}ms -measure ${MEASURED_MS}ms`;
       const rounds: { own: number; rival: number }[] = [];
       while (rounds.length < ROUNDS) {
         const own = await run(options, clients);

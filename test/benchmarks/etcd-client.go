@@ -17,7 +17,7 @@ import (
 
 // The flags are those of redis-benchmark.
 var (
-	port       = flag.Int("p", 2379, "client port of a local member")
+	socket     = flag.String("s", "", "client socket of a local member")
 	command    = flag.String("t", "set", "set or get")
 	clients    = flag.Int("c", 1, "concurrent clients")
 	requests   = flag.Int64("n", 1000, "requests of all clients together")
@@ -27,7 +27,7 @@ var (
 
 func main() {
 	flag.Parse()
-	client, err := clientv3.NewFromURL(fmt.Sprintf("127.0.0.1:%d", *port))
+	client, err := clientv3.NewFromURL("unix://" + *socket)
 	if err != nil {
 		log.Fatal(err)
 	}

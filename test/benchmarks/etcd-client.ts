@@ -28,7 +28,7 @@ await BenchmarkCluster.run(async (cluster) => {
     while (rounds.length < ROUNDS) {
       rounds.push({
         gateway: await rateOf('redis-benchmark', `-q -p ${member.clientPort} ${work}`),
-        etcd: await rateOf(loader, `-p ${member.etcdPort} ${work}`),
+        etcd: await rateOf(loader, `-s ${cluster.etcdSocketOf(member.id)} ${work}`),
       });
     }
     const ratios = rounds.map(({ etcd, gateway }) => gateway / etcd);

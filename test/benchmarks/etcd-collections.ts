@@ -11,6 +11,9 @@
  *
  * `--scale` multiplies all sizes and counts.
  */
+import { once } from 'node:events';
+import { get } from 'node:http';
+import { text as textOf } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 import { Redis } from 'ioredis';
 import { alternately, BenchmarkCluster, median, RUN, report, requireProgram, timed } from './harness.js';
@@ -280,10 +283,13 @@ async function inTransactions(redis: Redis, commands: Iterable<Command>): Promis
 }
 
 /** The bytes of all keys and values that a member has put so far. Unlike the size of the database, compaction does not lower it. */
-async function putBytes({ members }: BenchmarkCluster): Promise<number> {
-  const totals = members.map(async ({ etcdPort }) => {
-    const response = await fetch(`http://127.0.0.1:${etcdPort}/metrics`);
-    return figure(await response.text(), 'etcd_debugging_mvcc_total_put_size_in_bytes');
+async function putBytes(cluster: BenchmarkCluster): Promise<number> {
+  const totals = cluster.members.map(async ({ id }) => {
+    const [response] = await once(
+      get({ socketPath: cluster.etcdSocketOf(id), path: '/metrics' }),
+      'response',
+    );
+    return figure(await textOf(response), 'etcd_debugging_mvcc_total_put_size_in_bytes');
   });
   // A follower may lag behind.
   return Math.max(...(await Promise.all(totals)));

@@ -14,9 +14,14 @@
  *
  * The gateways are attached to an etcd of one member that syncs.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Redis } from 'ioredis';
+import { ETCD_QUOTA_BYTES, ETCD_REQUEST_BYTES_MAX } from '../../src/base/resp/limits.js';
+import { pollUntil } from '../../src/base/system/poll.js';
+import { freePorts } from '../../src/verify/bench/rivals/rival.js';
+import { EtcdCluster } from '../server/etcd/etcd-cluster.js';
 import { alternately, BenchmarkCluster, median, RUN, report, requireProgram, timed } from './harness.js';
 import { commandsPerSecond, hasBullMq, reportOf } from './load/rates.js';
 
@@ -33,6 +38,12 @@ interface MachineReport {
 }
 
 const SECTIONS = { commands, pipelines, shared, queue, adds, holder, rates, mixed };
+/** Those of a local cluster, whose members cannot be attached. */
+const LIMITS = [
+  '--max-txn-ops=131072',
+  `--max-request-bytes=${ETCD_REQUEST_BYTES_MAX}`,
+  `--quota-backend-bytes=${ETCD_QUOTA_BYTES}`,
+];
 const THREE = [RUN, RUN, RUN];
 const BACKLOG = 20_000;
 const { positionals, values } = parseArgs({
@@ -60,10 +71,19 @@ if (values.other === undefined)
   console.log('To compare with another build, name it: --other OTHER/bin/run.js');
 for (const [name, section] of Object.entries(SECTIONS)) {
   if (positionals.length > 0 && !positionals.includes(name)) continue;
-  await BenchmarkCluster.run(async (cluster) => {
-    await cluster.conclave('up', '--engine', 'etcd', '--nodes', '1');
-    await section(`http://127.0.0.1:${cluster.members[0]!.etcdPort}`);
-  });
+  const etcd = EtcdCluster.start(await freePorts(4), { options: LIMITS });
+  try {
+    const { endpoint } = etcd.nodes[0]!;
+    await pollUntil({ timeoutMs: 10_000 }, () =>
+      fetch(`${endpoint}/health`).then(
+        ({ ok }) => ok,
+        () => false,
+      ),
+    );
+    await section(endpoint);
+  } finally {
+    await etcd.stop();
+  }
 }
 
 async function commands(etcd: string): Promise<void> {

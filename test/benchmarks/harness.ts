@@ -12,6 +12,7 @@ import { nodeReport } from '../../src/cluster/client/node-report.js';
 import { realHome } from '../../src/cluster/local/real-machine/real-machine.js';
 import type { ClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import type { MemberAddress } from '../../src/contracts/configuration/configuration.js';
+import { etcdUrlsOf, socketOf } from '../../src/contracts/configuration/etcd-sockets.js';
 import type { PaxosReport } from '../../src/contracts/report/paxos-report.js';
 import type { RaftReport } from '../../src/contracts/report/raft-report.js';
 import type { ClusterEvent } from '../../src/contracts/trace/events.js';
@@ -73,6 +74,10 @@ export class BenchmarkCluster {
       ...process.env,
       CONCLAVE_HOME: this.home.folder,
     });
+  }
+
+  etcdSocketOf(node: string): string {
+    return join(this.home.etcdSocketsFolder(CLUSTER), socketOf(etcdUrlsOf(node).client));
   }
 
   get members(): ClusterRecord['members'] {

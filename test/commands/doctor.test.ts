@@ -99,11 +99,15 @@ test('doctor moves a cluster away from a taken port only once it is stopped', as
   expect(await desk.ask('n2', 'GET', 'a')).toBe('kept');
 });
 
-test('doctor does not promise to repair the ports of etcd, which cannot change', async () => {
+test('doctor moves a local etcd to free ports, but not from one that its members still need', async () => {
   const desk = new Desk();
   desk.onNode = hangs;
   await desk.output(`up --nodes 1 --engine etcd --no-wait --etcd-binary ${process.execPath}`, 'down');
-  desk.occupy(desk.record().members[0]!.peerPort);
+  desk.occupy(desk.record().members[0]!.clientPort);
+  expect(await desk.findings('doctor --fix')).toMatchObject([{ kind: 'taken port', fixed: true }]);
+  const members = desk.record().members.map((member) => ({ ...member, peerPort: 7501, etcdPort: 7601 }));
+  saveClusterRecord(desk.home, { ...desk.record(), members });
+  desk.occupy(7501);
   expect(await desk.findings('doctor --fix')).toMatchObject([
     { kind: 'taken port', fixed: false, remedy: null },
   ]);

@@ -15,6 +15,7 @@ import { Conclave } from '../commands/conclave.js';
 import { HistoryClients } from '../process/history-clients.js';
 import { IS_CAMPAIGN } from '../seed.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
+import { extraPortsOf } from '../server/etcd/extra-ports.js';
 import { expectKeptConnection } from './kept-connections.js';
 import { BUILDING, hasHistory, PREVIOUS_RELEASE, releasedProgram } from './previous-release.js';
 import { readAllKeys, SAMPLE_KEYS } from './sample-keys.js';
@@ -108,6 +109,7 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
         `n1, n2, n3 of "default" run conclave ${FLOOR.release}`,
       );
       expect(await upgradeUnderWrites(conclave)).toBeLessThan(GAP_MS_MAX);
+      if (kind.endsWith('etcd')) expect(await extraPortsOf(conclave.home)).toEqual([]);
       expect(restartsOf(conclave).join(' ')).toMatch(/^(?:(n\d):nodeStopping \1:nodeStarted ?){3}$/);
     },
   );
@@ -192,6 +194,8 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
     expect(nodes).toMatchObject([{ id: 'gateway', outcome: 'upgraded' }]);
     expect(await conclave.json('upgrade', '--yes', '-c', 'far')).toMatchObject({ outcome: 'up to date' });
     expect(await conclave.output('get', 'a', '-c', 'far')).toBe('1');
+    // The member loses the port that this gateway uses.
+    await conclave.output('detach', '-c', 'far');
     expect(await conclave.output('upgrade')).toContain('fewer than 3 voters');
     await expectUpgraded(conclave);
   });

@@ -6,7 +6,7 @@
 
 import { chmodSync, closeSync, openSync, renameSync, statSync, symlinkSync, unlinkSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import { createConnection, createServer } from 'node:net';
+import { createConnection, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { attempt, systemErrorCode } from '../errors/user-error.js';
 import { randomBytes } from '../system/late-crypto.js';
@@ -98,12 +98,15 @@ export function listenerOf(folder: string, name: string): Promise<number | null>
 }
 
 async function connectTo(folder: string, name: string): Promise<void> {
+  (await connectIn(folder, name)).destroy();
+}
+
+/** Rejects with the error of the system. */
+export async function connectIn(folder: string, name: string): Promise<Socket> {
   const { address, release } = addressOf(folder, name);
   const socket = createConnection(address);
-  await new Promise((resolve, reject) => socket.on('connect', resolve).on('error', reject)).finally(() => {
-    socket.destroy();
-    release();
-  });
+  await new Promise((resolve, reject) => socket.on('connect', resolve).on('error', reject)).finally(release);
+  return socket;
 }
 
 /** It ends with the pid. */

@@ -54,7 +54,7 @@ export interface NodeStatus extends Reported {
   readonly outOfSight?: true;
   readonly host: string;
   readonly port: number;
-  /** Null for a node that conclave did not start. */
+  /** Null on etcd: local members have sockets, and those of an attached etcd are not conclave's. */
   readonly peerPort: number | null;
   /** Only for a member of an attached etcd: whether it serves the calls of the gateway. */
   readonly health?: Health;

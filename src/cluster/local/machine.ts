@@ -3,6 +3,7 @@
  * in `test/cluster/local/machine.test.ts`.
  */
 
+import type { EtcdPlace } from '../../base/process/call-etcd.js';
 import type { ProcessIdentity } from '../../base/process/process-identity.js';
 import type { ProcessState } from '../../base/process/table/process-table.js';
 import type { Clock, Waiting } from '../../base/system/poll.js';
@@ -128,6 +129,7 @@ export interface Network {
   /** Whether the system shows which user holds the other end of a connection. */
   canTellUsers(): Promise<boolean>;
   isEndpointAnswering(host: string, port: number, pid: number, timeoutMs: number): Promise<boolean>;
+  callEtcd<Answer>(place: EtcdPlace, path: string, body?: object): Promise<Answer>;
   connectToNode(address: NodeAddress, options: Omit<ConnectOptions, 'host'>): Promise<Connection>;
 }
 

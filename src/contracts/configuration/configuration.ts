@@ -92,14 +92,23 @@ export interface NodeConfiguration extends StoredSettings {
   /** The cluster of this home that was the first on the same prefix of the same etcd; left out if that is this one. */
   readonly firstOnPrefix?: string | undefined;
   /**
-   * The etcd program, for a node that runs a member of etcd as a second process: the one at the first endpoint, which
-   * uses the node's peer port. Its settings are in `ETCD_FILE`. Null or left out if etcd runs elsewhere.
+   * The etcd program, for a node that runs a member of etcd as a second process: the one at the first endpoint.
+   * Its settings are in `ETCD_FILE`. Null or left out if etcd runs elsewhere.
    */
   readonly etcdProgram?: string | null;
+  /** Only while that etcd may have TCP ports in its data. */
+  readonly formerPorts?: FormerPorts | undefined;
   /** Stop once no client was connected for this long; null or left out: keep running. */
   readonly idleMsMax?: number | null;
   /** Applications see one Redis without cluster support. Only for the gateway to an attached etcd, which has no endpoint. */
   readonly isStandalone?: true | undefined;
+}
+
+export interface FormerPorts {
+  /** The members of etcd, each with its port for peers and that for clients. */
+  readonly members: readonly (MemberAddress & { readonly etcdPort: number })[];
+  /** The running nodes that cannot use sockets. */
+  readonly earlierNodes: readonly { readonly id: NodeId; readonly pid: number }[];
 }
 
 /** Whether the node is the gateway to an etcd that others operate. */

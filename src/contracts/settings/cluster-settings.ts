@@ -171,9 +171,9 @@ const TABLE = {
   'base-port': {
     value: PORT,
     description:
-      'First client port of a new cluster; peer ports start 100 higher, those of etcd 200 (default: the first free ports from the base-port setting, 7401).',
+      'First client port of a new cluster; peer ports start 100 higher (default: the first free ports from the base-port setting, 7401).',
     descriptionFor: {
-      run: 'First client port; peer ports start 100 higher, those of etcd 200 (default: free ports).',
+      run: 'First client port; peer ports start 100 higher (default: free ports).',
     },
     changes: 'rebuild',
   },

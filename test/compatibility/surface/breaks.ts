@@ -21,4 +21,8 @@ export const LISTED_BREAKS: readonly { readonly facts: RegExp; readonly step: st
     facts: /^gone: exec -- (ETCD STATUS: \.reply\.(collections|expiringfields)|COMMAND: etcd\|upgrade)/,
     step: '`upgrade` has no separate step for etcd.',
   },
+  {
+    facts: /^gone: status: \.nodes\[\]\.peerPort is number/,
+    step: 'The members of a local etcd have no TCP ports.',
+  },
 ];

@@ -1,12 +1,14 @@
 /** `conclave up --engine etcd`: each node is a gateway with an etcd process beside it. */
 import { execFileSync } from 'node:child_process';
-import { rmSync } from 'node:fs';
+import { chmodSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { callEtcd, type MemberList } from '../../../src/base/process/call-etcd.js';
+import { listenIn } from '../../../src/base/process/socket-file.js';
 import type { ClusterStatus } from '../../../src/cluster/api/status.js';
-import { requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import { Conclave } from '../../commands/conclave.js';
 import { hasEtcd } from './etcd-cluster.js';
+import { extraPortsOf } from './extra-ports.js';
 
 test('without etcd, the error names the package', async () => {
   const conclave = new Conclave({ timing: 'default' });
@@ -60,6 +62,26 @@ describe.skipIf(!hasEtcd)('a cluster with etcd', () => {
     expect(etcdProcesses()).toEqual([]);
     expect(await conclave.output('up')).toContain('is up again, with its data');
     expect(await conclave.output('get', 'kept')).toBe('yes');
+  });
+
+  test('the members have no TCP port, and only the owner may enter the folder of their sockets', async () => {
+    expect(await extraPortsOf(conclave.home)).toEqual([]);
+    const { nodes }: ClusterStatus = await conclave.json('status');
+    expect(nodes.map(({ peerPort }) => peerPort)).toEqual([null, null, null]);
+    const folder = conclave.home.etcdSocketsFolder('default');
+    chmodSync(folder, 0o755);
+    // etcd would ask this proxy for the sockets of its peers.
+    const env = { HTTP_PROXY: 'http://proxy.invalid', NO_PROXY: '', no_proxy: '' };
+    await conclave.output('node', 'kill', 'all');
+    expect(await conclave.run(['up'], { env })).toMatchObject({ code: 0 });
+    expect(statSync(folder).mode & 0o777).toBe(0o700);
+  });
+
+  test('a node does not take the sockets of a member that still runs', async () => {
+    await conclave.output('node', 'stop', 'n1');
+    const former = listenIn(conclave.home.etcdSocketsFolder('default'), 'n1:2380');
+    const failure = await conclave.failure('node', 'start', 'n1').finally(() => former?.close());
+    expect(failure.message).toContain('Another process of etcd still listens');
   });
 
   test('a killed leader takes its etcd process with it, and comes back', async () => {
@@ -156,11 +178,8 @@ describe.skipIf(!hasEtcd)('a cluster with etcd', () => {
   });
 
   test('doctor reports an alarm of etcd, which refuses writes', async () => {
-    const [member] = requireClusterRecord(conclave.home, 'default').members;
-    const call = async (path: string, body: object): Promise<Record<string, { ID: string }[]>> => {
-      const url = `http://127.0.0.1:${member?.etcdPort}/v3/${path}`;
-      return (await fetch(url, { method: 'POST', body: JSON.stringify(body) })).json() as never;
-    };
+    const place = { folder: conclave.home.etcdSocketsFolder('default'), socket: 'n1:2379' };
+    const call = (path: string, body: object) => callEtcd<MemberList>(place, path, body);
     const { members = [] } = await call('cluster/member/list', {});
     const alarm = { memberID: members[0]?.ID, alarm: 'NOSPACE' };
     await call('maintenance/alarm', { action: 'ACTIVATE', ...alarm });

@@ -36,10 +36,7 @@ export async function findTakenPorts(home: Home): Promise<readonly Problem[]> {
   return problems;
 }
 
-/**
- * Nodes learn each other's ports at startup, so ports can change only while all nodes are down. The members of etcd keep theirs in
- * their data.
- */
+/** Nodes learn each other's ports at startup, so ports can change only while all nodes are down. */
 function describe(home: Home, record: ClusterRecord, taken: readonly number[], allDown: boolean): Problem {
   const which = taken.length === 1 ? `port ${taken[0]}` : `ports ${taken.join(', ')}`;
   const users = taken.map((port) => clusterListeningOn(home, port, record.name));
@@ -48,7 +45,7 @@ function describe(home: Home, record: ClusterRecord, taken: readonly number[], a
   const message = `"${record.name}" needs ${which}, but ${listed(names)} ${names.length === 1 ? 'is' : 'are'} listening there.${stops.join('')}`;
   const stop = `Stop that ${users.includes(null) ? 'program' : 'cluster'}`;
   const finding = { kind: 'taken port', cluster: record.name, message } as const;
-  if (kindOf(record).runsEtcd) {
+  if (kindOf(record).immovablePorts.some((port) => taken.includes(port))) {
     return { finding: { ...finding, message: `${message} ${stop}.`, remedy: null }, repair: null };
   }
   if (!allDown) {

@@ -5,6 +5,7 @@ import type { ProcessIdentity } from '../../../base/process/process-identity.js'
 import { packageVersion } from '../../../base/system/package-version.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import type { NodeOrder, StartedProcess } from '../machine.js';
+import { formerPortsOf } from '../processes/migrations/former-ports.js';
 import { writeNodeConfiguration, writeNodeProcess } from '../processes/node-files.js';
 import { gatewayDownError, isSupervised, kindOf } from '../registry/cluster-kind.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
@@ -26,7 +27,7 @@ export async function launchNode(
   onLog: NodeOrder['onLog'],
 ): Promise<LaunchedNode> {
   if (isSupervised(record) && onLog === undefined) throw gatewayDownError(record);
-  writeNodeConfiguration(home, record, id);
+  writeNodeConfiguration(home, record, id, formerPortsOf(home, record));
   const [file, logFile] = [home.nodeConfigurationFile(record.name, id), home.nodeLogFile(record.name, id)];
   const logBytes = (): number => home.machine.factsOf(logFile)?.size ?? 0;
   const logOffset = logBytes();

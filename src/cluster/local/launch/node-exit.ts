@@ -89,7 +89,8 @@ function remedyFor(record: ClusterRecord, id: string, code: string | null): stri
     return `Restore it from the others: conclave node ${repair} ${id}${option}`;
   }
   if (code === REMOVED_CODE) return `To delete its files: conclave node remove ${id}${option}`;
-  if (code === 'PORT_TAKEN' && kindOf(record).runsEtcd) return 'Stop the program that listens there.';
+  if (code === 'PORT_TAKEN' && kindOf(record).immovablePorts.length > 0)
+    return 'Stop the program that listens there.';
   if (code === 'PORT_TAKEN') {
     return `Stop the program that listens there, or move the cluster to free ports: conclave down${option} ; conclave doctor --fix`;
   }

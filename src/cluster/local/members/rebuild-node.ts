@@ -17,6 +17,7 @@ import { refuseMissingProxy } from '../../api/selectors.js';
 import { answerTimeoutMs, electionMsMax } from '../../api/timeouts.js';
 import { start } from '../nodes/start-actions.js';
 import { awaitWholeShards } from '../nodes/whole-shards.js';
+import { awaitSockets } from '../processes/migrations/former-ports.js';
 import { requireInSight, withNodesInSight } from '../processes/out-of-sight.js';
 import { processesBeforeStart } from '../processes/stop-nodes.js';
 import { kindOf } from '../registry/cluster-kind.js';
@@ -60,7 +61,7 @@ export function rebuildNode(
   requireClusterRecord(home, cluster);
   return withNodesInSight(home, cluster, 'node rebuild', options, async () => {
     await checkRebuild(home, cluster, id);
-    const record = requireClusterRecord(home, cluster);
+    let record = requireClusterRecord(home, cluster);
     const members = idsOf(record);
     const processes = await processesBeforeStart(home, record, members);
     const folder = nodeDataFolder(home, record, id);
@@ -68,6 +69,7 @@ export function rebuildNode(
     let pid = processes.get(id)?.[0]?.pid ?? null;
     if (pid === null) {
       await requireQuorumOfOthers(home, record, id, options);
+      record = await awaitSockets(home, record, options);
       makeWay(home, cluster, id, folder);
       if (!kindOf(record).runsEtcd) startFromScratch(home, record, id, folder);
       else {

@@ -8,6 +8,7 @@ import type { MemberChange } from '../../api/operation.js';
 import { start } from '../nodes/start-actions.js';
 import { PORT_ATTEMPTS_MAX, Ports } from '../ports/ports.js';
 import { processesBeforeStart, ROLLBACK_GRACE_MS, stopNodes } from '../processes/stop-nodes.js';
+import { kindOf } from '../registry/cluster-kind.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import { firstPortOf, portsOf } from '../registry/node-ports.js';
 import type { RequestContext } from './request-change.js';
@@ -30,8 +31,7 @@ export async function startNewNodes(requests: RequestContext, change: MemberChan
   const first = firstPortOf(known.members) + (change.isOfProxy ? NODES_MAX : 0);
   for (let attempt = 1; ; attempt += 1) {
     const ports = new Ports(home, known.name, avoid);
-    // The members of etcd are fixed, so a new node needs no port for one.
-    const addresses = await ports.forNodes(names, first, false);
+    const addresses = await ports.forNodes(names, first, kindOf(known).runsEtcd);
     const record = registerMembers(home, known, addresses, change);
     try {
       return { record, addresses, started: await startJoining({ ...requests, record }, names) };

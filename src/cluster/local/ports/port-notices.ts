@@ -32,7 +32,6 @@ export async function noteSkippedPorts(
   const lastPorts = [
     Math.max(...members.map(({ clientPort }) => clientPort), ...endpointPorts),
     Math.max(...members.map(({ peerPort }) => peerPort)),
-    Math.max(...members.map(({ etcdPort = 0 }) => etcdPort)),
   ];
   const searched = lastPorts.flatMap((last, purpose) => portsBetween(first + purpose * PORT_DISTANCE, last));
   const skipped = [...new Set(searched)].filter((port) => !own.includes(port));

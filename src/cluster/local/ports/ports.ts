@@ -10,7 +10,14 @@ import type { PortClaims } from '../machine.js';
 import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, idsOf, type MemberAddress } from '../registry/cluster-record.js';
 import { Home } from '../registry/home.js';
-import { firstPortOf, LOOPBACK, PORT_DISTANCE, PORTS_OF_NODE_MAX, portsOf } from '../registry/node-ports.js';
+import {
+  firstPortOf,
+  LOOPBACK,
+  NO_PORT,
+  PORT_DISTANCE,
+  PORTS_OF_NODE_MAX,
+  portsOf,
+} from '../registry/node-ports.js';
 import { findSetting } from '../settings/settings-sources.js';
 import { type Claimant, describeReservation, keptFile, needsPort, portsOfOthers } from './port-owners.js';
 
@@ -64,7 +71,7 @@ export class Ports {
 
   /** Exactly the ports that start at `base`. Throws `PORT_TAKEN`. */
   async requireForNodes(ids: readonly string[], base: number, runsEtcd: boolean): Promise<MemberAddress[]> {
-    const most = PORT_MAX - (runsEtcd ? 2 : 1) * PORT_DISTANCE - ids.length + 1;
+    const most = PORT_MAX - (runsEtcd ? 0 : PORT_DISTANCE) - ids.length + 1;
     const range = `between ${PORT_MIN} and ${most} for ${ids.length} nodes`;
     if (base < PORT_MIN || base > most)
       throw usageError('BAD_PORT', `--base-port must be ${range}, not ${base}.`);
@@ -82,10 +89,11 @@ export class Ports {
     throw new UserError('PORT_TAKEN', `Port ${port} is taken: ${reason}.`, hint);
   }
 
-  /** The same cluster on the next free ports. A node whose port for peers is in `kept` keeps that one. */
-  async moveNodes(record: ClusterRecord, kept: readonly number[] = []): Promise<ClusterRecord> {
+  /** The same cluster on the next free ports. Its `immovablePorts` stay. */
+  async moveNodes(record: ClusterRecord): Promise<ClusterRecord> {
+    const { immovablePorts: kept, runsEtcd } = kindOf(record);
     for (const port of kept) this.unavailable.add(port);
-    const moved = await this.forNodes(idsOf(record), firstPortOf(record.members), kindOf(record).runsEtcd);
+    const moved = await this.forNodes(idsOf(record), firstPortOf(record.members), runsEtcd);
     const members = record.members.map((member, place) => ({
       ...member,
       ...moved[place],
@@ -170,8 +178,8 @@ async function addressesOf(
   runsEtcd: boolean,
   choose: (offset: number, place: number) => Promise<number>,
 ): Promise<MemberAddress[]> {
-  const members = ids.map((id) => ({ id, host: LOOPBACK, clientPort: 0, peerPort: 0 }));
-  for (const [purpose, field] of ['clientPort', 'peerPort', ...(runsEtcd ? ['etcdPort'] : [])].entries())
+  const members = ids.map((id) => ({ id, host: LOOPBACK, clientPort: 0, peerPort: NO_PORT }));
+  for (const [purpose, field] of ['clientPort', ...(runsEtcd ? [] : ['peerPort'])].entries())
     for (const [place, member] of members.entries())
       Object.assign(member, { [field]: await choose(purpose * PORT_DISTANCE, place) });
   return members;

@@ -34,10 +34,7 @@ export async function reclaimPorts(
   let moved = record;
   if (ofNodes.some((port) => taken.includes(port))) {
     own.disclaim(ofNodes);
-    moved = await new Ports(home, name, [...taken, askedPort]).moveNodes(
-      record,
-      kindOf(record).immovablePorts,
-    );
+    moved = await new Ports(home, name, [...taken, askedPort]).moveNodes(record);
     saveClusterRecord(home, moved);
   }
   if (movable !== null && taken.includes(movable.port)) {
@@ -61,7 +58,7 @@ function mayMove(home: Home, record: ClusterRecord): boolean {
   return !record.portsFixed && kindOf(record).ownsNodes && !keepsPorts(home, record);
 }
 
-/** The members of etcd cannot change the ports on which they reach each other, so other homes skip those until `down --wipe`. */
+/** Members of etcd that still have ports for their peers need those once more, so other homes skip them. */
 function isMovable(record: ClusterRecord, port: number): boolean {
   const { members } = record;
   if (members.flatMap(portsOf).includes(port)) return !kindOf(record).immovablePorts.includes(port);

@@ -4,19 +4,28 @@ import { join } from 'node:path';
 import { attempt, withFileErrors } from '../../../base/errors/user-error.js';
 import { isProcessIdentity, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import { tryParseJson } from '../../../base/text/json.js';
-import { ETCD_FILE, type NodeConfiguration } from '../../../contracts/configuration/configuration.js';
+import {
+  ETCD_FILE,
+  type FormerPorts,
+  type NodeConfiguration,
+} from '../../../contracts/configuration/configuration.js';
 import { storedSettingsOf } from '../../../contracts/settings/cluster-settings.js';
 import { FORMATS, versionFor } from '../../../contracts/versions/formats.js';
 import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, foundersOf, nodeDataFolder } from '../registry/cluster-record.js';
-import { etcdFolder, etcdSettings } from '../registry/etcd-settings.js';
+import { etcdSettings } from '../registry/etcd-settings.js';
 import { firstOnPrefix } from '../registry/first-on-prefix.js';
 import type { Home } from '../registry/home.js';
 import { nodeLimits } from '../registry/node-limits.js';
 import { writeJson, writeWhole } from '../registry/write-whole.js';
 
 /** Writes `node.json`, readable by its owner only, since it holds the cluster's secret and password. */
-export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: string): void {
+export function writeNodeConfiguration(
+  home: Home,
+  record: ClusterRecord,
+  node: string,
+  formerPorts?: FormerPorts,
+): void {
   const configuration: NodeConfiguration = {
     version: versionFor('node', record),
     faultJournal: FORMATS.faultJournal.version,
@@ -42,6 +51,7 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
     firstOnPrefix: firstOnPrefix(home, record),
     limits: nodeLimits(record.electionTimeoutMs),
     ...kindOf(record).nodeSettings(node),
+    formerPorts,
   };
   withFileErrors(home.folder, () => home.machine.makeFolder(configuration.dataFolder));
   writeWhole(home, home.nodeConfigurationFile(record.name, node), JSON.stringify(configuration, null, 2), {
@@ -51,11 +61,6 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
     const settings = etcdSettings(home, record, node, configuration.dataFolder);
     writeJson(home, join(home.nodeFolder(record.name, node), ETCD_FILE), settings);
   }
-}
-
-/** Before a new cluster moves to other ports: the members have saved each other's addresses when they started. */
-export function forgetEtcdData(home: Home, record: ClusterRecord, node: string): void {
-  if (kindOf(record).runsEtcd) home.machine.remove(etcdFolder(nodeDataFolder(home, record, node)));
 }
 
 /** The process of a node as recorded in its file. */

@@ -39,6 +39,8 @@ export const realMachine: Machine = {
   ...{ ownIdentity, findServers, countMemoryKills, namespaceOf, isTableRefused, canTellUsers },
   ...{ stateOf, refreshStates, isEnding, maySignal, signalProcess },
   connectToNode: (address, options) => connectToNode(address, { ...options, host: processHost }),
+  callEtcd: async (place, path, body) =>
+    (await import('../../../base/process/call-etcd.js')).callEtcd(place, path, body),
   portClaims: (clusterFolder) => new LinkedClaims(clusterFolder),
   startNode: async (order) => (await import('./start-servers.js')).startNode(order),
   startEndpoint: async (file, logFile) => (await import('./start-servers.js')).startEndpoint(file, logFile),

@@ -9,6 +9,7 @@ import { clusterOption } from '../../api/clusters.js';
 import type { NodeOrder } from '../machine.js';
 import { type AttachedRecord, type ClusterRecord, idsOf, votingMembersOf } from './cluster-record.js';
 import { etcdMembersOf, localAccess } from './etcd-settings.js';
+import { hasEtcdPorts } from './migrations/etcd-ports.js';
 
 /** With fewer, no majority is left while one restarts. */
 export const SERVING_VOTERS_MIN = 3;
@@ -18,7 +19,7 @@ const IDLE_MS_MAX = 60_000;
 export interface ClusterKind extends EngineTraits {
   /** False if others operate the nodes, and only a gateway without data runs here. */
   readonly ownsNodes: boolean;
-  /** Each node but the proxy runs a member of etcd, which has a port, a file of settings and a folder. */
+  /** Each node but the proxy runs a member of etcd, which has sockets, a file of settings and a folder. */
   readonly runsEtcd: boolean;
   /** If not, no node has the newest data of everything, so a survivor takes what the others have. */
   readonly hasOneLog: boolean;
@@ -73,7 +74,7 @@ function localEtcdKind(record: ClusterRecord, etcdProgram: string): ClusterKind 
   return {
     ...replicatedKind(record),
     runsEtcd: true,
-    immovablePorts: etcdMembersOf(record).map(({ peerPort }) => peerPort),
+    immovablePorts: hasEtcdPorts(record) ? etcdMembersOf(record).map(({ peerPort }) => peerPort) : [],
     nodeSettings: (node) => ({ etcd: localAccess(record, node), etcdProgram, idleMsMax: null }),
   };
 }

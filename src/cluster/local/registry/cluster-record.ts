@@ -23,6 +23,7 @@ import type { Operation } from '../../api/operation.js';
 import type { Holder } from '../machine.js';
 import type { Home } from './home.js';
 import { migrateRecord } from './migrations/cluster-record.js';
+import { withoutLeftPorts } from './migrations/etcd-ports.js';
 import type { NodePorts } from './node-ports.js';
 
 /** Where a node listens. */
@@ -225,7 +226,10 @@ export function readClusterRecord(home: Home, name: string): ClusterRecord | nul
   }
   checkFormat('cluster', file, parsed);
   if (isRecord(parsed) && parsed.name === name)
-    return migrateRecord({ ...parsed, ...home.named(name) }, (id) => nameOfCluster(home, id));
+    return withoutLeftPorts(
+      home,
+      migrateRecord({ ...parsed, ...home.named(name) }, (id) => nameOfCluster(home, id)),
+    );
   throw new UserError(
     'DAMAGED_REGISTRY',
     `${file} is damaged: it does not describe the cluster "${name}".`,
@@ -324,7 +328,7 @@ const sharding = v.object({
   redirects: v.boolean(),
 });
 const RECORD = v.object({
-  version: v.picklist([1, 2, 3, 4, 5, 6, FORMATS.cluster.version]),
+  version: v.picklist([1, 2, 3, 4, 5, 6, 7, FORMATS.cluster.version]),
   engine: v.picklist(ENGINE_NAMES),
   ...v.entriesFromList(['name', 'clusterId', 'clusterSecret'], v.string()),
   ...v.entriesFromList(['heartbeatMs', 'electionTimeoutMs', 'createdMs'], v.number()),

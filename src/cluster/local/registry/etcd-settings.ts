@@ -5,8 +5,14 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { ETCD_QUOTA_BYTES, ETCD_REQUEST_BYTES_MAX } from '../../../base/resp/limits.js';
 import { findProgram, isExecutable } from '../../../base/system/programs.js';
 import { type EtcdAccess, SURVIVOR_FILE } from '../../../contracts/configuration/configuration.js';
+import {
+  etcdUrlsOf,
+  formerPeerUrl,
+  LEAVING_SNAPSHOT_ENTRIES,
+} from '../../../contracts/configuration/etcd-sockets.js';
 import type { ClusterRecord, MemberAddress } from './cluster-record.js';
 import type { Home } from './home.js';
+import { hasEtcdPorts } from './migrations/etcd-ports.js';
 
 /** As with `etcdctl`, so that other data in the same etcd stays apart. */
 export const PREFIX = 'conclave/';
@@ -28,7 +34,11 @@ export function localAccess(record: ClusterRecord, node: string): EtcdAccess {
   const own = members.filter(({ id }) => id === node);
   const others = members.filter(({ id }) => id !== node);
   const unprotected = { caFile: null, certificateFile: null, keyFile: null, user: null, passwordFile: null };
-  return { endpoints: [...own, ...others].map(clientUrl), prefix: PREFIX, ...unprotected };
+  return {
+    endpoints: [...own, ...others].map(({ id }) => etcdUrlsOf(id).client),
+    prefix: PREFIX,
+    ...unprotected,
+  };
 }
 
 /** The settings of the node's member, as etcd reads them from a file. It ignores its environment then. */
@@ -42,20 +52,21 @@ export function etcdSettings(
   const members = etcdMembersOf(record);
   const own = members.filter(({ id }) => id === node);
   const isSoleSurvivor = home.machine.isThere(join(dataFolder, SURVIVOR_FILE));
-  const [clientUrls, peerUrls] = [own.map(clientUrl).join(), own.map(peerUrl).join()];
+  const { client, peer } = etcdUrlsOf(node);
   return {
     name: node,
     'data-dir': etcdFolder(dataFolder),
-    'listen-client-urls': clientUrls,
-    'advertise-client-urls': clientUrls,
-    'listen-peer-urls': peerUrls,
-    'initial-advertise-peer-urls': peerUrls,
+    'listen-client-urls': client,
+    'advertise-client-urls': client,
+    'listen-peer-urls': peer,
+    'initial-advertise-peer-urls': own.map(peerUrl).join(),
     'initial-cluster': members.map((member) => `${member.id}=${peerUrl(member)}`).join(),
     'initial-cluster-token': clusterId,
     // Counts only while the member has no data: then it must join the others, unless all of them are new.
     'initial-cluster-state': record.formed ? 'existing' : 'new',
     // Removes all other members. etcd also gives up entries that it does not know to be committed, so never without need.
     ...(isSoleSurvivor ? { 'force-new-cluster': true } : {}),
+    ...(hasEtcdPorts(record) ? { 'snapshot-count': LEAVING_SNAPSHOT_ENTRIES } : {}),
     // A member that comes back does not disturb the leader.
     'pre-vote': true,
     'heartbeat-interval': Math.min(heartbeatMs, Math.floor(electionTimeoutMs / HEARTBEATS_MIN)),
@@ -78,12 +89,9 @@ export function etcdFolder(dataFolder: string): string {
   return join(dataFolder, 'log', 'etcd');
 }
 
-export function clientUrl({ etcdPort, host }: MemberAddress): string {
-  return `http://${host}:${etcdPort}`;
-}
-
-export function peerUrl({ host, peerPort }: MemberAddress): string {
-  return `http://${host}:${peerPort}`;
+/** What etcd's data has as the address of the member. */
+export function peerUrl(member: MemberAddress): string {
+  return member.etcdPort === undefined ? etcdUrlsOf(member.id).peer : formerPeerUrl(member);
 }
 
 /** `given`: a path; undefined: searches the path of `environment`. Returns an absolute path. Throws `ETCD_NOT_FOUND`. */

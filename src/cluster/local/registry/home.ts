@@ -7,6 +7,7 @@ import {
   LOG_FILE,
   PROCESS_FILE,
 } from '../../../contracts/configuration/configuration.js';
+import { ETCD_SOCKETS_FOLDER } from '../../../contracts/configuration/etcd-sockets.js';
 import { JOURNALS_FOLDER } from '../../../contracts/faults/journal.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { NamedCluster } from '../../api/backend.js';
@@ -91,6 +92,10 @@ export class Home {
   /** The number in the id of the newest fault, under a name that no node can have. */
   lastFaultFile(cluster: string): string {
     return join(this.clusterFolder(cluster), '_last-fault');
+  }
+
+  etcdSocketsFolder(cluster: string): string {
+    return join(this.clusterFolder(cluster), ETCD_SOCKETS_FOLDER);
   }
 
   nodeFolder(cluster: string, node: string): string {

@@ -3,18 +3,20 @@
 export const LOOPBACK = '127.0.0.1';
 /** How far the ports of one purpose are above those of the previous one. */
 export const PORT_DISTANCE = 100;
-/** What the nodes of some clusters listen on: for clients, for peers, and for clients of their etcd process. */
-export const PORTS_OF_NODE_MAX = 3;
+/** What a node listens on: for clients and for peers. */
+export const PORTS_OF_NODE_MAX = 2;
+/** The port for peers of a node that runs etcd, whose members have sockets. */
+export const NO_PORT = 0;
 
 export interface NodePorts {
   readonly clientPort: number;
   readonly peerPort: number;
-  /** Where the etcd process of the node listens for clients; left out if it has none. */
+  /** Where the node's member of etcd has listened for clients. See `migrations/etcd-ports.ts`. */
   readonly etcdPort?: number;
 }
 
-export function portsOf({ clientPort, etcdPort, peerPort }: NodePorts): readonly number[] {
-  return etcdPort === undefined ? [clientPort, peerPort] : [clientPort, peerPort, etcdPort];
+export function portsOf({ clientPort, peerPort }: NodePorts): readonly number[] {
+  return peerPort === NO_PORT ? [clientPort] : [clientPort, peerPort];
 }
 
 export function firstPortOf(members: readonly NodePorts[]): number {

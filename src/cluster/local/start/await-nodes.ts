@@ -8,7 +8,7 @@ import { NodeEndedError } from '../launch/node-exit.js';
 import { describeFailures, type FailedNode, requireQuorum } from '../launch/node-failure.js';
 import { type StartedNodes, startEachNode } from '../launch/start-nodes.js';
 import { PORT_ATTEMPTS_MAX, Ports } from '../ports/ports.js';
-import { forgetEtcdData } from '../processes/node-files.js';
+import { awaitSockets } from '../processes/migrations/former-ports.js';
 import { ROLLBACK_GRACE_MS, stopNodes } from '../processes/stop-nodes.js';
 import { kindOf } from '../registry/cluster-kind.js';
 import {
@@ -119,7 +119,6 @@ async function startNodes(
     } catch (error) {
       if (!mayMove || !isPortTaken(error) || attempt === PORT_ATTEMPTS_MAX) throw error;
       await stopNodes(home, record.name, ids, ROLLBACK_GRACE_MS);
-      for (const id of ids) forgetEtcdData(home, record, id);
       avoid.push(...record.members.filter(({ id }) => id === error.node).flatMap(portsOf));
       record = await new Ports(home, record.name, avoid).moveNodes(record);
     }
@@ -137,6 +136,8 @@ async function awaitStart(
     const electionsMs = options.isPatient ? ELECTIONS_MAX * 2 * record.electionTimeoutMs : 0;
     const timeoutMs = Math.max(options.timeoutMs, electionsMs);
     const usable = await awaitUsable(home, started, judge, { ...options, timeoutMs });
+    const present = await awaitSockets(home, record, options);
+    if (present !== record) return { ...usable, status: await clusterStatus(home, present) };
     if (!hasOwnLog(kindOf(record)) || !record.formed) return usable;
     const ids = idsOf(record);
     const status = await awaitApplied(home, record, ids, options);

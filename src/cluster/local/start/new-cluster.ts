@@ -37,7 +37,7 @@ export async function newRecord(home: Home, request: UpRequest, plan: StartPlan)
   }
   const placement = sharding && { firstPlacementAlgorithm: PLACEMENT_ALGORITHM };
   return {
-    version: versionFor('cluster', { ...plan.shape, ...placement }),
+    version: versionFor('cluster', { ...plan.shape, ...kind, ...placement }),
     ...home.named(name),
     clusterId: randomUUID(),
     clusterSecret: randomBytes(32).toString('hex'),

@@ -35,6 +35,7 @@ import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, idsOf, joiningOf, type MemberAddress } from '../registry/cluster-record.js';
 import { faultNames } from '../registry/fault-files.js';
 import type { Home } from '../registry/home.js';
+import { NO_PORT } from '../registry/node-ports.js';
 import { unfinishedOf } from '../registry/operations.js';
 import { membersBehind } from './member-reports.js';
 import { type QueryOptions, queryNode, reportLeftIn } from './node-probe.js';
@@ -354,7 +355,7 @@ function describeNode({ engine }: ClusterRecord, node: ObservedNode, commitIndex
     ...(node.outOfSight && { outOfSight: true }),
     host: place?.host ?? member.host,
     port: place?.port ?? member.clientPort,
-    peerPort: place === undefined ? member.peerPort : null,
+    peerPort: place === undefined && member.peerPort !== NO_PORT ? member.peerPort : null,
     ...(report?.engine === 'etcd' ? { etcd: storageOf(report) } : {}),
     uptimeMs: ofProcess?.uptimeMs ?? null,
     rssBytes: ofProcess?.rssBytes ?? null,

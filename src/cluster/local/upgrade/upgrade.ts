@@ -23,6 +23,7 @@ import { leadersLast, restartInTurn, type Turn } from '../nodes/restart-in-turn.
 import { LocalRestartable } from '../nodes/restartable.js';
 import { requireRestartable } from '../nodes/start-actions.js';
 import { awaitWholeShards } from '../nodes/whole-shards.js';
+import { awaitSockets } from '../processes/migrations/former-ports.js';
 import { findOldProcesses } from '../processes/old-processes.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
 import { processesOf } from '../processes/process-table.js';
@@ -70,7 +71,7 @@ async function upgradeLocked(target: UpgradedNodes, onStep: OnUpgradeStep): Prom
   const plan = planUpgrade(home, record, nodes, isAtOnce);
   const result = { cluster, version: packageVersion(), downtime: downtimeOf(record, plan), nodes: [] };
   const upgradesProcesses = plan.outdated.length > 0 || operationOf(record, 'upgrade') !== undefined;
-  const upgradesData = kindOf(record).hasOwnData && hasEarlierData(home, record);
+  const upgradesData = kindOf(record).ownsNodes && hasEarlierData(home, record);
   const restartsEndpoint =
     knownEndpoint(home, cluster) !== null && (upgradesProcesses || mayBeOutdatedEndpoint(home, cluster));
   const ofEndpoint = restartsEndpoint ? ({ endpointChange: 'restarted' } as const) : {};
@@ -96,6 +97,7 @@ async function upgradeLocked(target: UpgradedNodes, onStep: OnUpgradeStep): Prom
   const done = await restartAll(target, plan, onStep);
   await target.awaitHealth();
   await target.awaitClusterVersion();
+  await awaitSockets(home, record, target.patience);
   endOperation(home, record, operation);
   // A start of all nodes has said that itself.
   if (upgradesData && !isAtOnce) onStep(describeDataUpgrade(cluster, result.version));

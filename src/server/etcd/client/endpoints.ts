@@ -4,6 +4,7 @@
  */
 
 import { errorMessage } from '../../../base/errors/user-error.js';
+import { isSocketUrl } from '../../../contracts/configuration/etcd-sockets.js';
 import type { Member } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
 import type { ClusterPin, EtcdAccess } from './access.js';
@@ -256,7 +257,8 @@ export class Endpoints {
   /** Only the first URL was certainly given by the user. While it is down, a cluster that has a member there counts, too. */
   private isIntended(endpoint: Endpoint, { advertised }: Identity): boolean {
     const [first = endpoint] = this.all;
-    if (endpoint === first) return true;
+    // Only conclave's own members listen in the private folder of the sockets.
+    if (endpoint === first || isSocketUrl(endpoint.connection.endpoint)) return true;
     return (first.connection.hasFailed || !this.isStarting) && advertised.includes(first.connection.endpoint);
   }
 }

@@ -4,7 +4,9 @@ import { request as requestSecurely } from 'node:https';
 import { buffer } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
+import { isSocketUrl, socketOf } from '../../../contracts/configuration/etcd-sockets.js';
 import type { Certificates } from './access.js';
+import { isSecure } from './advertised-urls.js';
 
 /** Short, because the status of the other members waits for it. */
 const ANSWER_MS_MAX = 150;
@@ -35,7 +37,7 @@ export async function readMetrics(
 ): Promise<MemberMetrics | null> {
   try {
     const timeoutMs = ANSWER_MS_MAX + ROUND_TRIPS * roundTripMs;
-    return parseMetrics(await textOf(await get(new URL('/metrics', endpoint), certificates, timeoutMs)));
+    return parseMetrics(await textOf(await get(endpoint, '/metrics', certificates, timeoutMs)));
   } catch {
     return null;
   }
@@ -44,7 +46,7 @@ export async function readMetrics(
 /** The member's wall clock, rounded down to a second; null if it does not show it. */
 export async function readTimeMs(endpoint: string, certificates: Certificates): Promise<number | null> {
   try {
-    const response = await get(new URL('/version', endpoint), certificates, TIME_MS_MAX);
+    const response = await get(endpoint, '/version', certificates, TIME_MS_MAX);
     await buffer(response);
     return Date.parse(response.headers.date ?? '') || null;
   } catch {
@@ -71,16 +73,18 @@ function parseMetrics(text: string): MemberMetrics | null {
   };
 }
 
-function get(url: URL, certificates: Certificates, timeoutMs: number): Promise<IncomingMessage> {
-  const options = { headers: { 'accept-encoding': 'gzip' }, signal: AbortSignal.timeout(timeoutMs) };
+function get(
+  endpoint: string,
+  path: string,
+  certificates: Certificates,
+  timeoutMs: number,
+): Promise<IncomingMessage> {
+  const options = { path, headers: { 'accept-encoding': 'gzip' }, signal: AbortSignal.timeout(timeoutMs) };
   return new Promise((resolve, reject) => {
-    const sent =
-      url.protocol === 'https:'
-        ? requestSecurely(url, { ...options, ...certificates })
-        : requestPlainly(url, options);
-    sent.once('response', resolve);
-    sent.on('error', reject);
-    sent.end();
+    const sent = isSocketUrl(endpoint)
+      ? requestPlainly({ ...options, socketPath: socketOf(endpoint) })
+      : (isSecure(endpoint) ? requestSecurely : requestPlainly)(endpoint, { ...options, ...certificates });
+    sent.once('response', resolve).on('error', reject).end();
   });
 }
 

@@ -2,6 +2,7 @@
 import { isIP } from 'node:net';
 import { checkServerIdentity, createSecureContext } from 'node:tls';
 import { Channel, type ChannelOptions, credentials } from '@grpc/grpc-js';
+import { isSocketUrl, socketOf } from '../../../contracts/configuration/etcd-sockets.js';
 import type { Certificates } from './access.js';
 
 export const RECONNECT_MS_MIN = 50;
@@ -45,6 +46,8 @@ export function openChannel(
   further: ChannelOptions = {},
 ): Channel {
   const options = { ...OPTIONS, ...further };
+  if (isSocketUrl(endpoint))
+    return new Channel(`unix:${socketOf(endpoint)}`, credentials.createInsecure(), options);
   const { hostname, port, protocol } = new URL(endpoint);
   const isSecure = protocol === 'https:';
   const target = `dns:${hostname}:${port || (isSecure ? 443 : 80)}`;

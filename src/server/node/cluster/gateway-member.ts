@@ -13,8 +13,9 @@ import type { Engine } from '../../replica/contract/engine.js';
 import { Sightings } from '../../replica/contract/sightings.js';
 import { SubscriberCounts } from '../../replica/contract/subscriber-counts.js';
 import { MemberNames } from '../etcd/election-events.js';
-import { EtcdProcess } from '../etcd/etcd-process.js';
+import { EtcdProcess, enterSocketsFolder } from '../etcd/etcd-process.js';
 import { withGatewaysHeld } from '../etcd/hold-gateways.js';
+import { leavePorts } from '../etcd/migrations/leave-ports.js';
 import { FatalError } from '../process/fatal-error.js';
 import { readConfiguration } from '../process/read-configuration.js';
 import type { Runtime } from '../runtime.js';
@@ -23,7 +24,9 @@ import type { ClusterMember, OpenReplica } from './cluster-member.js';
 type GatewayEngine = Extract<Engine, { kind: 'etcd' }>;
 
 export async function openGatewayMember(runtime: Runtime, open: OpenReplica): Promise<ClusterMember> {
-  const { electionTimeoutMs, nodeId, password } = runtime.configuration;
+  const { electionTimeoutMs, etcdProgram, formerPorts, nodeId, password } = runtime.configuration;
+  if (etcdProgram) enterSocketsFolder(runtime.clusterFolder);
+  if (formerPorts) await leavePorts(runtime, formerPorts);
   const etcd = await startEtcd(runtime);
   // This is for a stop during the start. After `close`, etcd has ended already.
   runtime.teardown.add(() => etcd?.stop(electionTimeoutMs));
@@ -78,13 +81,12 @@ function startEtcd({
   log,
   self,
 }: Runtime): Promise<EtcdProcess> | null {
-  const { clusterId, etcd, etcdProgram = null, members, proxy } = configuration;
-  const [own] = etcd?.endpoints ?? [];
-  if (etcdProgram === null || own === undefined || self.id === proxy) return null;
+  const { clusterId, etcdProgram = null, members, proxy } = configuration;
+  if (etcdProgram === null || self.id === proxy) return null;
   return EtcdProcess.start({
     program: etcdProgram,
     settingsFile: join(folder, ETCD_FILE),
-    ports: [Number(new URL(own).port), self.peerPort],
+    node: self.id,
     names: new MemberNames(members, clusterId),
     log,
     record: (event) => events.record(event),

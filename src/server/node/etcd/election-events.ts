@@ -3,6 +3,7 @@
  * than their outcome.
  */
 import { createHash } from 'node:crypto';
+import { etcdUrlsOf, formerPeerUrl } from '../../../contracts/configuration/etcd-sockets.js';
 import type { ReplicaEvent } from '../../../contracts/trace/events.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 
@@ -18,11 +19,15 @@ export class MemberNames {
   private readonly byUrl: ReadonlyMap<string, NodeId>;
 
   constructor(members: readonly Member[], clusterToken: string) {
-    this.byUrl = new Map(members.map(({ host, id, peerPort }) => [`http://${host}:${peerPort}`, id]));
+    this.byUrl = new Map(
+      members.flatMap((member) =>
+        [etcdUrlsOf(member.id).peer, formerPeerUrl(member)].map((url) => [url, member.id]),
+      ),
+    );
     for (const [url, id] of this.byUrl) this.byId.set(foundingId(url, clusterToken), id);
   }
 
-  /** Puts names in the place of ids. Learns the id of a member that was added later, which depends on the time. */
+  /** Puts names in the place of ids. Learns the id of a member that was added later, or that has had another address. */
   translate(line: string): string {
     const [, added = '', url = ''] = ADDED.exec(line) ?? [];
     const name = this.byUrl.get(url);
@@ -32,9 +37,9 @@ export class MemberNames {
 }
 
 const ID = /\b[0-9a-f]{13,16}\b/g;
-/** Both lines name a member with its first URL. */
+/** These lines name a member with its first URL. */
 const ADDED =
-  /"(?:added-peer|recovered-remote-peer)-id":"([0-9a-f]+)","(?:added-peer-peer|recovered-remote-peer)-urls":\["([^"]+)"/;
+  /"(?:added|recovered-remote|updated-remote)-peer-id":"([0-9a-f]+)","(?:added-peer|recovered-remote|updated-remote)-peer-urls":\["([^"]+)"/;
 
 /** As etcd computes it for the first members, in hexadecimal (`NewMember` in its `membership` package). */
 function foundingId(peerUrl: string, clusterToken: string): string {

@@ -4,10 +4,18 @@
  * etcd, a small shell kills it.
  */
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
-import { createServer } from 'node:net';
+import { chmodSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
+import { isListening, removeSocketFile } from '../../../base/process/socket-file.js';
 import { pollUntil } from '../../../base/system/poll.js';
+import {
+  ETCD_ENVIRONMENT,
+  ETCD_SOCKETS_FOLDER,
+  etcdUrlsOf,
+  socketOf,
+} from '../../../contracts/configuration/etcd-sockets.js';
 import { FatalError } from '../process/fatal-error.js';
 import type { MemberNames } from './election-events.js';
 import { EtcdLog, type EtcdLogTargets } from './etcd-log.js';
@@ -16,8 +24,7 @@ export interface EtcdProcessOptions extends EtcdLogTargets {
   /** An absolute path. */
   readonly program: string;
   readonly settingsFile: string;
-  /** Where it will listen. */
-  readonly ports: readonly number[];
+  readonly node: string;
   readonly names: MemberNames;
   /** Called if etcd ends without having been stopped. */
   readonly failed: (error: FatalError) => void;
@@ -28,7 +35,9 @@ const WATCH = 'trap "" HUP INT TERM; read -r line || kill -9 "$1"';
 /** A member that stops logs one of these once it has finished its calls and leads no longer. It may run for another second. */
 const HANDED_OVER = /leadership transfer (finished|failed)|skipped leadership transfer/;
 const CLOSE_MS_MAX = 1000;
-const PORT_WAIT_MS_MAX = 2000;
+/** The previous member of a node may still be ending. */
+const END_WAIT_MS_MAX = 2000;
+const OWNER_ONLY = 0o700;
 
 export class EtcdProcess {
   /** Resolves once the process has ended. */
@@ -36,11 +45,12 @@ export class EtcdProcess {
   private isStopping = false;
   private handedOver = (): void => undefined;
 
-  /** Resolves once the process runs, before it listens. Throws `PORT_TAKEN` and `ETCD_NOT_FOUND`. */
+  /** Resolves once the process runs, before it listens. Call `enterSocketsFolder` first. Throws a `FatalError`. */
   static async start(options: EtcdProcessOptions): Promise<EtcdProcess> {
-    for (const port of options.ports) await awaitFreePort(port);
+    await clearSockets(options.node);
     const child = spawn(options.program, ['--config-file', options.settingsFile], {
       stdio: ['ignore', 'ignore', 'pipe'],
+      env: { ...process.env, ...ETCD_ENVIRONMENT },
     });
     await new Promise<void>((resolve, reject) => {
       child.once('spawn', resolve);
@@ -99,16 +109,24 @@ function notStarted(program: string, error: Error): FatalError {
   return new FatalError('ETCD_NOT_FOUND', `${program} could not be started: ${error.message}.`);
 }
 
-/** The previous process of a node may still be closing the port. Throws `PORT_TAKEN` if another program keeps listening there. */
-async function awaitFreePort(port: number): Promise<void> {
-  if (await pollUntil({ timeoutMs: PORT_WAIT_MS_MAX }, () => isFree(port))) return;
-  throw new FatalError('PORT_TAKEN', `Port ${port} is in use by another process.`);
+/** The files of the sockets outlast a killed member. etcd would also take those of one that runs, which nobody could reach afterwards. */
+async function clearSockets(node: string): Promise<void> {
+  const { client, peer } = etcdUrlsOf(node);
+  if (
+    !(await pollUntil({ timeoutMs: END_WAIT_MS_MAX }, async () => !(await isListening('.', socketOf(peer)))))
+  )
+    throw new FatalError(
+      'ETCD_ENDED',
+      `Another process of etcd still listens on ${join(process.cwd(), socketOf(peer))}. Stop it.`,
+    );
+  for (const url of [client, peer]) removeSocketFile('.', socketOf(url));
 }
 
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', () => resolve(false));
-    server.listen({ port, host: '127.0.0.1', exclusive: true }, () => server.close(() => resolve(true)));
-  });
+/** Makes the folder of the sockets the working folder of this process, and so of its member. Its permissions are all that protects etcd. */
+export function enterSocketsFolder(clusterFolder: string): void {
+  const folder = join(clusterFolder, ETCD_SOCKETS_FOLDER);
+  mkdirSync(folder, { mode: OWNER_ONLY, recursive: true });
+  // A copy of the home may have other permissions.
+  chmodSync(folder, OWNER_ONLY);
+  process.chdir(folder);
 }

@@ -19,12 +19,13 @@ const whole = (least: number): v.GenericSchema<number> =>
 
 const STORED_TYPES = { boolean: v.boolean(), number: whole(0), string: v.string() };
 
+const MEMBER = v.object({ id: text, host: text, clientPort: whole(0), peerPort: whole(0) });
 const NODE = v.object({
   version: whole(1),
   ...v.entriesFromList(['clusterName', 'clusterId', 'nodeId', 'dataFolder'], text),
   clusterSecret: v.pipe(text, v.regex(/^[0-9a-f]{64}$/, '64 hexadecimal digits')),
   engine: v.picklist(ENGINE_NAMES, ENGINE_NAMES.map((name) => `"${name}"`).join(' or ')),
-  members: v.array(v.object({ id: text, host: text, clientPort: whole(0), peerPort: whole(0) })),
+  members: v.array(MEMBER),
   founders: v.array(v.string()),
   heartbeatMs: whole(1),
   electionTimeoutMs: whole(1),
@@ -59,7 +60,7 @@ const NODE = v.object({
   ),
 });
 
-const endpoint = v.pipe(text, v.regex(/^https?:\/\/[^/]+\/?$/, 'a URL such as http://127.0.0.1:2379'));
+const endpoint = v.pipe(text, v.regex(/^(https?|unix):\/\/[^/]+\/?$/, 'a URL such as http://127.0.0.1:2379'));
 const GATEWAY = v.object({
   ...NODE.entries,
   etcd: v.object({
@@ -72,6 +73,12 @@ const GATEWAY = v.object({
   firstOnPrefix: v.optional(text),
   proxy: v.optional(text),
   etcdProgram: v.nullish(text, null),
+  formerPorts: v.optional(
+    v.object({
+      members: v.array(v.object({ ...MEMBER.entries, etcdPort: whole(1) })),
+      earlierNodes: v.array(v.object({ id: text, pid: whole(1) })),
+    }),
+  ),
   idleMsMax: v.nullish(whole(1), null),
   isStandalone: v.optional(v.literal(true)),
 });

@@ -131,15 +131,13 @@ export function formatStatus(
   width = Number.POSITIVE_INFINITY,
 ): string {
   const columns = status.sharding === undefined ? ENGINE_TEXTS[status.engine].columns : shardColumns(status);
+  const last = LAST_COLUMNS.filter(({ title }) => title !== 'PEER PORT' || hasPeerPorts(status));
   const table = formatFittingTable(
-    [...FIRST_COLUMNS, ...columns, ...LAST_COLUMNS],
+    [...FIRST_COLUMNS, ...columns, ...last],
     status.nodes.map((node) => formatNode(node, status, columns, paint)),
     width,
     // The members of an attached etcd have nothing in these columns, so they go first.
-    [
-      ...(status.nodes.every(({ peerPort }) => peerPort === null) ? ['PID', 'UP'] : []),
-      ...EXPENDABLE_COLUMNS,
-    ],
+    [...(status.nodes.every(({ pid }) => pid === null) ? ['PID', 'UP'] : []), ...EXPENDABLE_COLUMNS],
   );
   const notes = [
     ...longScriptNotes(status, option),
@@ -317,6 +315,10 @@ function conditionsOf({ etcd, faults, membership, recovering }: NodeStatus): rea
   ];
 }
 
+function hasPeerPorts({ nodes }: ClusterStatus): boolean {
+  return nodes.some(({ peerPort }) => peerPort !== null);
+}
+
 function formatNode(
   node: NodeStatus,
   status: ClusterStatus,
@@ -330,7 +332,7 @@ function formatNode(
     [describeProcess(node, paint), ...conditionsOf(node).map((text) => paint('yellow', text))].join(', '),
     ...columns.map((column) => column.text(shown, paint)),
     String(node.port),
-    String(node.peerPort ?? '-'),
+    ...(hasPeerPorts(status) ? [String(node.peerPort ?? '-')] : []),
     String(node.pid ?? '-'),
     node.uptimeMs === null ? '-' : formatUptime(node.uptimeMs),
   ];

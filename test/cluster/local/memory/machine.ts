@@ -109,6 +109,7 @@ function network(self: MemoryProcess, timeouts: Timeouts): Network {
   const { system } = self;
   const listenerOn = (port: number) => system.sleep(LATENCY_MS).then(() => system.listenerOn(port));
   return {
+    callEtcd: () => Promise.reject(new Error('this machine has no etcd')),
     canTellUsers: async () => system.showsUsers,
     isPortFree: async (port) => !(await listenerOn(port)),
     obstacleAt: async ({ port }) => ((await listenerOn(port)) ? IN_USE : null),

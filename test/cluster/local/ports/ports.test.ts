@@ -53,8 +53,14 @@ test.each(
       mkdirSync(home.nodeFolder(name, 'n1'));
       writeFileSync(home.nodeProcessFile(name, 'n1'), '{}');
     },
-    'a member of etcd after down': async (home: Home, port: number) => {
-      await stopCluster(home, saveRecord(home, port - 100, { engine: 'etcd', etcdProgram: '/etcd' }));
+    'a member of etcd that still has its ports, after down': async (home: Home, port: number) => {
+      const members = [
+        { id: 'n1', host: '127.0.0.1', clientPort: port - 100, peerPort: port, etcdPort: port + 100 },
+      ];
+      await stopCluster(
+        home,
+        saveRecord(home, port - 100, { engine: 'etcd', etcdProgram: '/etcd', members }),
+      );
     },
     'an endpoint': (home: Home, port: number) => writeEndpoint(home, name, { port, standalone: true }),
     'an address from env': (home: Home, port: number) =>

@@ -38,6 +38,18 @@ test('a member that was added again has another id, which the log names with its
   expect(logged).toMatchObject([{ msg: 'slow', peer: 'n2' }]);
 });
 
+test('a member that has left its port keeps its id, which the log names with its socket', () => {
+  const update = {
+    'updated-remote-peer-id': 'abcdef0123456789',
+    'updated-remote-peer-urls': ['unix://n2:2380'],
+  };
+  const { logged } = read(
+    { level: 'info', msg: 'updated member', ...update },
+    { level: 'warn', msg: 'slow', peer: 'abcdef0123456789' },
+  );
+  expect(logged).toMatchObject([{ msg: 'slow', peer: 'n2' }]);
+});
+
 test('elections become events that name the members', () => {
   const { events, logged } = read(
     raftLine('7b9a1155eb2d9234 is starting a new election at term 4'),

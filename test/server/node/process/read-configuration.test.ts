@@ -46,7 +46,7 @@ describe('the configuration of a node', () => {
   });
 
   it.each([
-    ['a newer format', { ...valid, version: 5 }, /format 5.*only supports formats up to 4/],
+    ['a newer format', { ...valid, version: 6 }, /format 6.*only supports formats up to 5/],
     ['a missing field', { ...valid, clusterId: undefined }, /"clusterId" is missing/],
     ['a number of the wrong type', { ...valid, heartbeatMs: '50' }, /"heartbeatMs" must be a whole number/],
     ['a nested field', { ...valid, members: [{ id: 'n1' }] }, /"members\.0\.host" is missing/],

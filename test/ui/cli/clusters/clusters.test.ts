@@ -47,6 +47,7 @@ describe('status', () => {
         ...node,
         id: `etcd-member-${node.id}`,
         peerPort: null,
+        pid: null,
         etcd: { version: '3.5.30', dbSizeBytes: 2 ** 20, alarms },
       })),
     });

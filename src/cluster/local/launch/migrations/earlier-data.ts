@@ -2,7 +2,7 @@
 
 import { attempt } from '../../../../base/errors/user-error.js';
 import { packageVersion } from '../../../../base/system/package-version.js';
-import { FORMATS } from '../../../../contracts/versions/formats.js';
+import { FORMATS, versionFor } from '../../../../contracts/versions/formats.js';
 import { readClusterVersion } from '../../../../server/wal/newer-data.js';
 import { describeDataUpgrade } from '../../../api/upgrade.js';
 import { findNodeProcesses } from '../../processes/process-table.js';
@@ -14,6 +14,7 @@ import { warnOfFractions } from './fraction-warning.js';
 
 /** Whether nodes of the installed release would shut out the release that wrote the data. */
 export function hasEarlierData(home: Home, record: ClusterRecord): boolean {
+  if (kindOf(record).runsEtcd) return record.version < versionFor('cluster', record);
   if (!kindOf(record).hasOwnData) return !record.hasParts;
   const version = storedVersion(home, record);
   // Version 1 has no file. The nodes of a new cluster raise their version only once they have met.
@@ -22,19 +23,21 @@ export function hasEarlierData(home: Home, record: ClusterRecord): boolean {
 
 /** Leaves the warnings on data that changes its meaning. Call it before nodes start, since they raise the version of the data. */
 export function warnOfEarlierData(home: Home, record: ClusterRecord): void {
-  if (hasEarlierData(home, record)) warnOfFractions(home, record, storedVersion(home, record));
+  if (kindOf(record).hasOwnData ? hasEarlierData(home, record) : !record.hasParts)
+    warnOfFractions(home, record, storedVersion(home, record));
 }
 
 /** Returns the record to save before nodes start. */
 export function admitEarlierData(home: Home, record: ClusterRecord): ClusterRecord {
-  if (!hasEarlierData(home, record)) return record;
   warnOfEarlierData(home, record);
+  const admitted: ClusterRecord = kindOf(record).hasOwnData ? record : { ...record, hasParts: true };
+  if (!hasEarlierData(home, record)) return admitted;
   // While other nodes run, the version rises only with the last one, and `upgrade` reports that.
   const isAlone = !findNodeProcesses(home).some(
     ({ cluster, node }) => cluster === record.name && idsOf(record).includes(node),
   );
   if (isAlone) leaveNotice(home, `Warning: ${describeDataUpgrade(record.name, packageVersion())}\n`);
-  return kindOf(record).hasOwnData ? record : { ...record, hasParts: true };
+  return admitted;
 }
 
 /** The highest cluster version in the data of the nodes. The start of a node reports data that is lost, unreadable or too new. */

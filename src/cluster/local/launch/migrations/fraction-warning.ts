@@ -21,7 +21,7 @@ const PIECE_BYTES = 1024 * 1024;
 
 /** For data of an earlier release, with the cluster version that its nodes have stored. */
 export function warnOfFractions(home: Home, record: ClusterRecord, version: number): void {
-  // Version 1 has no scripts. On etcd, all earlier data is from before 0.10.0.
+  // Version 1 has no scripts. On etcd, data without parts is from before 0.10.0.
   if (kindOf(record).hasOwnData && (version === 1 || version >= FIRST_WITH_SHORT_FRACTIONS)) return;
   const hasScripts = findScripts(home, record);
   if (hasScripts === false) return;

@@ -1,0 +1,175 @@
+/**
+ * Moves a local etcd from TCP ports to sockets. The addresses of the members are in etcd's own data, and only a majority can change
+ * them, so the members have to meet at their former ports once more. etcd cannot close a port while it runs, so it listens only on its
+ * sockets from the start, and its node passes on what arrives at the port.
+ *
+ * The leader then commits the socket of every member, also of one that is down, and writes `PORTS_LEFT_FILE`. With that, all nodes close
+ * their ports for good. Each step can be repeated. A member that has missed them needs no port, because the leader connects to it.
+ *
+ * During a rolling upgrade, this waits for the end of the last earlier node, since those cannot use the sockets.
+ */
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { existsSync, renameSync, rmSync } from 'node:fs';
+import { connect, createServer, type ListenOptions, type NetConnectOpts, type Socket } from 'node:net';
+import { pipeline } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { errorMessage } from '../../../../base/errors/user-error.js';
+import {
+  callEtcd,
+  type EtcdPlace,
+  isEtcdLeader,
+  type MemberList,
+} from '../../../../base/process/call-etcd.js';
+import { canTellUsers, OwnerCheck } from '../../../../base/process/owner-check.js';
+import { identityOf, stateOf } from '../../../../base/process/process-identity.js';
+import { replaceFile } from '../../../../base/system/replace-file.js';
+import type {
+  FormerPorts,
+  MemberAddress,
+  NodeConfiguration,
+} from '../../../../contracts/configuration/configuration.js';
+import {
+  etcdUrlsOf,
+  formerPeerUrl,
+  LEAVING_SNAPSHOT_ENTRIES,
+  PORTS_LEFT_FILE,
+  socketOf,
+} from '../../../../contracts/configuration/etcd-sockets.js';
+import { openPort } from '../../process/fatal-error.js';
+import type { NodeLog } from '../../process/node-log.js';
+import type { Teardown } from '../../process/teardown.js';
+import { withGatewaysHeld } from '../hold-gateways.js';
+
+const LOOK_MS = 25;
+/** For asking etcd, and for looking at processes, which is slow on macOS. */
+const ASK_MS = 100;
+/** Enough for all nodes to see the file, and for the members to connect again. */
+const RECONNECT_MS = 6 * LOOK_MS;
+
+interface MovingNode {
+  readonly clusterFolder: string;
+  readonly configuration: NodeConfiguration;
+  readonly log: NodeLog;
+  readonly self: MemberAddress;
+  readonly teardown: Teardown;
+}
+
+/** Resolves once the former ports are open as far as they are needed, and does the rest in the background. Throws `PORT_TAKEN`. */
+export async function leavePorts(node: MovingNode, former: FormerPorts): Promise<void> {
+  if (existsSync(PORTS_LEFT_FILE)) return;
+  const { log, self, teardown } = node;
+  const done = new AbortController();
+  teardown.add(() => done.abort());
+  const earlier = former.earlierNodes.map(({ id, pid }) => ({ id, ended: endOf(pid, done.signal) }));
+  for (const { etcdPort, host, id } of former.members) {
+    const ended = earlier.find((one) => one.id === id)?.ended;
+    if (ended !== undefined) await standInFor(id, { host, port: etcdPort }, ended);
+  }
+  const own = former.members.find(({ id }) => id === self.id);
+  if (own === undefined) return;
+
+  const reopen = async (port: number, url: string, end: Promise<unknown>): Promise<void> => {
+    const owner = await ownerCheckOf(node);
+    await openPort(port, () => forward({ host: own.host, port }, { path: socketOf(url) }, end, owner));
+  };
+  const allUpgraded = Promise.all(earlier.map(({ ended }) => ended));
+  const left = until(() => existsSync(PORTS_LEFT_FILE), LOOK_MS, done.signal);
+  if (former.members.length > 1) await reopen(own.peerPort, etcdUrlsOf(own.id).peer, left);
+  // The earlier gateways know only this port.
+  if (earlier.length > 0) await reopen(own.etcdPort, etcdUrlsOf(own.id).client, allUpgraded);
+  void allUpgraded.then(() => commitAsLeader(node, former, done.signal));
+  void left.then(() => {
+    if (!done.signal.aborted) log.info({}, 'etcd has left its ports, and now uses only its sockets');
+    done.abort();
+  });
+}
+
+function endOf(pid: number, signal: AbortSignal): Promise<void> {
+  const identity = identityOf(pid);
+  return until(() => identity === null || stateOf(identity) === 'ended', ASK_MS, signal);
+}
+
+/** Also resolves with `signal`. */
+async function until(holds: () => boolean, pauseMs: number, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted && !holds()) await sleep(pauseMs);
+}
+
+/** etcd drops a change of its members while another one is under way, so only one node makes them. */
+async function commitAsLeader(node: MovingNode, former: FormerPorts, signal: AbortSignal): Promise<void> {
+  const { configuration, log, self } = node;
+  const own = { folder: '.', socket: socketOf(etcdUrlsOf(self.id).client) };
+  for (; !signal.aborted; await sleep(ASK_MS)) {
+    // A member answers only once it has found a majority.
+    if (!(await isEtcdLeader(own).catch(() => false))) continue;
+    try {
+      const { members = [] } = await callEtcd<MemberList>(own, 'cluster/member/list');
+      const changes = members.flatMap(({ ID, name, peerURLs }) => {
+        const member = former.members.find((one) => one.id === name || peerURLs.includes(formerPeerUrl(one)));
+        return member === undefined ? [] : { ID, peerURLs: [etcdUrlsOf(member.id).peer] };
+      });
+      for (const change of changes) await callEtcd(own, 'cluster/member/update', change);
+      await causeSnapshots(own);
+      // The ports take the connections between the members with them, and so any write that is on its way to the leader.
+      await withGatewaysHeld(configuration.members, configuration.password, async () => {
+        replaceFile(PORTS_LEFT_FILE, '', { flush: true, mode: 0o600, suffix: self.id });
+        await sleep(RECONNECT_MS);
+      });
+      return;
+    } catch (error) {
+      if (!signal.aborted) log.warn({ reason: errorMessage(error) }, 'etcd could not leave its ports yet');
+      await sleep(configuration.electionTimeoutMs);
+    }
+  }
+}
+
+/**
+ * A member that starts takes the addresses from its snapshot and its log, and calls them at once. So it needs a snapshot after the
+ * change, or it would trust whoever has the former ports by then. These entries change no key, and etcd accepts them when it is full.
+ */
+async function causeSnapshots(place: EtcdPlace): Promise<void> {
+  const nothing = { key: btoa(`absent-${randomUUID()}`) };
+  await Promise.all(
+    Array.from({ length: LEAVING_SNAPSHOT_ENTRIES + 1 }, () => callEtcd(place, 'kv/deleterange', nothing)),
+  );
+}
+
+/** Gives an earlier member its socket for clients. That member replaces the file when it is upgraded. */
+async function standInFor(id: string, port: NetConnectOpts, end: Promise<unknown>): Promise<void> {
+  // A server removes the file under which it has listened, and by then that may be the member's own.
+  const draft = `.${process.pid}-${id}`;
+  rmSync(draft, { force: true });
+  await forward({ path: draft }, port, end, null);
+  renameSync(draft, socketOf(etcdUrlsOf(id).client));
+}
+
+/** Passes on the connections to `from`. At `end`, it stops listening and closes them. */
+async function forward(
+  from: ListenOptions,
+  to: NetConnectOpts,
+  end: Promise<unknown>,
+  owner: OwnerCheck | null,
+): Promise<void> {
+  const open = new Set<Socket>();
+  const server = createServer({ noDelay: true }, async (socket) => {
+    open.add(socket.on('error', () => undefined).once('close', () => open.delete(socket)));
+    if (owner !== null && !(await owner.admitsUnread(socket))) return;
+    pipeline(socket, connect({ ...to, noDelay: true }), socket, () => undefined);
+  });
+  await once(server.listen({ ...from, exclusive: true }), 'listening');
+  void end.then(() => {
+    server.close();
+    for (const socket of open) socket.destroy();
+  });
+}
+
+/** Without a majority, the port stays open. Where the system cannot tell users apart, the members could otherwise never meet. */
+async function ownerCheckOf({ clusterFolder, configuration, log }: MovingNode): Promise<OwnerCheck | null> {
+  if (!(await canTellUsers())) return null;
+  return new OwnerCheck({
+    folder: clusterFolder,
+    secret: () => configuration.clusterSecret,
+    refusal: () => '',
+    log: (message) => log.warn({}, `the former port of etcd ${message}`),
+  });
+}
