@@ -1,7 +1,10 @@
 /** How long three members of etcd accept no writes after their idle leader is killed. */
+
+import { basename, dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { callEtcd } from '../../../src/base/process/call-etcd.js';
 import { etcd } from '../../../src/verify/bench/rivals/etcd.js';
-import { LOOPBACK, withRival } from '../../../src/verify/bench/rivals/rival.js';
+import { withRival } from '../../../src/verify/bench/rivals/rival.js';
 import { program } from '../harness.js';
 
 /** conclave's defaults. With its own, etcd would wait for at least a second. */
@@ -19,29 +22,29 @@ export function etcdFailoverMs(): Promise<number> {
   const options = { isSpread: false, signal: new AbortController().signal };
   return withRival('etcd', { ...rival, processes }, options, async (system) => {
     const [leader, follower] = (await system?.target())?.servers ?? [];
-    if (leader === undefined || follower === undefined) throw new Error('etcd is not running');
+    if (leader?.path === undefined || follower?.path === undefined) throw new Error('etcd is not running');
     const pid = await program('pgrep', [
       '-P',
       String(process.pid),
       '-f',
-      `listen-client-urls [^ ]*:${leader.port} `,
+      `listen-client-urls unix://${basename(leader.path)} `,
     ]);
-    await msUntilWritten(follower.port);
+    await msUntilWritten(follower.path);
     await sleep(IDLE_MS * (1 + Math.random()));
     process.kill(Number(pid), 'SIGKILL');
-    return msUntilWritten(follower.port);
+    return msUntilWritten(follower.path);
   });
 }
 
-async function msUntilWritten(port: number): Promise<number> {
+async function msUntilWritten(path: string): Promise<number> {
   const startedMs = performance.now();
-  const request = { method: 'POST', body: JSON.stringify({ key: btoa('key'), value: btoa('x') }) };
+  const place = { folder: dirname(path), socket: basename(path) };
   let gapMs: number | undefined;
   while (gapMs === undefined) {
     if (performance.now() - startedMs > GAP_MS_MAX) throw new Error('etcd accepts no writes');
-    fetch(`http://${LOOPBACK}:${port}/v3/kv/put`, { ...request, signal: AbortSignal.timeout(IDLE_MS) }).then(
-      ({ ok }) => {
-        if (ok) gapMs ??= performance.now() - startedMs;
+    callEtcd(place, 'kv/put', { key: btoa('key'), value: btoa('x') }, IDLE_MS).then(
+      () => {
+        gapMs ??= performance.now() - startedMs;
       },
       () => undefined,
     );

@@ -53,8 +53,9 @@ export class LoadClient {
     const { servers } = this.task;
     const server = servers[(this.position + this.losses) % servers.length];
     const socket = connect({
-      host: server?.host,
-      port: server?.port ?? 0,
+      ...(server?.path === undefined
+        ? { host: server?.host, port: server?.port ?? 0 }
+        : { path: server.path }),
       noDelay: true,
       // All reads use one buffer, instead of a new one for each.
       onread: { buffer: readBuffer, callback: (length) => this.receive(length) },

@@ -2,10 +2,9 @@
 import type { ProtocolName } from '../protocols/protocols.js';
 import type { Workload } from '../workload.js';
 
-interface ServerAddress {
-  readonly host: string;
-  readonly port: number;
-}
+type ServerAddress =
+  | { readonly host: string; readonly port: number; readonly path?: undefined }
+  | { readonly path: string; readonly port?: undefined };
 
 /** Where the load goes. */
 export interface LoadTarget {

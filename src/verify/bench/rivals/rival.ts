@@ -2,28 +2,31 @@
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { UserError } from '../../../base/errors/user-error.js';
 import { poll } from '../../../base/system/poll.js';
 import { findProgram } from '../../../base/system/programs.js';
+import { temporaryFolderForSocket } from '../../../base/system/socket-path.js';
 import type { LoadTarget } from '../load/load-task.js';
 import type { System } from '../measurement/system.js';
 import { ServerProcess } from './server-process.js';
 
 export const LOOPBACK = '127.0.0.1';
 const START_MS_MAX = 30_000;
+/** As long as the random end of a folder's name, with the name of a socket in it. */
+const ROOM_FOR_SOCKET = 'XXXXXX/e1:2379';
 const VERSION_MS_MAX = 5000;
 
 /** How to run one kind of rival. */
 export interface Rival {
   readonly program: string;
   readonly description: string;
-  /** The processes to start, with their command line. */
+  /** The processes to start, with their command line. They work in `folder`, which only this user may enter. */
   processes(folder: string): Promise<readonly { readonly id: string; readonly options: readonly string[] }[]>;
   /** Environment variables that start with this would change its settings. */
   readonly variablePrefix: string | null;
+  readonly variables?: NodeJS.ProcessEnv;
   /** Where to send the load; null if it is not ready. */
   target(isSpread: boolean): Promise<LoadTarget | null>;
 }
@@ -38,12 +41,18 @@ export async function withRival<T>(
   const program = findProgram(rival.program, process.env);
   if (program === null) return work(null);
   const version = versionOf(program);
-  const folder = mkdtempSync(join(tmpdir(), `conclave-bench-${name}-`));
+  const prefix = `conclave-bench-${name}-`;
+  const folder = mkdtempSync(join(temporaryFolderForSocket(prefix + ROOM_FOR_SOCKET), prefix));
   const processes: ServerProcess[] = [];
   try {
     for (const { id, options } of await rival.processes(folder)) {
       signal.throwIfAborted();
-      processes.push(new ServerProcess(id, program, options, environmentFor(rival)));
+      processes.push(
+        new ServerProcess(id, program, options, {
+          cwd: folder,
+          env: { ...environmentFor(rival), ...rival.variables },
+        }),
+      );
     }
     const target = (): Promise<LoadTarget> => readyTarget(name, rival, isSpread, processes, signal);
     await target();

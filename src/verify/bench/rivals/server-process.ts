@@ -20,10 +20,10 @@ export class ServerProcess {
     readonly id: string,
     program: string,
     options: readonly string[],
-    environment: NodeJS.ProcessEnv,
+    surroundings: { readonly cwd?: string; readonly env: NodeJS.ProcessEnv },
   ) {
     const child = execa(program, options, {
-      env: environment,
+      ...surroundings,
       extendEnv: false,
       stdin: 'ignore',
       all: true,

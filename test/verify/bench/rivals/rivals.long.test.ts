@@ -1,6 +1,8 @@
 /** Real rivals, where they are installed: started, used and removed. */
-import { readdirSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
+import { parse } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { callEtcd } from '../../../../src/base/process/call-etcd.js';
 import { generateLoad } from '../../../../src/verify/bench/load/load-generator.js';
 import type { LoadResult, LoadTask } from '../../../../src/verify/bench/load/load-task.js';
 import type { System } from '../../../../src/verify/bench/measurement/system.js';
@@ -56,11 +58,13 @@ describe.skipIf(!hasProgram('etcd'))('etcd (needs etcd)', () => {
       expect(await load(system, { putShare: 0 })).toMatchObject({ requests: 60, puts: 0, errors: {} });
       const { servers } = await system.target();
       const range = { key: btoa('bench:'), range_end: btoa('bench;') };
-      const response = await fetch(`http://127.0.0.1:${servers[1]?.port}/v3/kv/range`, {
-        method: 'POST',
-        body: JSON.stringify(range),
-      });
-      const { kvs } = (await response.json()) as { kvs: { key: string; value: string }[] };
+      const { base, dir } = parse(servers[1]?.path ?? '');
+      const { kvs } = await callEtcd<{ kvs: { key: string; value: string }[] }>(
+        { folder: dir, socket: base },
+        'kv/range',
+        range,
+      );
+      expect(statSync(dir).mode & 0o077).toBe(0);
       expect(kvs).toHaveLength(60);
       expect(kvs.map(({ key }) => atob(key))).toContain('bench:0000000059');
       expect(new Set(kvs.map(({ value }) => atob(value)))).toEqual(new Set(['x'.repeat(100)]));
