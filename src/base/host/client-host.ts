@@ -13,6 +13,8 @@ export interface ClientHost extends Scheduler {
   randomBytes(count: number): Buffer;
   /** The word that spares a new link the lookup of its user; see `system/connection-proof.ts`. A simulated machine has no users. */
   proofFor?(link: Link, secret: string): string;
+  /** See `system/sleep-clocks.ts`. A simulated machine never sleeps. */
+  sleepClocksMs?(): readonly number[];
   /** Node.js would warn of more than ten listeners. */
   allowManyListeners(signal: AbortSignal): void;
 }

@@ -2,8 +2,10 @@
 import { writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { ENDING_SIGNALS } from '../system/interruption.js';
+import { SLEEP_CHECK_MS } from '../system/sleep-clocks.js';
+import { msUntil } from './deadline.js';
 import { ProcessFamily } from './process-family.js';
-import { type GuardOrder, machineTimeMs } from './supervisor.js';
+import type { GuardOrder } from './supervisor.js';
 
 let order: GuardOrder | null = null;
 let timer: NodeJS.Timeout | undefined;
@@ -21,11 +23,11 @@ async function strike(reason: string): Promise<void> {
 
 function check(): void {
   clearTimeout(timer);
-  if (order === null || order.killAtMs === null) return;
-  const leftMs = order.killAtMs - machineTimeMs();
+  if (order === null || order.killAt === null) return;
+  const leftMs = msUntil(order.killAt);
   if (leftMs <= 0) void strike('the lease of its lock was not renewed');
   // If this process was held up, a later order may be waiting. Input is read between timers and immediates.
-  else timer = setTimeout(() => setImmediate(check), leftMs);
+  else timer = setTimeout(() => setImmediate(check), Math.min(leftMs, SLEEP_CHECK_MS));
 }
 
 // A signal to all children of conclave must not end the guard first.
@@ -36,6 +38,6 @@ createInterface(process.stdin)
     setImmediate(check);
   })
   .on('close', () =>
-    strike(`conclave has ended${order?.killAtMs === null ? '' : ' and no longer renews its lock'}`),
+    strike(`conclave has ended${order?.killAt === null ? '' : ' and no longer renews its lock'}`),
   );
 writeSync(1, 'ready');

@@ -1,14 +1,16 @@
 /** Runs a command for no longer than a lease lasts, even if conclave itself is killed or suspended. */
 
 import { constants } from 'node:os';
+import { type Deadline, deadlineIn, msUntil } from './deadline.js';
 import type { ProgramOrder } from './program-thread.js';
 import { runProgram } from './run-program.js';
-import { GRACE_MS, machineTimeMs, type Supervisor } from './supervisor.js';
+import { GRACE_MS, type Supervisor } from './supervisor.js';
 
 const ORDER_INTERVAL_MS_MAX = 1000;
 
 interface Lease {
   readonly lost: AbortSignal;
+  readonly countsSleep: boolean;
   remainingMs(): number;
 }
 
@@ -22,7 +24,7 @@ export async function runUnderLease(
   lease: Lease,
   marginMs: number,
 ): Promise<number | null> {
-  let killAtMs = 0;
+  let killAt: Deadline = [0];
   /** Whether the loss of the lease found anything to end. */
   let ending = Promise.resolve(false);
   const graceMs = (): number => {
@@ -34,16 +36,15 @@ export async function runUnderLease(
     ending = supervisor.end(graceMs());
   };
   const instructGuard = (): void => {
-    // The clock is read first, so that a pause between the two readings makes the time earlier, not later.
-    if (!lease.lost.aborted) killAtMs = machineTimeMs() + lease.remainingMs() - marginMs;
-    supervisor.killAt(killAtMs);
+    if (!lease.lost.aborted) killAt = deadlineIn(() => lease.remainingMs() - marginMs, lease.countsSleep);
+    supervisor.killAt(killAt);
   };
   instructGuard();
   const timer = setInterval(instructGuard, Math.min(marginMs / 2, ORDER_INTERVAL_MS_MAX));
   try {
     const started = (): void => (lease.lost.aborted ? end() : lease.lost.addEventListener('abort', end));
     const { exitCode } = await runProgram(order, supervisor, { started, graceMs });
-    const wasKilledByGuard = exitCode === 128 + constants.signals.SIGKILL && machineTimeMs() >= killAtMs;
+    const wasKilledByGuard = exitCode === 128 + constants.signals.SIGKILL && msUntil(killAt) <= 0;
     return (await ending) || wasKilledByGuard ? null : exitCode;
   } finally {
     clearInterval(timer);

@@ -9,6 +9,7 @@ import { closeSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { UserError } from '../errors/user-error.js';
 import { builtFile } from '../system/built-file.js';
+import type { Deadline } from './deadline.js';
 import { newMark, openMarkFile, withMark, withMarkFile } from './marks.js';
 import { type Member, ProcessFamily } from './process-family.js';
 import { isTableRefused, systemTable } from './table/system-table.js';
@@ -27,19 +28,14 @@ export interface GuardOrder {
   readonly members: readonly Member[];
   /** Null while the command is not running. */
   readonly pid: number | null;
-  /** By `machineTimeMs`; null without a lease. Unlike a duration, it stays right if the order is late. */
-  readonly killAtMs: number | null;
+  /** Null without a lease. */
+  readonly killAt: Deadline | null;
 }
 
 /** What a command is started with. */
 interface Inheritance<Stream> {
   readonly environment: NodeJS.ProcessEnv;
   readonly stdio: readonly Stream[];
-}
-
-/** Monotonic, and the same in all processes. */
-export function machineTimeMs(): number {
-  return Number(process.hrtime.bigint() / 1_000_000n);
 }
 
 /** Supervises one command at a time, from `begin` to `exited`. */
@@ -56,7 +52,7 @@ export class Supervisor {
     null;
   private markFile: number | undefined;
   private observation: NodeJS.Timeout | undefined;
-  private killAtMs: number | null = null;
+  private deadline: Deadline | null = null;
   private ending: Promise<boolean> | null = null;
   /** The thread for the first command starts while conclave prepares that command. */
   private spareThread: Worker | null = newProgramThread().on('error', () => {
@@ -129,9 +125,9 @@ export class Supervisor {
     if (this.command === command) this.instructGuard();
   }
 
-  /** The guard kills the command at this time, by `machineTimeMs`, unless a later call replaces it. */
-  killAt(timeMs: number): void {
-    this.killAtMs = timeMs;
+  /** The guard kills the command at this time, unless a later call replaces it. */
+  killAt(deadline: Deadline): void {
+    this.deadline = deadline;
     this.instructGuard();
   }
 
@@ -182,13 +178,13 @@ export class Supervisor {
   }
 
   private instructGuard(): void {
-    const { command, foreground, killAtMs } = this;
+    const { command, deadline, foreground } = this;
     const order: GuardOrder | null = command && {
       mark: command.mark,
       foreground,
       members: command.family.members,
       pid: command.pid,
-      killAtMs,
+      killAt: deadline,
     };
     this.guard.stdin.write(`${JSON.stringify(order)}\n`);
   }

@@ -7,6 +7,7 @@ import type { ClientHost } from '../host/client-host.js';
 import { proofFor } from './connection-proof.js';
 import { randomBytes } from './late-crypto.js';
 import { AWAITING_REPLY, processScheduler } from './process-timeouts.js';
+import { sleepClocksMs } from './sleep-clocks.js';
 
 export const processHost: ClientHost = {
   ...processScheduler,
@@ -16,5 +17,6 @@ export const processHost: ClientHost = {
   hostname,
   randomBytes,
   proofFor,
+  sleepClocksMs,
   allowManyListeners: (signal) => setMaxListeners(0, signal),
 };

@@ -54,6 +54,8 @@ export interface HeldLock {
    * lease is still left. Releasing does not abort it.
    */
   readonly lost: AbortSignal;
+  /** Whether the lease runs on while this machine sleeps, because the cluster may be elsewhere. */
+  readonly countsSleep: boolean;
   /** For how long the lease certainly lasts. It reads the clock, so it is right even directly after a pause of this process. */
   remainingMs(): number;
   /** Brings `lost` up to date. After a pause of this process, its timer may not have fired yet. */

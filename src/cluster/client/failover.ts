@@ -24,6 +24,8 @@ const RETRY_TIME_FACTOR = 1.25;
 export interface ClusterClientOptions
   extends Pick<KeysOptions, 'database' | 'isApplication' | 'isProbe' | 'joinsApplication' | 'settings'> {
   readonly host: ClientHost;
+  /** The data may be on other machines, whose leases run on while this one sleeps. Nodes on this machine sleep with it. */
+  readonly isRemote?: boolean;
   /** The members at this moment, in the order in which they are tried. Called whenever another node is needed. */
   readonly members: () => readonly NodeAddress[];
   /** `joinsApplication` needs this, and `cluster`. */

@@ -69,6 +69,8 @@ function byAddresses(
   const options = {
     host: processHost,
     members: () => members,
+    // Even an address on loopback may be that of a gateway or a tunnel.
+    isRemote: true,
     password: secret,
     consistency: 'linearizable',
     timeoutMs: timeoutMsOf(timeoutMs),

@@ -1,11 +1,13 @@
 /** The client of locks against nodes that answer as each test says. The clock moves only when a test moves it. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ErrorReply, MapReply, OK, QUEUED, type Reply } from '../../../src/base/resp/reply.js';
 import { processHost } from '../../../src/base/system/process-host.js';
+import { SLEEP_CHECK_MS } from '../../../src/base/system/sleep-clocks.js';
 import type { HeldLock } from '../../../src/cluster/api/locks.js';
 import { ClusterKeys } from '../../../src/cluster/client/cluster-keys.js';
+import type { ClusterClientOptions } from '../../../src/cluster/client/failover.js';
 import { ENGINES } from '../../../src/contracts/report/engines.js';
 import { useFakeClock } from '../../steady-clock.js';
 import { type Behaviour, greeting, ListeningNode } from './listening-node.js';
@@ -18,6 +20,7 @@ beforeEach(useFakeClock);
 async function clusterWithin(
   timeoutMs: number,
   behaviours: Behaviour[],
+  changes: Partial<ClusterClientOptions> = {},
 ): Promise<{ keys: ClusterKeys; calls: string[][] }> {
   const calls: string[][] = [];
   const nodes = await Promise.all(
@@ -37,7 +40,7 @@ async function clusterWithin(
     consistency: 'linearizable',
     timeoutMs,
   } as const;
-  const keys = new ClusterKeys({ ...options, host: processHost }, ENGINES.raft);
+  const keys = new ClusterKeys({ ...options, host: processHost, ...changes }, ENGINES.raft);
   onTestFinished(async () => {
     keys.close();
     await Promise.all(nodes.map((node) => node.stop()));
@@ -114,6 +117,78 @@ test.each([new ErrorReply('LOCKLOST not held', 'received'), 8])(
     expect(lock.remainingMs()).toBe(0);
   },
 );
+
+describe('when the machine sleeps', () => {
+  const HOUR_MS = 3_600_000;
+
+  /** `ahead` moves the wall clock and the uptime, but neither the monotonic clock nor the timers. */
+  async function sleeper(behaviour: Behaviour, isRemote = true) {
+    const ahead = { wallMs: 0, uptimeMs: 0 };
+    const sleepClocksMs = () => Object.values(ahead).map((ms) => performance.now() + ms);
+    const host = { ...processHost, sleepClocksMs };
+    return { ahead, ...(await clusterWithin(10_000, [behaviour], { host, isRemote })) };
+  }
+
+  test.each([
+    ['both clocks show', { wallMs: ttlMs, uptimeMs: ttlMs }],
+    ['the wall clock hides', { wallMs: -HOUR_MS, uptimeMs: ttlMs }],
+    ['only the wall clock shows', { wallMs: ttlMs }],
+  ])('a sleep that %s ends the lease, and its holder is told without asking', async (_, sleep) => {
+    const { ahead, keys } = await sleeper(answering({ ACQUIRE: 7 }));
+    const lock = await held(keys);
+    vi.advanceTimersByTime(3 * SLEEP_CHECK_MS);
+    Object.assign(ahead, sleep);
+    expect(lock.remainingMs()).toBe(0);
+    vi.advanceTimersByTime(SLEEP_CHECK_MS);
+    expect(lock.lost.reason).toMatchObject({ code: 'LOCK_LOST', message: expect.stringContaining('slept') });
+  });
+
+  test('a wall clock that is set back does not prolong the lease', async () => {
+    const { ahead, keys } = await sleeper(answering({ ACQUIRE: 7 }));
+    const lock = await held(keys);
+    ahead.wallMs = -HOUR_MS;
+    vi.advanceTimersByTime(3200);
+    expect([lock.remainingMs(), lock.lost.aborted]).toEqual([800, true]);
+  });
+
+  test('after a short sleep, the lease is renewed at once', async () => {
+    const { ahead, keys } = await sleeper(() => 7);
+    const lock = await held(keys);
+    ahead.uptimeMs = 2000;
+    vi.advanceTimersByTime(SLEEP_CHECK_MS + 1);
+    await until(() => lock.remainingMs() === ttlMs);
+    expect(lock.lost.aborted).toBe(false);
+  });
+
+  test('a short sleep during a renewal brings the loss nearer, and sends no second renewal', async () => {
+    const { ahead, calls, keys } = await sleeper(answering({ ACQUIRE: 7 }));
+    const lock = await held(keys);
+    vi.advanceTimersByTime(1000);
+    await until(() => calls.length === 2);
+    ahead.uptimeMs = 2000;
+    await vi.advanceTimersByTimeAsync(199);
+    expect(lock.lost.aborted).toBe(false);
+    vi.advanceTimersByTime(1);
+    expect([lock.lost.aborted, calls.length]).toEqual([true, 2]);
+  });
+
+  test('a grant from before the sleep is not trusted', async () => {
+    const { ahead, calls, keys } = await sleeper(() => {
+      ahead.uptimeMs = ttlMs;
+      return calls.length > 1 ? 8 : 7;
+    });
+    expect((await held(keys)).token).toBe(8);
+  });
+
+  test('a lock of a local cluster stays held, because its nodes have slept too', async () => {
+    const { ahead, keys } = await sleeper(() => 7, false);
+    const lock = await held(keys);
+    Object.assign(ahead, { wallMs: HOUR_MS, uptimeMs: HOUR_MS });
+    vi.advanceTimersByTime(SLEEP_CHECK_MS);
+    lock.check();
+    expect([lock.remainingMs(), lock.lost.aborted]).toEqual([ttlMs - SLEEP_CHECK_MS, false]);
+  });
+});
 
 test('a call of unknown outcome is repeated with the same owner', async () => {
   const { keys, calls } = await clusterOf(

@@ -4,6 +4,7 @@ import { UserError } from '../../../base/errors/user-error.js';
 import type { ClientHost } from '../../../base/host/client-host.js';
 import { pause } from '../../../base/host/waiting.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../base/resp/reply.js';
+import { SLEEP_CHECK_MS } from '../../../base/system/sleep-clocks.js';
 import { toBinary } from '../../../base/text/binary-text.js';
 import { durationText } from '../../../base/text/duration.js';
 import type { AcquireOptions, HeldLock, LockClaim, LockHolder, LockState, Locks } from '../../api/locks.js';
@@ -11,7 +12,7 @@ import { type ClusterClientOptions, clientClosed } from '../failover.js';
 import { refusedBy } from '../translate-errors.js';
 import { ConnectionPool } from './connection-pool.js';
 import { type Claim, HEDGE_MS_MAX, hedgeMsOf, Lease, renewalMsOf } from './lease.js';
-import { type CallTimes, repeatCall } from './repeated-call.js';
+import { type CallTimes, repeatCall, type Sending } from './repeated-call.js';
 
 /** A wait that is shorter than this is not worth telling. */
 const UNNOTICED_MS = 200;
@@ -22,6 +23,8 @@ const LEAVE_MS_MAX = 1000;
 /** After the timeout has passed, leaving may take only this share of it. */
 const LEAVE_SHARE = 0.1;
 const OVERTAKEN_MS = 100;
+/** The clocks differ by less than this without any sleep, because the uptime has only hundredths of a second. */
+const SLEEP_MS_MIN = 20;
 const HOST_LENGTH_MAX = 64;
 
 type Fields = ReadonlyMap<Reply, Reply>;
@@ -30,6 +33,7 @@ export class ClusterLocks implements Locks {
   readonly connections: ConnectionPool;
   private readonly leases = new Set<Lease>();
   private readonly waiting = new Map<AbortController, Promise<unknown>>();
+  private isWatchingSleep = false;
 
   constructor(options: ClusterClientOptions) {
     this.connections = new ConnectionPool(options);
@@ -125,13 +129,27 @@ export class ClusterLocks implements Locks {
       await this.leaveQueue(claim);
       return null;
     }
-    const lease = new Lease(this.connections, claim, grant.token, grant.sentMs, async () => {
+    const lease = new Lease(this.connections, claim, grant.token, grant, async () => {
       const { timeoutMs } = this.connections.options;
       await this.leave(claim, lease.lost.aborted ? LEAVE_MS_MAX : Math.min(claim.ttlMs, timeoutMs));
       this.leases.delete(lease);
     });
     this.leases.add(lease);
+    if (lease.countsSleep && !this.isWatchingSleep) this.watchSleep(grant.sleptMs);
     return lease;
+  }
+
+  /** One timer serves all leases, for as long as one is held. */
+  private watchSleep(sleptMs: () => number): void {
+    const { connections, leases } = this;
+    this.isWatchingSleep = leases.values().some(({ lost }) => !lost.aborted);
+    if (!this.isWatchingSleep) return;
+    const look = (): void => {
+      const next = connections.measureSleep();
+      if (sleptMs() > SLEEP_MS_MIN) for (const lease of leases) lease.wake();
+      this.watchSleep(next);
+    };
+    connections.host.after(SLEEP_CHECK_MS, look, false);
   }
 
   /** Null if it failed: the lease of the waiter then runs out by itself. */
@@ -200,9 +218,8 @@ function invalid(): UserError {
   return new UserError('PROTOCOL', 'The cluster sent an invalid reply to LOCK.');
 }
 
-interface Grant {
+interface Grant extends Sending {
   readonly token: number;
-  readonly sentMs: number;
 }
 
 /**
@@ -235,11 +252,11 @@ async function waitForTurn(
     const timeoutMs = pool.options.timeoutMs + (isQueued ? leftMs : 0);
     const command = blockingMs === 0 ? acquire : [...acquire, 'WAIT', String(blockingMs)];
     const times = { blockingMs, hedgeMs: hedgeMsOf(claim), timeoutMs };
-    const { reply, sentMs } = await repeatCall(pool, command, times, signal);
+    const { reply, sentMs, sleptMs } = await repeatCall(pool, command, times, signal);
     if (reply instanceof ErrorReply) throw refusedBy(reply, 'LOCK');
     if (typeof reply === 'number') {
-      // After a delay or a pause, the lease may be over already. The next call finds out, and renews it.
-      if (pool.host.nowMs() - sentMs < ttlMs / 2) return { token: reply, sentMs };
+      // After a delay, a pause or a sleep, the lease may be over already. The next call finds out, and renews it.
+      if (pool.host.nowMs() - sentMs + sleptMs() < ttlMs / 2) return { token: reply, sentMs, sleptMs };
       lateGrants += 1;
       if (lateGrants === LATE_GRANTS_MAX) throw leaseTooShort(ttlMs);
     } else if (pool.host.nowMs() >= endMs) return null;

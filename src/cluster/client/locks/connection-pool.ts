@@ -41,6 +41,18 @@ export class ConnectionPool {
     return [...members.slice(first), ...members.slice(0, first)];
   }
 
+  /** Returns a function that says how much time has passed in the cluster from now on, but not on the monotonic clock here. */
+  measureSleep(): () => number {
+    const { host } = this;
+    if (!this.options.isRemote) return () => 0;
+    const [before = [], startedMs] = [host.sleepClocksMs?.(), host.nowMs()];
+    return () => {
+      const awakeMs = host.nowMs() - startedMs;
+      const passed = host.sleepClocksMs?.().map((ms, place) => ms - (before[place] ?? ms)) ?? [];
+      return Math.max(awakeMs, ...passed) - awakeMs;
+    };
+  }
+
   /** Aborts the signal of `work` once that has ended, or before, if `signal` is aborted or the pool is closed. */
   async scope<T>(signal: AbortSignal | undefined, work: (over: AbortSignal) => Promise<T>): Promise<T> {
     signal?.throwIfAborted();

@@ -7,7 +7,7 @@ import { durationText } from '../../../base/text/duration.js';
 import { toPrintable, toReadable } from '../../../base/text/printable.js';
 import { type HeldLock, LEASE_SHARE_LEFT_AT_LOSS } from '../../api/locks.js';
 import type { ConnectionPool } from './connection-pool.js';
-import { repeatCall } from './repeated-call.js';
+import { repeatCall, type Sending } from './repeated-call.js';
 
 /** Even with a long lease, a broken lock or a node that hangs is noticed soon. */
 const RENEWAL_MS_MAX = 2000;
@@ -33,31 +33,40 @@ export function hedgeMsOf({ ttlMs }: Claim): number {
 export class Lease implements HeldLock {
   readonly owner: BinaryString;
   readonly lost: AbortSignal;
+  readonly countsSleep: boolean;
   private readonly losing = new AbortController();
   private readonly renewing = new AbortController();
   private endMs = 0;
   private timers: readonly Cancel[] = [];
+  private isRenewalSent = false;
   private released: Promise<void> | null = null;
 
-  /** `sentMs`: of the call that got the token. `leave` sends the release. */
+  /** `sending`: of the call that got the token, and later of the last renewal. `leave` sends the release. */
   constructor(
     private readonly pool: ConnectionPool,
     private readonly claim: Claim,
     readonly token: number,
-    sentMs: number,
+    private sending: Sending,
     private readonly leave: () => Promise<void>,
   ) {
     this.owner = claim.owner;
     this.lost = this.losing.signal;
-    this.extend(sentMs);
+    this.countsSleep = pool.options.isRemote === true;
+    this.extend(sending);
   }
 
   remainingMs(): number {
-    return Math.max(0, this.endMs - this.pool.host.nowMs());
+    return Math.max(0, this.endMs - this.pool.host.nowMs() - this.sending.sleptMs());
   }
 
   check(): void {
     if (this.remainingMs() <= this.claim.ttlMs * LEASE_SHARE_LEFT_AT_LOSS) this.expire();
+  }
+
+  /** Call it after a sleep of the machine, during which the timers stood still. */
+  wake(): void {
+    this.check();
+    if (!this.renewing.signal.aborted) this.setTimers();
   }
 
   release(): Promise<void> {
@@ -80,26 +89,33 @@ export class Lease implements HeldLock {
   }
 
   /** The cluster starts a lease at some time after the call was sent, so only that moment is safe to count from. */
-  private extend(sentMs: number): void {
-    const { ttlMs } = this.claim;
+  private extend(sending: Sending): void {
+    this.sending = sending;
+    this.endMs = sending.sentMs + this.claim.ttlMs;
+    this.isRenewalSent = false;
+    this.setTimers();
+  }
+
+  private setTimers(): void {
+    const { claim, pool, sending } = this;
     for (const cancel of this.timers) cancel();
-    this.endMs = sentMs + ttlMs;
-    const at = (ms: number, action: () => void): Cancel =>
-      this.pool.host.after(Math.max(0, ms - this.pool.host.nowMs()), action);
+    const nowMs = pool.host.nowMs() + sending.sleptMs();
+    const at = (ms: number, action: () => void): Cancel => pool.host.after(Math.max(0, ms - nowMs), action);
     this.timers = [
-      at(sentMs + renewalMsOf(this.claim), () => void this.renew()),
-      at(this.endMs - ttlMs * LEASE_SHARE_LEFT_AT_LOSS, () => this.expire()),
+      ...(this.isRenewalSent ? [] : [at(sending.sentMs + renewalMsOf(claim), () => void this.renew())]),
+      at(this.endMs - claim.ttlMs * LEASE_SHARE_LEFT_AT_LOSS, () => this.expire()),
     ];
   }
 
   private async renew(): Promise<void> {
     const { claim, renewing } = this;
+    this.isRenewalSent = true;
     const times = { blockingMs: 0, hedgeMs: hedgeMsOf(claim), timeoutMs: Number.POSITIVE_INFINITY };
     try {
       const command = ['LOCK', 'RENEW', claim.name, claim.owner];
-      const { reply, sentMs } = await repeatCall(this.pool, command, times, renewing.signal);
+      const { reply, ...sending } = await repeatCall(this.pool, command, times, renewing.signal);
       if (renewing.signal.aborted) return;
-      if (reply === this.token) return this.extend(sentMs);
+      if (reply === this.token) return this.extend(sending);
       if (reply instanceof ErrorReply && reply.code !== 'LOCKLOST')
         return this.lose(toReadable(reply.detail));
       this.endMs = 0;
@@ -119,7 +135,10 @@ export class Lease implements HeldLock {
   }
 
   private expire(): void {
-    this.lose(`its lease of ${durationText(this.claim.ttlMs)} could not be renewed in time`);
+    const { ttlMs } = this.claim;
+    const hasSlept = this.sending.sleptMs() > ttlMs * LEASE_SHARE_LEFT_AT_LOSS;
+    const cause = hasSlept ? ', because this machine slept or its clock jumped ahead' : '';
+    this.lose(`its lease of ${durationText(ttlMs)} could not be renewed in time${cause}`);
   }
 
   private stopRenewing(): void {

@@ -28,11 +28,16 @@ export interface CallTimes {
   readonly timeoutMs: number;
 }
 
-export interface Answer {
+export interface Sending {
+  /** When the call was sent, on the monotonic clock. */
+  readonly sentMs: number;
+  /** The time since then that this clock has missed: see `ConnectionPool.measureSleep`. */
+  readonly sleptMs: () => number;
+}
+
+export interface Answer extends Sending {
   /** May be an error in the command itself. */
   readonly reply: Reply;
-  /** When the call that got this reply was sent, on the monotonic clock. */
-  readonly sentMs: number;
 }
 
 /** Rejects with the reason of `signal`, or with a `ClientError`. The command may have had an effect even so. */
@@ -120,11 +125,11 @@ class RepeatedCall {
   }
 
   private async send(connection: NodeConnection): Promise<Answer> {
-    const sentMs = this.pool.host.nowMs();
+    const [sentMs, sleptMs] = [this.pool.host.nowMs(), this.pool.measureSleep()];
     const reply = await connection.call(this.command, this.times.blockingMs + SILENT_MS_MAX);
     const error = clusterError(reply, connection.address);
     if (error !== null) throw error;
-    return { reply, sentMs };
+    return { reply, sentMs, sleptMs };
   }
 
   private giveUp(): void {

@@ -168,6 +168,7 @@ export class LocalBackend implements Backend {
     const options = {
       ...given,
       host: processHost,
+      isRemote: this.opened.attached !== undefined,
       members,
       ...(nodes === null && { entrances }),
       killScripts: (): Promise<boolean> => killScripts(this.home.clusterFolder(this.name)),
