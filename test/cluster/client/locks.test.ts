@@ -125,8 +125,8 @@ describe('when the machine sleeps', () => {
   async function sleeper(behaviour: Behaviour, isRemote = true) {
     const ahead = { wallMs: 0, uptimeMs: 0 };
     const sleepClocksMs = () => Object.values(ahead).map((ms) => performance.now() + ms);
-    const host = { ...processHost, sleepClocksMs };
-    return { ahead, ...(await clusterWithin(10_000, [behaviour], { host, isRemote })) };
+    const host = { ...processHost, sleepClocksMs, connect: vi.fn(processHost.connect) };
+    return { ahead, host, ...(await clusterWithin(10_000, [behaviour], { host, isRemote })) };
   }
 
   test.each([
@@ -161,7 +161,7 @@ describe('when the machine sleeps', () => {
   });
 
   test('a short sleep during a renewal brings the loss nearer, and sends no second renewal', async () => {
-    const { ahead, calls, keys } = await sleeper(answering({ ACQUIRE: 7 }));
+    const { ahead, calls, host, keys } = await sleeper(answering({ ACQUIRE: 7 }));
     const lock = await held(keys);
     vi.advanceTimersByTime(1000);
     await until(() => calls.length === 2);
@@ -169,7 +169,9 @@ describe('when the machine sleeps', () => {
     await vi.advanceTimersByTimeAsync(199);
     expect(lock.lost.aborted).toBe(false);
     vi.advanceTimersByTime(1);
-    expect([lock.lost.aborted, calls.length]).toEqual([true, 2]);
+    expect(lock.lost.aborted).toBe(true);
+    // The first renewal still has the only connection.
+    expect(host.connect).toHaveBeenCalledOnce();
   });
 
   test('a grant from before the sleep is not trusted', async () => {
