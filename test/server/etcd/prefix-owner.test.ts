@@ -84,7 +84,8 @@ test('a write does not get ahead of the check when etcd begins to accept the pas
     staging.intercept = (call) => call.fail('authentication failed');
     expect(await staging.ask('SET order lost')).toMatch(/^NOPERM/);
     staging.intercept = (call) => call.text.includes('~owner') || call.send();
-    expect(await staging.ask('FLUSHALL')).not.toBe('OK');
+    for (const endMs = world.nowMs + 5000; world.nowMs < endMs; await world.sleep(500))
+      expect(await staging.ask('FLUSHALL')).not.toBe('OK');
     expect(world.etcd.store.keys.get('p/0/order')?.value).toBe('paid');
   }));
 

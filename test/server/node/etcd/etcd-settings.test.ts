@@ -28,7 +28,7 @@ it('reads the password from a file that Windows saved', async () => {
   const dataFolder = temporaryFolder();
   const passwordFile = join(dataFolder, 'password');
   writeFileSync(passwordFile, '\ufeff\r\nsésame\r\n', { encoding: 'utf16le', mode: 0o600 });
-  const etcd = { passwordFile, caFile: null, certificateFile: null, keyFile: null };
+  const etcd = { prefix: 'p/', passwordFile, caFile: null, certificateFile: null, keyFile: null };
   const configuration = {
     dataFolder,
     members: [{ id: 'n1' }],
@@ -39,7 +39,7 @@ it('reads the password from a file that Windows saved', async () => {
 });
 
 it('lets a gateway compact only an etcd that conclave has started', async () => {
-  const etcd = { passwordFile: null, caFile: null, certificateFile: null, keyFile: null };
+  const etcd = { prefix: 'p/', passwordFile: null, caFile: null, certificateFile: null, keyFile: null };
   const common = { dataFolder: temporaryFolder(), members: [{ id: 'n1' }], limits: {}, etcd };
   const quotaWith = async (etcdProgram: string | null) =>
     (await etcdSettings({ ...common, etcdProgram } as unknown as NodeConfiguration)).quotaBytes;
@@ -56,7 +56,7 @@ it.each([
   ['is on another machine', { host: 'far away', port: 6379, pid: UNUSED_PID }, null, false],
   ['is in an etcd that conclave has started', { host: 'far away' }, 'etcd', true],
 ])('decides whether an old gateway has ended that %s', async (_, entry, etcdProgram, expected) => {
-  const etcd = { passwordFile: null, caFile: null, certificateFile: null, keyFile: null };
+  const etcd = { prefix: 'p/', passwordFile: null, caFile: null, certificateFile: null, keyFile: null };
   const members = [{ id: 'n1', clientPort: 6379 }];
   const configuration = { dataFolder: temporaryFolder(), members, limits: {}, etcd, etcdProgram };
   const { hasEnded } = await etcdSettings(configuration as unknown as NodeConfiguration);
