@@ -148,8 +148,12 @@ export const PROGRAMS = {
   },
 } satisfies Record<string, Program>;
 
-/** Declares the test of one program. Most programs use only the first of the nodes. */
-export function testProgram(name: keyof typeof PROGRAMS, nodesOf: () => Promise<readonly Node[]>): void {
+/** Declares the test of one program. Most programs use only the first of the nodes. `countsAllNodes`: PUBSUB covers all of them. */
+export function testProgram(
+  name: keyof typeof PROGRAMS,
+  nodesOf: () => Promise<readonly Node[]>,
+  { countsAllNodes = false } = {},
+): void {
   const { file, needs, isInstalled, report } = PROGRAMS[name];
   test.skipIf(!isInstalled)(`${name} works as on Redis (needs ${needs})`, async () => {
     const nodes = await nodesOf();
@@ -157,6 +161,7 @@ export function testProgram(name: keyof typeof PROGRAMS, nodesOf: () => Promise<
     const { code, stdout, stderr } = await runToEnd(INTERPRETERS[extname(file)]!, [file], {
       REDIS_URL: url,
       OTHER_REDIS_URL: otherUrl,
+      COUNTED_REDIS_URL: countsAllNodes ? otherUrl : url,
       NODE_ID: nodes[0]!.id,
       PYTHONDONTWRITEBYTECODE: '1',
     });

@@ -148,10 +148,10 @@ export class EtcdEngine implements EtcdNodeEngine {
     const basics = { client, host, names, pages, timeoutMs, wake, changes: this.changes };
     const readPast: MessageParts['readPast'] = (after) =>
       readPastValues(client, names.messages, after, timeoutMs);
-    this.messages = new WatchedMessages({ ...basics, reader, readPast });
     this.guarded = new GuardedCalls(basics);
     const { hasEnded, identity, prefixUser } = settings;
     this.registry = identity && new GatewayRegistry({ ...basics, guard, hasEnded, prefixUser }, identity);
+    this.messages = new WatchedMessages({ ...basics, reader, readPast, listeners: this.registry?.listeners });
     const { neighbours } = this;
     const common = { ...basics, cache, clock, guard, neighbours, witness, guarded: this.guarded };
     this.large = new LargeCollections(common, settings.parts);

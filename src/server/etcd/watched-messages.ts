@@ -12,6 +12,7 @@ import type { Audience } from '../store/publication.js';
 import type { ChangeWatch } from './change-watch.js';
 import type { EtcdClient } from './client/etcd-client.js';
 import { noMajority, withObstacle } from './error-replies.js';
+import type { GatewayListeners } from './gateways/gateway-listeners.js';
 import type { KeyNames } from './keys/key-names.js';
 import { decodeMessages, MESSAGES_NAME } from './keys/message-list.js';
 import type { KeyReader } from './reads/key-reader.js';
@@ -26,6 +27,7 @@ export interface MessageParts {
   readonly reader: Pick<KeyReader, 'read'>;
   /** Reads the past values of the key that carries the messages. */
   readonly readPast: (after: () => number) => Promise<PastValues | null>;
+  readonly listeners?: GatewayListeners | undefined;
   readonly names: KeyNames;
   readonly host: Pick<Host, 'nowMs'>;
   readonly timeoutMs: number;
@@ -49,6 +51,10 @@ export class WatchedMessages implements MessageSource {
 
   constructor(private readonly parts: MessageParts) {}
 
+  get gateways(): GatewayListeners | undefined {
+    return this.parts.listeners;
+  }
+
   listen(audience: Audience): void {
     this.audience = audience;
   }
@@ -65,11 +71,12 @@ export class WatchedMessages implements MessageSource {
       },
       live: () => this.endReached(),
     });
+    void this.gateways?.show(true).then(() => this.endReached());
     reader.read(
       [names.messages],
       (states) => {
         waiter.revision = states.get(names.messages)?.modRevision ?? 0;
-        if (waiter.revision <= this.reachedRevision) this.end(waiter, null);
+        if (this.isReached(waiter)) this.end(waiter, null);
       },
       (refusal, waitedMs) => this.end(waiter, refusal ?? noMajority(waitedMs)),
     );
@@ -79,11 +86,13 @@ export class WatchedMessages implements MessageSource {
   tick(): void {
     const { host, timeoutMs } = this.parts;
     if (this.isPollDue && !this.isPolling) void this.poll();
+    this.endReached();
     for (const waiter of this.waiters) {
       const waitedMs = host.nowMs() - waiter.startedMs;
       if (hasTimedOut(host, waiter.startedMs, timeoutMs)) this.end(waiter, noMajority(waitedMs));
     }
     if (this.waiters.size > 0 || this.audience?.isEmpty !== true) return;
+    void this.gateways?.show(false);
     this.stopWatching?.();
     this.stopWatching = null;
     this.polledRevision = 0;
@@ -138,8 +147,11 @@ export class WatchedMessages implements MessageSource {
   }
 
   private endReached(): void {
-    const { reachedRevision } = this;
-    for (const waiter of this.waiters) if (waiter.revision <= reachedRevision) this.end(waiter, null);
+    for (const waiter of this.waiters) if (this.isReached(waiter)) this.end(waiter, null);
+  }
+
+  private isReached({ revision }: Waiter): boolean {
+    return revision <= this.reachedRevision && this.gateways?.isShown !== false;
   }
 
   private end(waiter: Waiter, failure: ErrorReply | null): void {

@@ -31,12 +31,12 @@ async function broadcast(adapterOf) {
   return there.received;
 }
 
-/** The adapter counts its servers with PUBSUB NUMSUB, to know how many answers to wait for. */
+/** The adapter counts its servers with PUBSUB NUMSUB, to know how many answers to wait for. The second is at COUNTED_REDIS_URL. */
 async function countSockets() {
   const adapterOf = (publisher, subscriber) =>
     createAdapter(publisher, subscriber, { key: 'counted', requestsTimeout: 60_000 });
   const { server } = await start(process.env.REDIS_URL, adapterOf);
-  await start(process.env.REDIS_URL, adapterOf);
+  await start(process.env.COUNTED_REDIS_URL, adapterOf);
   return (await server.fetchSockets()).length;
 }
 

@@ -3,7 +3,7 @@
  * add fields.
  *
  *     {"host":"web1","port":6379,"pid":32369,"release":"1.0.0","reads":{"keys":5,"values":4,"leases":3},
- *      "consumers":"","clock":{"timeMs":0,"round":0,"aheadMs":0}}
+ *      "consumers":"","listens":false,"clock":{"timeMs":0,"round":0,"aheadMs":0}}
  *
  * `reads` has the newest versions of the stored formats that the gateway can read.
  */
@@ -26,18 +26,29 @@ export interface ClockStamp {
 const STAMP_PADDING = { timeMs: 0, round: 0 };
 
 /** `sightings` are packed: see `gateway-sightings.ts`. */
-export function encodeEntry(identity: GatewayIdentity, sightings = '', stamp?: ClockStamp): string {
+export function encodeEntry(
+  identity: GatewayIdentity,
+  sightings = '',
+  stamp?: ClockStamp,
+  listens = false,
+): string {
   const { etcdKeys, etcdLease, etcdValues } = FORMATS;
   const reads = { keys: etcdKeys.version, values: etcdValues.version, leases: etcdLease.version };
   const consumers = Buffer.from(sightings, 'latin1').toString('base64');
   const clock = { ...STAMP_PADDING, ...stamp };
-  return Buffer.from(JSON.stringify({ ...identity, reads, consumers, clock })).toString('latin1');
+  return Buffer.from(JSON.stringify({ ...identity, reads, consumers, listens, clock })).toString('latin1');
 }
 
 /** The packed sightings of an entry. */
 export function sightingsIn(value: string): string {
   const { consumers } = fieldsOf(attempt((): unknown => JSON.parse(value)));
   return typeof consumers === 'string' ? Buffer.from(consumers, 'base64').toString('latin1') : '';
+}
+
+/** See `gateway-listeners.ts`. */
+export function listensIn(value: string): boolean | undefined {
+  const { listens } = fieldsOf(attempt((): unknown => JSON.parse(value)));
+  return typeof listens === 'boolean' ? listens : undefined;
 }
 
 export function stampIn(value: string): ClockStamp {

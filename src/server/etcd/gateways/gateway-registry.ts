@@ -19,7 +19,8 @@ import { GATEWAYS_NAME, type KeyNames, type NameRange, namesAfter } from '../key
 import { gatewayLease } from '../keys/lease-ids.js';
 import type { Neighbours } from '../parts/prefix-mark.js';
 import type { ClockGuard } from './clock-guard.js';
-import { decodeEntry, encodeEntry, type GatewayIdentity, sightingsIn } from './gateway-entry.js';
+import { decodeEntry, encodeEntry, type GatewayIdentity, listensIn, sightingsIn } from './gateway-entry.js';
+import { GatewayListeners } from './gateway-listeners.js';
 import { GatewaySightings, packListing } from './gateway-sightings.js';
 import { PrefixOwner, type PrefixUser } from './prefix-owner.js';
 
@@ -46,6 +47,7 @@ interface Dependencies {
 
 export class GatewayRegistry implements Neighbours {
   readonly sightings: GatewaySightings;
+  readonly listeners: GatewayListeners;
   readonly owner: PrefixOwner | undefined;
   isListed = false;
   private tooOld: ErrorReply | null = null;
@@ -72,17 +74,18 @@ export class GatewayRegistry implements Neighbours {
     private readonly dependencies: Dependencies,
     private readonly identity: GatewayIdentity,
   ) {
-    this.sightings = new GatewaySightings({
-      wallMs: () => dependencies.host.wallMs(),
+    const access = {
       // A read that is under way may have begun too early.
       read: () => (this.reading === null ? this.refresh() : this.reading.then(() => this.refresh())),
       write: () => this.share(),
-    });
+    };
+    this.sightings = new GatewaySightings({ ...access, wallMs: () => dependencies.host.wallMs() });
     const { client, host, prefixUser } = dependencies;
     this.owner = prefixUser && new PrefixOwner(client, host, prefixUser);
     const lease = gatewayLease(host);
     this.range = namesAfter(dependencies.names.withPrefix(GATEWAYS_NAME));
     this.entry = { key: this.range.key + lease.toString(16), value: encodeEntry(identity), lease };
+    this.listeners = new GatewayListeners(this.entry.key, { ...access, isRefused: () => this.isRefused });
     const own = decodeEntry(this.entry.value);
     invariant(own !== null, 'a gateway can read its own entry');
     this.own = own;
@@ -101,7 +104,12 @@ export class GatewayRegistry implements Neighbours {
     const { guard, host } = this.dependencies;
     if (this.isKept && this.sharing === null && host.nowMs() >= this.sharingDueMs) {
       this.sharingDueMs = host.nowMs() + SHARING_MS;
-      if (this.sightings.isAhead || guard.peers.isStampDue) void this.share();
+      if (
+        this.sightings.isAhead ||
+        this.listeners.listens !== this.listeners.written ||
+        guard.peers.isStampDue
+      )
+        void this.share();
       if (guard.awaitsAnswers) void this.refresh();
     }
     if (this.isRenewing || this.hasLeft || host.nowMs() < this.dueMs) return;
@@ -132,6 +140,7 @@ export class GatewayRegistry implements Neighbours {
     const page =
       (await this.owner?.check()) ?? (await this.call(METHODS.range, { ...this.range, limit: ENTRIES_MAX }));
     this.listed = null;
+    this.listeners.others = 'type' in page && page.type === 'refused' ? page.reply : null;
     this.isListed ||= !('type' in page) || page.type === 'refused';
     if ('type' in page) {
       // Any other refusal, such as that of a wrong password, may end at once, and says nothing of the entries.
@@ -152,6 +161,12 @@ export class GatewayRegistry implements Neighbours {
     const tooOld = reports.find((report) => isBelowFloor(report.release) && !hasEnded?.(report));
     this.tooOld = tooOld === undefined ? null : gatewayTooOld(tooOld);
     if (!page.more) this.listed = [this.own, ...reports].sort(byAddress);
+    if (!page.more)
+      this.listeners.others = others.flatMap(({ key, value }) => {
+        const report = decodeEntry(value);
+        if (report === null || hasEnded?.(report)) return [];
+        return { id: key, address: `${report.host}:${report.port}`, listens: listensIn(value) };
+      });
     const found = page.keyValues.find(({ key }) => key === entry.key);
     return found === undefined ? page.more : found.value === entry.value && found.lease === entry.lease;
   }
@@ -193,10 +208,11 @@ export class GatewayRegistry implements Neighbours {
   private async put(): Promise<CallFailure | null> {
     if (this.hasLeft) return null;
     const listing = this.sightings.listing();
+    const { listens } = this.listeners;
     const { client, guard } = this.dependencies;
     this.entry = {
       ...this.entry,
-      value: encodeEntry(this.identity, packListing(listing), guard.peers.stamp()),
+      value: encodeEntry(this.identity, packListing(listing), guard.peers.stamp(), listens),
     };
     // A proxy may deliver the call once more, after a later one. If the condition fails wrongly, the next renewal repairs the entry.
     const modRevision = Math.max(this.writtenRevision, client.revision) + 1;
@@ -205,6 +221,7 @@ export class GatewayRegistry implements Neighbours {
     if ('type' in put) return put;
     this.writtenRevision = put.header?.revision ?? 0;
     this.sightings.written = listing;
+    if (put.succeeded && listens === this.listeners.listens) this.listeners.written = listens;
     return null;
   }
 

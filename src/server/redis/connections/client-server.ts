@@ -45,6 +45,7 @@ import { wallMicroseconds } from '../node-commands/time.js';
 import { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js';
 import { SentinelClients } from '../pubsub/sentinel-clients.js';
 import { SharedNotes } from '../pubsub/shared-notes.js';
+import { SubscriberCensus } from '../pubsub/subscriber-census.js';
 import { Subscriptions } from '../pubsub/subscriptions.js';
 import { answerScript } from '../requests/script-questions.js';
 import { announceFailovers } from '../sentinel/failover-news.js';
@@ -152,6 +153,7 @@ export class ClientServer {
       memory: new ClientMemory(options.configuration.limits, () => this.sessions),
       writeWindow: new WriteWindow(options.engine),
       subscriptions,
+      census: new SubscriberCensus(options.engine, subscriptions.counts, options.scheduler),
       tracking: new Tracking(options.engine, options.scheduler, options.configuration.electionTimeoutMs),
       notifications: new KeyspaceNotifications(
         options.engine,
@@ -170,7 +172,7 @@ export class ClientServer {
       connectionCount: () => this.sessions.size,
       clients: () => [...this.sessions].filter(({ isProbe }) => !isProbe),
     };
-    options.engine.messages?.listen(notes.before(subscriptions));
+    options.engine.messages?.listen(notes.before(this.context.census.before(subscriptions)));
     announceFailovers(this.context);
     options.events.subscribe(({ type }) => {
       if (type === 'peerDown') options.incidentFile.wakeReader();

@@ -37,6 +37,7 @@ import type { UnsupportedCommands } from '../monitoring/unsupported-commands.js'
 import type { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js';
 import type { SentinelClients } from '../pubsub/sentinel-clients.js';
 import type { SharedNotes } from '../pubsub/shared-notes.js';
+import type { SubscriberCensus } from '../pubsub/subscriber-census.js';
 import type { Subscriptions } from '../pubsub/subscriptions.js';
 import type { ClientOutput, PushOrder } from '../replies/client-output.js';
 import type { ReplySlot } from '../replies/reply-queue.js';
@@ -119,6 +120,7 @@ export interface ServerContext extends ClientServerOptions {
   readonly memory: ClientMemory;
   readonly writeWindow: WriteWindow;
   readonly subscriptions: Subscriptions;
+  readonly census: SubscriberCensus;
   readonly notifications: KeyspaceNotifications;
   readonly tracking: Tracking;
   readonly notes: SharedNotes;

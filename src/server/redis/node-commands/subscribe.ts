@@ -4,12 +4,9 @@
  * withhold them from one that leaves. In a transaction, EXEC has done the waiting (`subscribing-transaction.ts`).
  */
 
-import { compileGlob } from '../../../base/resp/glob.js';
 import { type BinaryString, ErrorReply, isError, PushReply, type Reply } from '../../../base/resp/reply.js';
-import { upperCase } from '../../../base/resp/upper-case.js';
-import type { SubscriberCounts, SubscriptionKind } from '../../replica/contract/subscriber-counts.js';
-import { subcommandSyntaxError } from '../../store/commands/arity.js';
-import { immediately, type NodeBehaviour } from '../context/node-command.js';
+import type { SubscriptionKind } from '../../replica/contract/subscriber-counts.js';
+import type { NodeBehaviour } from '../context/node-command.js';
 import { NO_REPLY } from '../context/request.js';
 import type { Uses, UsesServer, Viewer } from '../context/server-context.js';
 import { isMaster } from '../endpoint/identity.js';
@@ -116,22 +113,7 @@ function confirmation(
   return new PushReply([command.toLowerCase(), name, count]);
 }
 
-/** PUBSUB. As in Redis Cluster, it counts the subscribers of this node only. */
-export const pubsub: NodeBehaviour<UsesServer<'subscriptions'>> = {
+export const pubsub: NodeBehaviour<UsesServer<'census'>> = {
   inTransaction: true,
-  run: immediately(({ server }, words) => describeSubscribers(server.subscriptions.counts, words)),
+  run: ({ server }, words, answer) => server.census.run(words, answer),
 };
-
-export function describeSubscribers(
-  counts: SubscriberCounts,
-  [, subcommand = '', ...rest]: readonly BinaryString[],
-): Reply {
-  const name = upperCase(subcommand);
-  if (name === 'NUMPAT') return counts.byName('pattern').size;
-  const channels = counts.byName(name.startsWith('SHARD') ? 'sharded' : 'channel');
-  if (name.endsWith('NUMSUB')) return rest.flatMap((channel) => [channel, channels.get(channel) ?? 0]);
-  if (rest.length > 1) return subcommandSyntaxError('PUBSUB', subcommand);
-  const [pattern] = rest;
-  const names = [...channels.keys()];
-  return pattern === undefined ? names : names.filter(compileGlob(pattern));
-}

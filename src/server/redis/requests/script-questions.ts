@@ -7,7 +7,6 @@ import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { ServerContext } from '../context/server-context.js';
 import { describeCommands } from '../node-commands/command.js';
 import { type InfoViewer, infoWithoutKeys } from '../node-commands/info.js';
-import { describeSubscribers } from '../node-commands/subscribe.js';
 import { waitInScript } from '../node-commands/wait.js';
 
 /** See `AskNode`. The words have passed the checks of the catalog. */
@@ -25,7 +24,7 @@ export function answerScript(
     case 'PUBSUB':
       return engine.messages === null
         ? undefined
-        : describeSubscribers(information.subscribersOf(clientNode), words);
+        : server.census.runInScript(information.subscribersOf(clientNode), words);
     case 'INFO':
       return infoWithoutKeys(viewerOf(server), words);
     case 'COMMAND':

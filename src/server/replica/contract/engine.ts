@@ -45,6 +45,24 @@ export interface MessageSource {
   listen(audience: Audience): void;
   /** Calls `done` once the audience has every message whose PUBLISH was answered before, on any node. */
   catchUp(done: (failure: ErrorReply | null) => void): void;
+  /** Only for a gateway to etcd. */
+  readonly gateways?: ListeningGateways | undefined;
+}
+
+export interface OtherGateway {
+  readonly id: string;
+  readonly address: string;
+  /** Whether it receives messages, as it does while it has subscribers. Undefined if its release does not say. */
+  readonly listens: boolean | undefined;
+}
+
+/** The gateways that share the messages of this one. */
+export interface ListeningGateways {
+  readonly ownId: string;
+  /** As last read. An error if etcd has refused that, and null if it has not answered. */
+  readonly others: readonly OtherGateway[] | ErrorReply | null;
+  /** Reads them again. */
+  read(): Promise<unknown>;
 }
 
 /** Its commands take effect in the order of the calls. */
