@@ -137,8 +137,8 @@ export class GatewayRegistry implements Neighbours {
   private async read(): Promise<boolean | null> {
     const { guard, hasEnded, host } = this.dependencies;
     // Commands wait for the first list, and so for the owner too.
-    const page =
-      (await this.owner?.check()) ?? (await this.call(METHODS.range, { ...this.range, limit: ENTRIES_MAX }));
+    const listing = this.call(METHODS.range, { ...this.range, limit: ENTRIES_MAX });
+    const page = (await this.owner?.check()) ?? (await listing);
     this.listed = null;
     this.listeners.others = 'type' in page && page.type === 'refused' ? page.reply : null;
     this.isListed ||= !('type' in page) || page.type === 'refused';
