@@ -33,6 +33,11 @@ describe.skipIf(!hasEtcd)('gateways of one etcd cluster (needs etcd)', () => {
     return plain(await connection.call(text.split(' '), ANSWER_MS_MAX));
   }
 
+  async function revisionOf(key: string): Promise<number> {
+    const { kvs } = (await callEtcd('kv/range', { key })) as { kvs: { mod_revision: string }[] };
+    return Number(kvs[0]?.mod_revision);
+  }
+
   it('count every increment once, whichever gateway it is sent to', async () => {
     const count = 200;
     const replies = await Promise.all(
@@ -40,6 +45,18 @@ describe.skipIf(!hasEtcd)('gateways of one etcd cluster (needs etcd)', () => {
     );
     expect(new Set(replies).size).toBe(count);
     expect(await ask(first, 'GET shared')).toBe(String(count));
+  });
+
+  it('show the second write of a pipeline only with the first, which has to wait for a lease', async () => {
+    for (let round = 0; round < 10; round += 1) {
+      const [data, flag] = [`data:${round}`, `flag:${round}`];
+      const slow = ask(first, `SET ${data} 1 EX 600`);
+      await ask(first, `SET ${flag} 1`);
+      await slow;
+      expect(await revisionOf(`conclave/0/${flag}`)).toBeGreaterThanOrEqual(
+        await revisionOf(`conclave/0/${data}`),
+      );
+    }
   });
 
   it('deliver committed messages of all gateways, in the order of each, from SUBSCRIBE on', async () => {
@@ -164,10 +181,6 @@ describe.skipIf(!hasEtcd)('gateways of one etcd cluster (needs etcd)', () => {
     await ask(second, 'SET announced 1');
     // This gateway has to read the key first, while the message could leave at once.
     await Promise.all(['INCR announced', 'PUBLISH announcements announced'].map((text) => ask(first, text)));
-    const revisionOf = async (key: string): Promise<number> => {
-      const { kvs } = (await callEtcd('kv/range', { key })) as { kvs: { mod_revision: string }[] };
-      return Number(kvs[0]?.mod_revision);
-    };
     expect(await revisionOf('conclave/pubsub/messages')).toBeGreaterThanOrEqual(
       await revisionOf('conclave/0/announced'),
     );

@@ -24,6 +24,21 @@ function changedKeys({ etcd }: World): string[] {
   return keys;
 }
 
+/** Gets a command for each change from now on. */
+async function watched(world: World, gateway: SimulatedGateway): Promise<string[]> {
+  const seen: string[] = [];
+  const { history } = gateway.engine;
+  await new Promise((confirmed) => history.confirm(confirmed));
+  history.read(world.etcd.store.revision, {
+    changed: ({ changes }) =>
+      seen.push(
+        ...changes.map(({ key, type, value }) => (type === 'put' ? `SET ${key} ${value}` : `DEL ${key}`)),
+      ),
+    compacted: () => {},
+  });
+  return seen;
+}
+
 describe('a write is not overtaken by the next of its connection', () => {
   it.each([
     ['a lease', 'SET data 1 EX 600', /ttlSeconds":6\d\d/],
@@ -140,19 +155,48 @@ it('a watcher gets the writes of one call in their order', () =>
       'SET d 1',
       'DEL started',
     ];
-    const seen: string[] = [];
-    const { history } = gateway.engine;
-    await new Promise((confirmed) => history.confirm(confirmed));
-    history.read(world.etcd.store.revision, {
-      changed: ({ changes }) =>
-        seen.push(
-          ...changes.map(({ key, type, value }) => (type === 'put' ? `SET ${key} ${value}` : `DEL ${key}`)),
-        ),
-      compacted: () => {},
-    });
+    const seen = await watched(world, gateway);
     await Promise.all(lines.map(gateway.connect()));
     await world.until(() => seen.length >= lines.length);
     expect(seen).toEqual(lines);
+  }));
+
+it.each([1, 2, 3, 4, 5])(
+  'a watcher gets the writes of each connection in order if they share keys (seed %i)',
+  (seed) =>
+    simulate(async (world) => {
+      const { random } = world;
+      const gateways = [await started(world), await started(world)];
+      const seen = await watched(world, gateways[0]!);
+      const keys = random.pick([10, 100, 1000]);
+      const pipelines = ['a', 'b', 'c', 'd', 'e'].map((name) =>
+        numbered(150, (at) => `SET k${random.integer(0, keys)} ${name}${at}`),
+      );
+      const option = () => (random.chance(0.02) ? random.pick([' GET', ' EX 600']) : '');
+      await Promise.all(
+        pipelines.flatMap((lines) =>
+          lines.map((line) => line + option()).map(random.pick(gateways).connect()),
+        ),
+      );
+      await world.until(() => seen.length >= pipelines.flat().length);
+      expect(pipelines.map((lines) => seen.filter((line) => lines.includes(line)))).toEqual(pipelines);
+    }, seed),
+);
+
+it('pipelines of several gateways on the same keys need one turn each, and not one for each key', () =>
+  simulate(async (world) => {
+    const gateways = [await started(world, 10), await started(world, 10), await started(world, 10)];
+    const startedMs = world.nowMs;
+    await Promise.all(
+      gateways.map(async (gateway, one) => {
+        const send = gateway.connect();
+        for (let round = 0; round < 10; round += 1)
+          await Promise.all(numbered(16, (at) => `INCR k${(at + 5 * one) % 16}`).map(send));
+      }),
+    );
+    // These are 30 pipelines, and a round trip takes 20 virtual milliseconds.
+    expect((world.nowMs - startedMs) / 20 / 30).toBeLessThan(1.5);
+    expect(await gateways[0]!.ask('MGET k0 k15')).toEqual(['30', '30']);
   }));
 
 describe('a pipeline takes few round trips', () => {
