@@ -82,3 +82,27 @@ test('an etcd that refuses every transaction when it is full gets no plain delet
     expect(await gateway.ask('FLUSHALL')).toMatch(/^MISCONF .* nothing was done.*etcdctl del/);
     expect(world.etcd.names(/^p\/0/)).toEqual(['p/0/a']);
   }));
+
+test.each([
+  ['receipts', /~receipts/, false],
+  ['receipts', /~receipts/, true],
+  ['barrier', /~receipts|write-barrier/, false],
+])('a user who may write no %s (%s) flushes only once, and if etcd is full: %s', (_, denied, isFull) =>
+  simulate(async (world) => {
+    const gateway = world.gateway();
+    gateway.intercept = (call) =>
+      denied.test(call.text) ? call.fail('etcdserver: permission denied') : call.send();
+    const writing = gateway.hold(/"put":{"key":"p\/0/);
+    const written = gateway.ask('SET a old');
+    // Only a lost call shows whether the shared barrier may be written.
+    await (await writing).loseAnswer();
+    await written;
+    await world.sleep(100);
+    world.etcd.isFull = isFull;
+    expect([await gateway.ask('FLUSHALL'), world.etcd.names(/^p\/0/)]).toEqual(['OK', []]);
+    world.etcd.isFull = false;
+    world.etcd.put('p/0/a', 'new');
+    await gateway.calls.findLast(({ text }) => /deleteRange":{"key":"p\/0/.test(text))!.copy();
+    expect(await gateway.ask('GET a')).toBe('new');
+  }),
+);

@@ -67,8 +67,12 @@ export class GuardedCall {
         success: [{ put: { key, value, lease } }, ...(this.work.success ?? [])],
         failure: [{ range: { key } }],
       };
-    } else if (barrier !== null)
-      transaction = { ...transaction, compare: [barrier, ...(transaction.compare ?? [])] };
+    } else if (barrier !== null) {
+      const { compare = [], success = [] } = transaction;
+      // The shared barrier then stands in for the receipt, and stops a second copy.
+      const raised = this.request.needsBarrier ? [{ put: { key: barrier.key ?? '' } }] : [];
+      transaction = { ...transaction, compare: [barrier, ...compare], success: [...success, ...raised] };
+    }
     const wrapper = wrapForQuota(transaction);
     this.isWrapped = wrapper !== null;
     return wrapper ?? transaction;

@@ -56,7 +56,8 @@ export function deleteRanges(
     needsBarrier: true,
     done,
     failed: (failure) => {
-      if (failure !== NO_BARRIER && !isTooLong(failure)) failed(failure);
+      const isFull = failure.type === 'refused' && failure.isFull;
+      if (failure !== NO_BARRIER && !isFull && !isTooLong(failure)) failed(failure);
       else void deleteByPages(pages, ranges).then((result) => (result === null ? done() : failed(result)));
     },
   });
