@@ -10,6 +10,7 @@ import { Conclave } from '../commands/conclave.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { extraPortsOf } from '../server/etcd/extra-ports.js';
 import { BUILDING, hasHistory, PREVIOUS_RELEASE, releasedProgram } from './previous-release.js';
+import { filesLike } from './stored-home.js';
 
 const PATIENT = ['--timeout', '60s'];
 const NOBODY = 65_534;
@@ -68,6 +69,8 @@ describe.skipIf(!hasHistory || !hasEtcd)(
       await conclave.output('node', 'start', 'n1,n2', ...PATIENT);
       await expect.poll(() => extraPortsOf(conclave.home)).toEqual([]);
       await expectOnSockets(conclave);
+      // Members save their snapshots in the background.
+      await expect.poll(() => filesLike(conclave, /\.snap$/).length).toBeGreaterThanOrEqual(2);
       conclave.kill();
 
       // Whoever has the former ports now must not be taken for a member.
