@@ -50,6 +50,7 @@ async function callsOf(configuration: NodeConfiguration, stopAt?: string): Promi
   follow('peers', PeerTransport.prototype, 'listen', 'close');
   follow('clients', ClientPort.prototype, 'open');
   follow('clients', ClientServer.prototype, 'drain', 'close');
+  vi.spyOn(EtcdProcess, 'enterFolder').mockReturnValue();
   vi.spyOn(EtcdProcess, 'start').mockImplementation(async () => {
     note('etcd start');
     let isRunning = true;

@@ -13,7 +13,7 @@ import type { Engine } from '../../replica/contract/engine.js';
 import { Sightings } from '../../replica/contract/sightings.js';
 import { SubscriberCounts } from '../../replica/contract/subscriber-counts.js';
 import { MemberNames } from '../etcd/election-events.js';
-import { EtcdProcess, enterSocketsFolder } from '../etcd/etcd-process.js';
+import { EtcdProcess } from '../etcd/etcd-process.js';
 import { withGatewaysHeld } from '../etcd/hold-gateways.js';
 import { leavePorts } from '../etcd/migrations/leave-ports.js';
 import { FatalError } from '../process/fatal-error.js';
@@ -25,7 +25,7 @@ type GatewayEngine = Extract<Engine, { kind: 'etcd' }>;
 
 export async function openGatewayMember(runtime: Runtime, open: OpenReplica): Promise<ClusterMember> {
   const { electionTimeoutMs, etcdProgram, formerPorts, nodeId, password } = runtime.configuration;
-  if (etcdProgram) enterSocketsFolder(runtime.clusterFolder);
+  if (etcdProgram) EtcdProcess.enterFolder(runtime.clusterFolder);
   if (formerPorts) await leavePorts(runtime, formerPorts);
   const etcd = await startEtcd(runtime);
   // This is for a stop during the start. After `close`, etcd has ended already.

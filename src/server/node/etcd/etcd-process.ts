@@ -45,7 +45,16 @@ export class EtcdProcess {
   private isStopping = false;
   private handedOver = (): void => undefined;
 
-  /** Resolves once the process runs, before it listens. Call `enterSocketsFolder` first. Throws a `FatalError`. */
+  /** Makes the folder of the sockets the working folder of this process, and so of its member. Its permissions are all that protects etcd. */
+  static enterFolder(clusterFolder: string): void {
+    const folder = join(clusterFolder, ETCD_SOCKETS_FOLDER);
+    mkdirSync(folder, { mode: OWNER_ONLY, recursive: true });
+    // A copy of the home may have other permissions.
+    chmodSync(folder, OWNER_ONLY);
+    process.chdir(folder);
+  }
+
+  /** Resolves once the process runs, before it listens. Call `enterFolder` first. Throws a `FatalError`. */
   static async start(options: EtcdProcessOptions): Promise<EtcdProcess> {
     await clearSockets(options.node);
     const child = spawn(options.program, ['--config-file', options.settingsFile], {
@@ -120,13 +129,4 @@ async function clearSockets(node: string): Promise<void> {
       `Another process of etcd still listens on ${join(process.cwd(), socketOf(peer))}. Stop it.`,
     );
   for (const url of [client, peer]) removeSocketFile('.', socketOf(url));
-}
-
-/** Makes the folder of the sockets the working folder of this process, and so of its member. Its permissions are all that protects etcd. */
-export function enterSocketsFolder(clusterFolder: string): void {
-  const folder = join(clusterFolder, ETCD_SOCKETS_FOLDER);
-  mkdirSync(folder, { mode: OWNER_ONLY, recursive: true });
-  // A copy of the home may have other permissions.
-  chmodSync(folder, OWNER_ONLY);
-  process.chdir(folder);
 }
