@@ -5,6 +5,9 @@ import type { Timeouts } from '../progress/timeouts.js';
 /** Stops a timer. It does nothing once that has fired. */
 export type Cancel = () => void;
 
+/** No timer reports the end of a sleep of the machine, so whoever must notice it reads the clocks this often. */
+export const SLEEP_CHECK_MS = 100;
+
 export interface Scheduler {
   /** Knows which time must not count against a timeout. Its clock is `nowMs`. */
   readonly timeouts: Timeouts;

@@ -1,8 +1,8 @@
 /** The guard of `Supervisor`. Each line of its input is a `GuardOrder`, or null between commands. */
 import { writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { SLEEP_CHECK_MS } from '../host/scheduler.js';
 import { ENDING_SIGNALS } from '../system/interruption.js';
-import { SLEEP_CHECK_MS } from '../system/sleep-clocks.js';
 import { msUntil } from './deadline.js';
 import { ProcessFamily } from './process-family.js';
 import type { GuardOrder } from './supervisor.js';

@@ -2,9 +2,6 @@
 
 import { uptime } from 'node:os';
 
-/** No timer reports the end of a sleep, so whoever must notice it reads the clocks this often. */
-export const SLEEP_CHECK_MS = 100;
-
 /**
  * Believe the one that has advanced most, so that setting the wall clock back hides nothing. The uptime of Linux counts a sleep and
  * cannot be set. Only the wall clock shows that the host of a virtual machine has slept, once it has been corrected.

@@ -2,9 +2,9 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { SLEEP_CHECK_MS } from '../../../src/base/host/scheduler.js';
 import { ErrorReply, MapReply, OK, QUEUED, type Reply } from '../../../src/base/resp/reply.js';
 import { processHost } from '../../../src/base/system/process-host.js';
-import { SLEEP_CHECK_MS } from '../../../src/base/system/sleep-clocks.js';
 import type { HeldLock } from '../../../src/cluster/api/locks.js';
 import { ClusterKeys } from '../../../src/cluster/client/cluster-keys.js';
 import type { ClusterClientOptions } from '../../../src/cluster/client/failover.js';

@@ -2,9 +2,9 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import type { ClientHost } from '../../../base/host/client-host.js';
+import { SLEEP_CHECK_MS } from '../../../base/host/scheduler.js';
 import { pause } from '../../../base/host/waiting.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../base/resp/reply.js';
-import { SLEEP_CHECK_MS } from '../../../base/system/sleep-clocks.js';
 import { toBinary } from '../../../base/text/binary-text.js';
 import { durationText } from '../../../base/text/duration.js';
 import type { AcquireOptions, HeldLock, LockClaim, LockHolder, LockState, Locks } from '../../api/locks.js';
