@@ -53,7 +53,8 @@ test('without a majority, connections stay and get errors; without a node, new o
   const { node, redis } = await cluster.connect();
   await cluster.output('node', 'kill', ['n1', 'n2', 'n3'].filter((id) => id !== node).join());
   const greeting = text(connect(port, host).end('PING\r\n'));
-  await expect(redis.get('a')).rejects.toThrow(/^CLUSTERDOWN/);
+  // A leader rightly answers reads until its lease has ended.
+  await eventually(() => expect(redis.get('a')).rejects.toThrow(/^CLUSTERDOWN/));
   expect([await redis.ping(), await greeting]).toEqual(['PONG', '+PONG\r\n']);
   await cluster.output('node', 'kill', node);
   expect(await text(connect(port, host).end('PING\r\n'))).toMatch(/^-CLUSTERDOWN No node/);
