@@ -99,7 +99,7 @@ export const SCHEMA = {
   Event: { type: [1, 'number'], keyValue: [2, 'KeyValue'], previous: [3, 'KeyValue'] },
 
   LeaseGrantRequest: { ttlSeconds: [1, 'number'], id: [2, 'id'] },
-  LeaseGrantResponse: { header },
+  LeaseGrantResponse: { header, ttlSeconds: [3, 'number'] },
   LeaseRevokeRequest: { id: [1, 'id'] },
   LeaseKeepAliveRequest: { id: [1, 'id'] },
   /** The time to live is 0 if the lease does not exist. */

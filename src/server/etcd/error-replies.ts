@@ -71,6 +71,12 @@ export function wrongClock(aheadMs: number, other = 'those of the other gateways
   );
 }
 
+export function expiryUnproven(leftMs: number): ErrorReply {
+  return new ErrorReply(
+    `TRYAGAIN a key of this command seems to have expired, but etcd has prolonged its lease, as it does after an election; nothing was done. Try again: the key ends within ${Math.ceil(leftMs / 1000)} s, and usually sooner`,
+  );
+}
+
 export function notSupported(reason: string): ErrorReply {
   return new ErrorReply(`NOTSUPPORTED ${reason}`);
 }

@@ -24,7 +24,7 @@ import type { Transport } from './client/transport.js';
 import { withObstacle } from './error-replies.js';
 import { type CopyParts, EtcdCopy } from './etcd-copy.js';
 import { EtcdHistory } from './etcd-history.js';
-import { ExpiryLeases } from './expiry/expiry-leases.js';
+import { ExpiryLeases, type NewLease } from './expiry/expiry-leases.js';
 import { OpenLeases } from './expiry/open-leases.js';
 import { type Look, OpenWrites } from './expiry/open-writes.js';
 import { ClockGuard } from './gateways/clock-guard.js';
@@ -46,7 +46,7 @@ import { TrialReader } from './parts/trial-reader.js';
 import { ForeignLeases } from './reads/foreign-leases.js';
 import { KeyListing } from './reads/key-listing.js';
 import { KeyReader } from './reads/key-reader.js';
-import { leaseWitness } from './reads/lease-witness.js';
+import { LeaseWitness } from './reads/lease-witness.js';
 import { readPastValues } from './reads/past-values.js';
 import { RangePages } from './reads/range-pages.js';
 import { probeTransactions } from './reads/transaction-probe.js';
@@ -126,8 +126,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.changes = new ChangeWatch(this.client, this.names, host);
     this.guard = new ClockGuard(this.client, host, settings, () => leases.forget());
     const openLeases = new OpenLeases(this.client, access, timeoutMs);
-    const collect = (lease: bigint): void => this.collector.add(lease, timeoutMs);
-    const leases = new ExpiryLeases(this.client, host, timeoutMs, collect, openLeases);
+    const leases = new ExpiryLeases(this.client, host, timeoutMs, (one) => this.noteLease(one), openLeases);
     this.turns = new Turns(host, () => this.startDue());
     const { wake } = this.turns;
     this.batcher = new RequestBatcher(host, wake);
@@ -135,8 +134,8 @@ export class EtcdEngine implements EtcdNodeEngine {
     const { client, guard, machine, names } = this;
     const { clock } = guard;
     const pages = new RangePages(client, host, timeoutMs);
-    const witness = leaseWitness(pages, clock);
-    this.open = new OpenWrites(clock, names, witness);
+    const witness = new LeaseWitness(pages, clock);
+    this.open = new OpenWrites(clock, names, (unproven) => witness.confirm(unproven, false));
     this.sweeper = new FieldSweeper(names, clock, (command, answer) => this.write(command, answer));
     const cache = new KeyCache(host);
     const foreign = new ForeignLeases(client, host);
@@ -167,17 +166,10 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.members = new Members(client, access, () => host.nowMs(), compactor);
     this.reaper = new LeaseReaper({ ...common, openLeases, members: this.members });
     this.outages = new Outages(client, this.members, host, settings.electionTimeoutMs);
-    this.writes = new WriteQueue({
-      ...common,
-      outages: this.outages,
-      machine,
-      large: this.large,
-      leader: new LeaderWatchdog(this.members, client, host, wake),
-      leases,
-      open: this.open,
-      collector: this.collector,
-      reader: this.trialReaders.linearizable,
-    });
+    const { collector, large, open, outages } = this;
+    const leader = new LeaderWatchdog(this.members, client, host, wake);
+    const writeParts = { collector, large, leader, leases, machine, open, outages };
+    this.writes = new WriteQueue({ ...common, ...writeParts, reader: this.trialReaders.linearizable });
   }
 
   get configuration(): Configuration {
@@ -349,6 +341,12 @@ export class EtcdEngine implements EtcdNodeEngine {
   private admit(start: () => void, refuse: (reply: ErrorReply) => void): void {
     const { neighbours } = this;
     this.guard.admit(() => (neighbours.refusal === null ? start() : refuse(neighbours.refusal)), refuse);
+  }
+
+  private noteLease({ deadlineMs, id, isProlonged, isRevocable }: NewLease): void {
+    this.guard.clock.deadlines.noteGrant(id, deadlineMs);
+    if (isRevocable) this.collector.add(id, this.settings.requestTimeoutMs);
+    if (isProlonged) this.reaper.plan(id, deadlineMs);
   }
 
   private startSoon(start: () => void): void {

@@ -21,6 +21,8 @@ export interface EtcdSettings {
   readonly hasEnded?: (gateway: GatewayIdentity) => boolean;
   /** Left out, or without `identity`, it does not ask who owns the prefix. */
   readonly prefixUser?: PrefixUser;
+  /** Whether all gateways of the prefix run on this machine, as they do if conclave has started etcd. */
+  readonly hasOneClock?: boolean;
   /** Left out: `PART_SETTINGS`. */
   readonly parts?: PartSettings | undefined;
   /** Only for an etcd that conclave has started. The history of any other belongs to its operator. */

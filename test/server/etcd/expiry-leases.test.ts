@@ -21,16 +21,16 @@ function start() {
     _: unknown,
     request: SentCall['request'],
     __: unknown,
-    done: () => void,
+    done: (answer: unknown) => void,
     failed: SentCall['failed'],
-  ) => void calls.push({ request, done, failed });
+  ) => void calls.push({ request, done: () => done(request), failed });
   const host = { nowMs: () => clock.timeMs, random: () => 0 };
   const client = { call } as unknown as EtcdClient;
   const open = new OpenLeases(client, { certificates: {}, prefix: 'p/', user: null }, TIMEOUT_MS);
   const leases = new ExpiryLeases(client, host, TIMEOUT_MS, () => undefined, open);
   const outcomes: string[] = [];
   const grant = (expiresAtMs: number): void => {
-    leases.grant(expiresAtMs, 0, (refusal) =>
+    leases.grant(expiresAtMs, { wallMs: 0, atMs: 0 }, (refusal) =>
       outcomes.push(refusal?.message ?? `${expiresAtMs} ${leases.find(expiresAtMs) !== undefined}`),
     );
   };
@@ -52,7 +52,8 @@ it('uses a lease that exists already only if it finds no free id, and reports on
   grant(6000);
   calls[0]?.failed({ type: 'notDone', reason: 'leaseExists' });
   calls[1]?.failed({ type: 'notDone', reason: 'noLeader' });
-  expect(calls[2]?.request.id).toBe(privateLease(5000, 0));
+  calls[2]?.failed({ type: 'notDone', reason: 'noLeader' });
+  expect(calls[3]?.request.id).toBe(privateLease(5000, 0));
   while (outcomes.length < 2) calls.at(-1)?.failed({ type: 'notDone', reason: 'leaseExists' });
   expect(calls.at(-1)?.request.id).toBe(sharedLease(5000));
   expect(outcomes).toEqual(['6000 false', '5000 true']);
@@ -60,7 +61,7 @@ it('uses a lease that exists already only if it finds no free id, and reports on
 
 it('creates only so many at once, and gives up those that have waited too long', () => {
   const { calls, clock, grant, outcomes } = start();
-  for (let time = 1; time <= 200; time += 1) grant(1000 * time);
+  for (let time = 1; time <= 200; time += 1) grant(100 * time);
   const atOnce = calls.length;
   expect(atOnce).toBeLessThan(100);
   calls[0]?.done();
@@ -69,21 +70,13 @@ it('creates only so many at once, and gives up those that have waited too long',
   calls[1]?.done();
   expect(calls).toHaveLength(atOnce + 1);
   expect(outcomes).toHaveLength(200 - atOnce + 1);
-  expect(outcomes.filter((outcome) => outcome.endsWith('true'))).toEqual(['1000 true', '2000 true']);
-});
-
-it('avoids only the ids that it has revoked lately', () => {
-  const { calls, grant, leases } = start();
-  for (let time = 100_000; time <= 150_000; time += 1) leases.retire(privateLease(time, 0)!);
-  grant(100_000);
-  grant(125_000);
-  expect(calls.map(({ request }) => request.id)).toEqual([privateLease(100_000, 0), sharedLease(125_000)]);
+  expect(outcomes.filter((outcome) => outcome.endsWith('true'))).toEqual(['100 true', '200 true']);
 });
 
 it('forgets the leases whose time has passed', () => {
   const { calls, leases } = start();
   for (let second = 0; second < 1000; second += 1) {
-    leases.grant(1000 * second + 5000, 1000 * second, () => undefined);
+    leases.grant(1000 * second + 5000, { wallMs: 1000 * second, atMs: 0 }, () => undefined);
     calls.at(-1)?.done();
   }
   expect([5000, 1_000_000].map((timeMs) => leases.find(timeMs))).toEqual([undefined, sharedLease(1_000_000)]);

@@ -1,10 +1,11 @@
 /** When a gateway revokes the leases of its keys, and what a step of its clock does to them, on virtual time. */
 import { describe, expect, test } from 'vitest';
 import { expiryOf } from '../../../src/server/etcd/keys/lease-ids.js';
+import { isOfKeys } from './key-leases.js';
 import { simulate, type World } from './sim/world.js';
 
 const HOUR_MS = 3_600_000;
-/** The clock starts at a full minute, and leases that end at one are never revoked early. */
+/** The clock starts at a full hour, and leases that end at one are never revoked early. */
 const TTL_MS = HOUR_MS + 10_000;
 /** This is longer than the timeout of a write, for which a gateway keeps a new lease. */
 const COLLECTED_MS = 6000;
@@ -12,7 +13,7 @@ const COLLECTED_MS = 6000;
 /** The leases of expiring keys, once the gateway has had the time to revoke all that it wants to. */
 async function remainingLeases(world: World): Promise<bigint[]> {
   await world.sleep(COLLECTED_MS);
-  return [...world.etcd.leases.keys()].filter((id) => expiryOf(id) !== null);
+  return [...world.etcd.leases.keys()].filter(isOfKeys);
 }
 
 describe('leases', () => {
@@ -66,8 +67,7 @@ describe('leases', () => {
       const gateway = world.gateway();
       let grants = 0;
       gateway.intercept = async (call) => {
-        const isForKey =
-          call.method === 'leaseGrant' && expiryOf((call.request as { id: bigint }).id) !== null;
+        const isForKey = call.method === 'leaseGrant' && isOfKeys((call.request as { id: bigint }).id);
         if (isForKey && grants++ > 0) await world.sleep(600);
         await call.send();
       };
@@ -90,9 +90,9 @@ describe('leases', () => {
 });
 
 describe('a step of the wall clock', () => {
-  test('revives no key', () =>
+  test('revives no key if it is the only clock', () =>
     simulate(async (world) => {
-      const gateway = world.gateway();
+      const gateway = world.gateway({ hasOneClock: true });
       for (const command of ['SET seen 1 EX 600', 'SET unseen 1 EX 3600', 'SET kept 1 EX 7200'])
         await gateway.ask(command);
       await world.stepClocks([gateway], HOUR_MS + 1);
@@ -108,6 +108,16 @@ describe('a step of the wall clock', () => {
         'OK',
         '2',
       ]);
+    }));
+
+  test('back deletes a key that was seen to expire in its time', () =>
+    simulate(async (world) => {
+      const gateway = world.gateway();
+      await gateway.ask('SET seen 1 PX 500');
+      await world.sleep(510);
+      expect(await gateway.ask('GET seen')).toBeNull();
+      await world.stepClocks([gateway], -HOUR_MS);
+      expect(world.etcd.names(/^p\/0\//)).toEqual([]);
     }));
 
   test.each(['KEYS *', 'SCAN 0', 'DBSIZE'])('revives no key that %s has left out', (listing) =>

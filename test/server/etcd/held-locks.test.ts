@@ -8,6 +8,7 @@ import { simulate, type World } from './sim/world.js';
 const AHEAD_MS = 120_000;
 const HOUR_MS = 3_600_000;
 const DISPUTE = /^MISCONF the clock of this gateway is about \d+ s ahead of the lease that etcd keeps/;
+const UNPROVEN = /^TRYAGAIN a key of this command seems to have expired, but etcd has prolonged its lease/;
 const TAKE = 'SET lock b NX EX 100';
 
 const entryIn = ({ etcd }: World) => etcd.store.keys.get(etcd.names(/gateways/)[0]!)!;
@@ -24,11 +25,28 @@ async function stop({ replica }: SimulatedGateway): Promise<void> {
   await replica.close();
 }
 
-/** Leaves a lock of 100 seconds whose gateway is gone. */
-async function leaveLock(world: World, aheadMs = 0): Promise<void> {
+/** Leaves a lock whose gateway is gone. */
+async function leaveLock(world: World, aheadMs = 0, seconds = 100): Promise<void> {
   const writer = await start(world, aheadMs);
-  expect(await writer.ask('SET lock a NX EX 100')).toBe('OK');
+  expect(await writer.ask(`SET lock a NX EX ${seconds}`)).toBe('OK');
   await stop(writer);
+}
+
+/** Resolves to how long after its end the taker has got the holder's lock. */
+async function takeOver(
+  world: World,
+  holder: SimulatedGateway,
+  taker: SimulatedGateway,
+  ttlMs: number,
+): Promise<number> {
+  const endMs = world.nowMs + ttlMs;
+  expect(await holder.ask(`SET lock a PX ${ttlMs}`)).toBe('OK');
+  await world.until(async () => {
+    const reply = await taker.ask(TAKE);
+    expect(reply).toBeOneOf([null, 'OK']);
+    return reply;
+  });
+  return world.nowMs - endMs;
 }
 
 describe.each([
@@ -128,12 +146,19 @@ describe.each([
   test('after a sleep of all machines, keys expire by the new time, also if etcd wakes later', () =>
     run(async (world) => {
       const gateways = await Promise.all([start(world), start(world), start(world)]);
-      await gateways[0].ask('SET lock a NX EX 100');
+      await gateways[0].ask('SET lock a NX EX 100', 'SET count 7 EX 600');
       const resumes = world.members.map((member) => member.pause());
-      await world.stepClocks(gateways, AHEAD_MS);
+      await world.stepClocks(gateways, HOUR_MS / 2);
       await world.sleep(7000);
       for (const resume of resumes) resume();
       await world.sleep(5000);
+      expect(await gateways[1].ask('MGET lock count')).toEqual([null, null]);
+      // Only the clock of etcd shows that the time has really passed.
+      expect(await gateways[1].ask('INCR count')).toEqual(
+        etcdAheadMs === null ? expect.stringMatching(UNPROVEN) : 1,
+      );
+      expect(await gateways[1].ask(TAKE)).toMatch(UNPROVEN);
+      await world.sleep(85_000);
       expect(await gateways[1].ask(TAKE)).toBe('OK');
     }));
 
@@ -143,7 +168,7 @@ describe.each([
       gateway.clock.jump(-AHEAD_MS);
       await gateway.ask('SET lock a NX EX 100');
       gateway.clock.correct();
-      expect(await gateway.ask(TAKE)).toMatch(DISPUTE);
+      expect(await gateway.ask(TAKE)).toMatch(/^(MISCONF|TRYAGAIN) .* lease/);
     }));
 
   test('it is also kept after the slow gateway has been outvoted and stopped', () =>
@@ -154,20 +179,92 @@ describe.each([
       await world.sleep(15_000);
       await stop(slow);
       await world.sleep(3500);
-      expect(await right.ask(TAKE)).toMatch(DISPUTE);
+      expect(await right.ask(TAKE)).toMatch(/^(MISCONF|TRYAGAIN) .* lease/);
     }));
 
-  test('a right clock expires a key on time without a call, although an election has prolonged its lease', () =>
+  test('a right clock hides a key on time without a call, although an election has prolonged its lease', () =>
     run(async (world) => {
       await leaveLock(world);
       await world.sleep(95_000);
       world.etcd.elect();
       const gateway = await start(world);
       await world.sleep(1600);
-      const before = gateway.calls.length;
+      expect(await gateway.ask('GET lock')).toBeNull();
+      const lease = String(world.etcd.store.keys.get('p/0/lock')!.lease);
+      expect(gateway.calls.filter(({ text }) => text.includes(lease))).toEqual([]);
+      // Nobody is left who has counted its time, so only the lease can free it.
+      expect(await gateway.ask(TAKE)).toMatch(UNPROVEN);
+      await world.sleep(93_000);
       expect(await gateway.ask(TAKE)).toBe('OK');
-      expect(gateway.calls.slice(before).map(({ method }) => method)).not.toContain('leaseTimeToLive');
     }));
+
+  test('a long key whose gateway is gone ends within seconds of its time, although an election has prolonged its lease', () =>
+    run(async (world) => {
+      await leaveLock(world, 0, 200);
+      await world.sleep(150_000);
+      world.etcd.elect();
+      const gateway = await start(world);
+      await world.sleep(47_000);
+      expect(await gateway.ask(TAKE)).toMatch(UNPROVEN);
+      await world.sleep(4000);
+      expect(await gateway.ask(TAKE)).toBe('OK');
+    }));
+
+  test.each([
+    ['ahead', 0, HOUR_MS / 2],
+    ['behind', -HOUR_MS / 2, 0],
+  ])('a long lock outlasts its gateway beside a lone clock that is %s', (_, writerAheadMs, takerAheadMs) =>
+    run(async (world) => {
+      await stop(await start(world));
+      await leaveLock(world, writerAheadMs, 600);
+      const taker = await start(world, takerAheadMs);
+      await world.sleep(30_000);
+      world.etcd.elect();
+      await world.sleep(30_000);
+      expect(await taker.ask(TAKE)).toMatch(/^(MISCONF|TRYAGAIN) .* lease/);
+    }),
+  );
+
+  test.each([10, 300, 1800, -10, -300])(
+    'a clock that is %i ms ahead gets a lock after its end, and within 1.5 s',
+    (aheadMs) =>
+      run(async (world) => {
+        const [holder, taker] = await Promise.all([start(world), start(world, aheadMs)]);
+        for (const ttlMs of [10_000, 2001, 50]) {
+          const lateMs = await takeOver(world, holder, taker, ttlMs);
+          expect([lateMs >= 0, lateMs < 1500], `${lateMs} ms late`).toEqual([true, true]);
+        }
+      }),
+  );
+
+  test.each<[string, (world: World) => unknown, (world: World) => unknown]>([
+    ['an election', () => {}, ({ etcd }) => etcd.elect()],
+    ['an empty entry', () => {}, ({ etcd }) => etcd.applyEmptyEntry()],
+    [
+      'an empty entry with checkpoints',
+      ({ etcd }) => (etcd.checkpointMs = 7000),
+      ({ etcd }) => etcd.applyEmptyEntry(),
+    ],
+    ['a long election timeout', ({ etcd }) => (etcd.electionMs = 20_000), () => {}],
+  ])(
+    '%s delays no lock whose gateway is running, and makes no right clock seem wrong',
+    (_, prepare, strike) =>
+      run(async (world) => {
+        prepare(world);
+        const gateways = await Promise.all([start(world), start(world, 900), start(world)]);
+        await world.sleep(60_000);
+        const struck = world.sleep(6000).then(async () => {
+          strike(world);
+          const all = [...gateways, world.gateway()];
+          for (let left = 50; left > 0; left -= 1, await world.sleep(200))
+            expect(await Promise.all(all.map((gateway) => gateway.ask('EXISTS health')))).toEqual([
+              0, 0, 0, 0,
+            ]);
+        });
+        const [lateMs] = await Promise.all([takeOver(world, gateways[2], gateways[1], 10_000), struck]);
+        expect([lateMs >= 0, lateMs < 1500], `${lateMs} ms late`).toEqual([true, true]);
+      }),
+  );
 });
 
 describe('if etcd shows no time', () => {
@@ -208,7 +305,7 @@ describe('if etcd shows no time', () => {
       etcd.leases.delete(clockLeaseOf(etcd.term, 'p/'));
       etcd.leases.set(1n, { ttlSeconds: 9000, sinceMs: world.nowMs });
       etcd.put(entry.key, entry.value.replace(/,"aheadMs":-?\d+/, ''), 1n);
-      expect(await (await start(world, AHEAD_MS)).ask(TAKE)).toMatch(DISPUTE);
+      expect(await (await start(world, AHEAD_MS)).ask(TAKE)).toMatch(UNPROVEN);
     }));
 
   test('a base that a wrong clock has set is replaced at the first election after an hour', () =>
@@ -226,6 +323,79 @@ describe('if etcd shows no time', () => {
       expect(await gateway.ask('GET short')).toBeNull();
     }));
 });
+
+test('a gateway takes its own lock at its end, without asking etcd about the lease', () =>
+  simulate(async (world) => {
+    const gateway = await start(world);
+    await gateway.ask('SET lock a PX 1001');
+    const lease = String(world.etcd.store.keys.get('p/0/lock')!.lease);
+    await world.sleep(1001);
+    expect(await gateway.ask(TAKE)).toBe('OK');
+    expect(
+      gateway.calls.filter(({ method, text }) => method === 'leaseTimeToLive' && text.includes(lease)),
+    ).toEqual([]);
+  }));
+
+test('gateways with one clock need no proof', () =>
+  simulate(async (world) => {
+    const [writer, taker] = await Promise.all([1, 2].map(() => start(world, 0, { hasOneClock: true })));
+    await writer!.ask('SET lock a EX 10');
+    writer!.kill();
+    await world.sleep(9000).then(() => world.etcd.elect());
+    await world.sleep(1000);
+    expect(await taker!.ask(TAKE)).toBe('OK');
+  }));
+
+test('a write that has waited for a proof gets its whole time to live', () =>
+  simulate(async (world) => {
+    const [holder, taker] = await Promise.all([start(world), start(world)]);
+    await holder.ask('SET lock a PX 1');
+    await world.sleep(5);
+    expect(await taker.ask('SET lock b NX PX 1200')).toBe('OK');
+    expect(await taker.ask('PTTL lock')).toBeGreaterThan(1100);
+  }));
+
+test('a lease that a deposed leader does not know proves nothing', () =>
+  simulate(async (world) => {
+    const [holder, taker] = await Promise.all([start(world), start(world, 1800)]);
+    await holder.ask('SET lock a PX 1500');
+    const lease = world.etcd.store.keys.get('p/0/lock')!.lease;
+    const [asking, reply] = [taker.hold(new RegExp(`${lease}"}$`)), taker.ask(TAKE)];
+    const call = await asking;
+    call.request = { id: 1n };
+    await call.send();
+    await world.sleep(1000);
+    expect([await holder.ask('GET lock'), await reply]).toEqual(['a', 'OK']);
+  }));
+
+test('the deadline of a lease does not hold for the keys that a slower clock gives the same id later', () =>
+  simulate(async (world) => {
+    const gateway = await start(world);
+    await gateway.ask('SET lock a PX 100');
+    const { lease } = world.etcd.store.keys.get('p/0/lock')!;
+    await world.sleep(5000);
+    world.etcd.leases.set(lease, { ttlSeconds: 30, sinceMs: world.nowMs });
+    world.etcd.put('p/0/lock', 'slow', lease);
+    world.etcd.elect();
+    expect(await gateway.ask(TAKE)).toMatch(UNPROVEN);
+  }));
+
+test('a late copy of the deletion of a prolonged key leaves a newer key with the same id', () =>
+  simulate(async (world) => {
+    const gateway = await start(world);
+    await gateway.ask('SET lock a EX 5');
+    const { lease } = world.etcd.store.keys.get('p/0/lock')!;
+    await world.sleep(4000).then(() => world.etcd.elect());
+    await world.sleep(2000);
+    expect(world.etcd.names(/lock/)).toEqual([]);
+    const calls = gateway.calls.filter(
+      ({ method, text }) => method !== 'leaseGrant' && text.includes(String(lease)),
+    );
+    world.etcd.leases.set(lease, { ttlSeconds: 30, sinceMs: world.nowMs });
+    world.etcd.put('p/0/lock', 'slow', lease);
+    for (const call of calls) await call.copy();
+    expect(world.etcd.names(/lock/)).toEqual(['p/0/lock']);
+  }));
 
 test('only the lease of the present term keeps the clock', () =>
   simulate(async (world) => {

@@ -3,7 +3,6 @@ import { expect, onTestFinished, test } from 'vitest';
 import { KeyNames } from '../../../src/server/etcd/keys/key-names.js';
 import {
   clockLeaseOf,
-  expiryOf,
   pledgeOf,
   sharedLease,
   taggedLease,
@@ -12,6 +11,7 @@ import {
 import { findDueLeases } from '../../../src/server/etcd/reads/due-leases.js';
 import { RangePages } from '../../../src/server/etcd/reads/range-pages.js';
 import type { Change } from '../../../src/server/store/changes/change.js';
+import { isOfKeys } from './key-leases.js';
 import { MEMBERS } from './sim/etcd-model.js';
 import type { Call } from './sim/model-connection.js';
 import type { SimulatedGateway } from './sim/simulated-gateway.js';
@@ -22,7 +22,7 @@ const HOUR_MS = 3_600_000;
 const REAPED_MS = 16_000;
 
 const keys = ({ etcd }: World) => etcd.names(/\/\d+\/|^program/);
-const leases = ({ etcd }: World) => [...etcd.leases.keys()].filter((id) => expiryOf(id) !== null);
+const leases = ({ etcd }: World) => [...etcd.leases.keys()].filter(isOfKeys);
 const countCalls = (gateways: readonly SimulatedGateway[], pattern: RegExp) =>
   gateways.flatMap(({ calls }) => calls).filter(({ method }) => pattern.test(method)).length;
 
@@ -55,10 +55,10 @@ test.each(['lists its leases', 'denies the list'])(
         missed: () => {},
       });
       await world.sleep(REAPED_MS);
-      for (const command of ['SET short 1 EX 20', 'SET long 1 EX 61', 'SET live 1 EX 600', 'SET plain 1'])
+      for (const command of ['SET short 1 EX 20', 'SET long 1 EX 121', 'SET live 1 EX 600', 'SET plain 1'])
         await writer.ask(command);
       writer.kill();
-      await restartEtcd(world, 9, 8000);
+      await restartEtcd(world, 18, 8000);
       expect([keys(world), leases(world).length]).toEqual([['p/0/live', 'p/0/plain'], 1]);
       expect(changes.filter(({ kind }) => kind === 'delete')).toMatchObject([
         { key: 'short' },
@@ -73,7 +73,7 @@ test('a key that was renewed stays, and the lease that it has left goes', () =>
     const former = plant(world, sharedLease(gateway.clock.wallMs() + 20_000), 'p/0/k');
     await world.sleep(REAPED_MS);
     await gateway.ask('EXPIRE k 600');
-    await world.until(() => !world.etcd.leases.has(former), 10_000);
+    await world.until(() => !world.etcd.leases.has(former), 15_000);
     expect(await gateway.ask('GET k')).toBe('1');
   }));
 

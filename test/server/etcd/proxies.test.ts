@@ -77,33 +77,31 @@ describe('a late copy', () => {
     }));
 });
 
-it('a lease for the end of an hour is not revoked early, because a copy of that call would hit its next holder', () =>
-  simulate(async (world) => {
-    const gateway = await openGateway(world);
-    const endMs = (Math.ceil(gateway.clock.wallMs() / 3_600_000) + 1) * 3_600_000;
-    for (const beforeMs of [0, 1, 1000, 1234]) {
-      await gateway.ask(`SET quota 1 PXAT ${endMs - beforeMs}`);
-      await gateway.ask('DEL quota');
-    }
-    await world.sleep(4000);
-    expect(revocationsOf(gateway).map(({ request }) => expiryOf((request as { id: bigint }).id))).toEqual([
-      endMs - 1234,
-    ]);
-  }));
-
-it('a gateway does not grant a lease again that it has revoked, so a copy of that call deletes no key', () =>
-  simulate(async (world) => {
-    const gateway = await openGateway(world);
-    const endMs = gateway.clock.wallMs() + 3_601_234;
-    // The time has only 64 private ids, so one of them would have to come back.
-    for (let round = 0; round <= 64; round += 1) {
-      await gateway.ask(`SET token ${round} PXAT ${endMs}`);
-      for (const call of revocationsOf(gateway)) await call.copy();
-      expect(await gateway.ask('DEL token')).toBe(1);
-      await world.sleep(4000);
-    }
-    expect(revocationsOf(gateway).length).toBeGreaterThan(10);
-  }));
+it.each([1234, 1, 0])(
+  'no gateway grants a revoked lease again, so a copy of that call deletes no key that expires %i ms before an hour',
+  (beforeMs) =>
+    simulate(async (world) => {
+      const gateways = [await openGateway(world)];
+      const endMs = (Math.ceil(gateways[0]!.clock.wallMs() / 3_600_000) + 1) * 3_600_000 - beforeMs;
+      // The time has only 64 private ids, so one of them would have to come back.
+      for (let round = 0; round < 24; round += 1) {
+        const gateway = gateways.at(-1)!;
+        await gateway.ask(`SET token ${round} PXAT ${endMs}`);
+        for (const call of gateways.flatMap(revocationsOf)) await call.copy();
+        expect(await gateway.ask('DEL token')).toBe(1);
+        await world.sleep(6000);
+        if (round % 4 === 0) continue;
+        gateway.kill();
+        gateways.push(await openGateway(world));
+      }
+      // The first time of a span has no ids of its own, and the seventeenth gateway finds no free tag.
+      expect(
+        gateways
+          .flatMap(revocationsOf)
+          .filter(({ request }) => expiryOf((request as { id: bigint }).id) === endMs),
+      ).toHaveLength(beforeMs === 0 ? 0 : 16);
+    }),
+);
 
 it('a gateway works although every call arrives twice, and only the second copy is answered', () =>
   simulate(async (world) => {

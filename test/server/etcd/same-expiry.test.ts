@@ -5,7 +5,7 @@ import { failureOf } from '../../../src/server/etcd/client/call-failure.js';
 import type { EtcdClient } from '../../../src/server/etcd/client/etcd-client.js';
 import { ExpiryLeases } from '../../../src/server/etcd/expiry/expiry-leases.js';
 import { OpenLeases } from '../../../src/server/etcd/expiry/open-leases.js';
-import { expiryOf, taggedLease, wideLease } from '../../../src/server/etcd/keys/lease-ids.js';
+import { expiryOf, OPEN_TAGS, taggedLease, wideLease } from '../../../src/server/etcd/keys/lease-ids.js';
 import { EtcdModel } from './sim/etcd-model.js';
 import { simulate } from './sim/world.js';
 
@@ -17,7 +17,7 @@ const isOfFormat2 = (lease: bigint) => lease >> 48n === 0x636dn;
 function spread(
   etcd: EtcdModel,
   count: number,
-  { access = {}, nowMs = 0, stepMs = 1, timeMs = TIME_MS, retired = [] as bigint[] } = {},
+  { access = {}, nowMs = 0, stepMs = 1, timeMs = TIME_MS } = {},
 ) {
   const call = (
     method: Method<unknown, unknown>,
@@ -39,8 +39,7 @@ function spread(
     () => {},
     new OpenLeases(client, { ...ACCESS, ...access }, 1000),
   );
-  for (const lease of retired) leases.retire(lease);
-  leases.grant(timeMs, nowMs, () => {});
+  leases.grant(timeMs, { wallMs: nowMs, atMs: 0 }, () => {});
   const sizes = new Map<bigint, number>();
   for (let key = 0; key < count; key += 1) {
     const lease = leases.take(timeMs, nowMs + key * stepMs)!;
@@ -57,11 +56,13 @@ test('leases stay small, and those of a whole second get wide ids', () => {
   expect(ids.findLastIndex(isOfFormat2)).toBe(0);
 });
 
-test('no further lease gets an id that the gateway has revoked', () => {
-  const retired = spread(new EtcdModel(() => 0), 2000).ids;
-  const { ids } = spread(new EtcdModel(() => 0), 6000, { retired });
-  expect(ids.length).toBeGreaterThan(10);
-  expect(ids.filter((id) => retired.includes(id))).toEqual([]);
+test('no further lease gets an id that a gateway may revoke', () => {
+  const [first, ...further] = spread(new EtcdModel(() => 0), 13_000).ids.map((id) => Number(id >> 42n) % 64);
+  expect([first! >= OPEN_TAGS, further.length, Math.max(...further)]).toEqual([
+    true,
+    OPEN_TAGS,
+    OPEN_TAGS - 1,
+  ]);
 });
 
 test('without wide ids, gateways share the open leases of their prefix and user that last long enough', () => {
@@ -69,14 +70,15 @@ test('without wide ids, gateways share the open leases of their prefix and user 
   const { ids } = spread(etcd, 13_000);
   expect(ids.every(isOfFormat2)).toBe(true);
   // The first lease is private, so its creator may revoke it.
-  expect(spread(etcd, 7000).ids.sort()).toEqual(ids.slice(1).sort());
+  const [own, ...shared] = spread(etcd, 7000).ids;
+  expect([ids.includes(own!), shared.sort()]).toEqual([false, ids.slice(1).sort()]);
   for (const other of [{ access: { prefix: 'q/' } }, { access: { user: 'other' } }, { nowMs: -60_000 }])
     expect(spread(etcd, 300, other).ids.filter((id) => ids.includes(id) || !isOfFormat2(id))).toEqual([]);
 });
 
 test('keys stay on one lease without a user, or if they are written in one millisecond', () => {
   for (const options of [{ access: { certificates: {} } }, { stepMs: 0 }])
-    expect(spread(new EtcdModel(() => 0), 300, options).ids).toEqual([taggedLease(TIME_MS, 0)]);
+    expect(spread(new EtcdModel(() => 0), 300, options).ids).toEqual([taggedLease(TIME_MS, OPEN_TAGS)]);
 });
 
 test('a wide id has the exact time, or does not exist', () => {

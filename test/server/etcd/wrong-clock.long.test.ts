@@ -7,7 +7,7 @@ import { simulate, type World } from './sim/world.js';
 
 const HOUR_MS = 3_600_000;
 /** By then, gateways have read each other's entries. */
-const COMPARED_MS = 7500;
+const COMPARED_MS = 9500;
 const REFUSAL = /^MISCONF the clock of this gateway is about \d+ s (ahead of|behind) .* NTP$/;
 const AS_SHIPPED = { hasExcuses: true, requestTimeoutMs: 3000 };
 
@@ -165,17 +165,6 @@ describe('a gateway that starts an hour ahead', () => {
     }),
   );
 
-  test('is judged by the time of etcd beside a gateway that has not read the base', () =>
-    simulate(async (world) => {
-      addUncompared(world, 'other');
-      const wrong = start(world, HOUR_MS);
-      expect(await serving([wrong])).toEqual([false]);
-      await world.sleep(COMPARED_MS);
-      expect(await serving([wrong])).toEqual([false]);
-      wrong.clock.correct();
-      expect(await serving([wrong])).toEqual([true]);
-    }));
-
   test('deletes no key while the others are paused', () =>
     simulate(async (world) => {
       world.setEtcdClock(null);
@@ -318,12 +307,6 @@ test.each<[string, string, number[], number | null, boolean[]]>([
 );
 
 describe('a gateway with a right clock keeps serving', () => {
-  test('beside two wrong ones and two that have not read the base', () =>
-    simulate(async (world) => {
-      for (const host of ['other1', 'other2']) addUncompared(world, host);
-      expect(await serving(await startAll(world, 0, HOUR_MS, HOUR_MS))).toEqual([true, false, false]);
-    }));
-
   test('beside a wrong one that is killed again and again', () =>
     simulate(async (world) => {
       const rights = await startAll(world, 0, 0);

@@ -1,15 +1,16 @@
 /**
- * Decides which keys have expired. The time is the wall clock, the only one that gateways share. etcd keeps an expired key until
- * its lease ends, so a step back would revive it: such keys stay expired, and are deleted if a client has seen them expire.
+ * Hides the keys that have expired by the wall clock, and says which of them need a verdict (`expiry-verdict.ts`). etcd keeps an expired
+ * key until its lease ends, so a step back would revive it: such keys stay expired, and are deleted if a client has seen them expire.
  */
 
-import type { ErrorReply } from '../../../base/resp/reply.js';
 import { LEASE, METHODS, MOD_REVISION } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
 import { isDue } from '../../store/keyspace/key-record.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { expiringAt, type HeldKey, type States } from '../keys/held-key.js';
-import { expiryOf } from '../keys/lease-ids.js';
+import { expiryOf, MARGIN_SECONDS } from '../keys/lease-ids.js';
+import { type ExpiryVerdict, judgeExpiry } from './expiry-verdict.js';
+import { LeaseDeadlines, type Version } from './lease-deadlines.js';
 
 /** Smaller differences between the two clocks are noise. */
 const STEP_MS_MIN = 50;
@@ -18,12 +19,23 @@ const LINGER_MS = 5000;
 const SEEN_MAX = 20_000;
 const DELETION_MS_MAX = 2000;
 
-type Version = Pick<HeldKey, 'lease' | 'modRevision'>;
-export type NamedVersion = readonly [name: string, version: Version];
-/** Resolves to the error for a command that has found these keys expired, or to null if they are. */
-export type LeaseWitness = (disputed: readonly NamedVersion[]) => Promise<ErrorReply | null>;
+type NamedVersion = readonly [name: string, version: Version];
+
+/** What the comparison of clocks has shown. Both times are offsets from the monotonic clock. */
+export interface OtherClocks {
+  /** The slowest clock that clearly contradicts this one. It is infinite if none is behind. */
+  readonly contradictingMs: number;
+  /** A time that every clock has certainly passed. */
+  readonly passedMs: number;
+}
+
+const UNCOMPARED: OtherClocks = {
+  contradictingMs: Number.POSITIVE_INFINITY,
+  passedMs: Number.NEGATIVE_INFINITY,
+};
 
 export class ExpiryClock {
+  readonly deadlines: LeaseDeadlines;
   /** Those that a command has met. etcd removes the others without telling a gateway. */
   expiredKeys = 0;
   /** False until the clock has been judged, and while it is wrong. See `gateways/clock-guard.ts`. */
@@ -31,8 +43,7 @@ export class ExpiryClock {
   /** The wall clock minus the monotonic clock: now, and when it was last trusted. */
   private offsetMs: number;
   private trustedOffsetMs: number | null = null;
-  /** Likewise for the slowest clock that may have given a key its time. It is infinite if none is behind this one. */
-  private slowestMs = Number.POSITIVE_INFINITY;
+  private others = UNCOMPARED;
   private lastStepBack = { fromMs: 0, revision: 0 };
   /** Keys that commands have found expired, the oldest first. */
   private readonly seen = new Map<string, Version>();
@@ -44,7 +55,10 @@ export class ExpiryClock {
     private readonly host: Pick<Host, 'nowMs' | 'wallMs'>,
     /** Called after a step in either direction. */
     private readonly stepped: () => void,
+    /** Whether all gateways read this very clock, so that it needs no proof. */
+    private readonly isShared = false,
   ) {
+    this.deadlines = new LeaseDeadlines(host, client);
     this.offsetMs = host.wallMs() - host.nowMs();
   }
 
@@ -56,26 +70,33 @@ export class ExpiryClock {
     if (this.host.nowMs() - beforeMs > STEP_MS_MIN) return this.nowMs();
     const stepMs = wallMs - beforeMs - this.offsetMs;
     this.offsetMs += stepMs;
-    const { isTrusted: wasTrusted, slowestMs } = this;
+    const { isTrusted: wasTrusted, others } = this;
     if (Math.abs(stepMs) > STEP_MS_MIN) this.stepped();
     if (!this.isTrusted) return Math.floor(beforeMs + (this.trustedOffsetMs ?? this.offsetMs));
     this.trustedOffsetMs = this.offsetMs;
     if (wasTrusted && stepMs < -STEP_MS_MIN) {
-      const fromMs = Math.min(beforeMs + slowestMs, wallMs - stepMs);
+      const fromMs = Math.min(beforeMs + others.contradictingMs, wallMs - stepMs);
       this.lastStepBack = { fromMs, revision: this.client.revision };
       this.revived = [...this.seen].filter(([, { lease }]) => !isDue(expiryOf(lease), wallMs));
     }
     return Math.floor(wallMs);
   }
 
-  /** The time that all clocks have certainly reached. */
+  /** The time that no clock is known to be before. */
   get agreedMs(): number {
-    return Math.max(0, Math.floor(Math.min(this.host.wallMs(), this.host.nowMs() + this.slowestMs)));
+    return Math.max(
+      0,
+      Math.floor(Math.min(this.host.wallMs(), this.host.nowMs() + this.others.contradictingMs)),
+    );
+  }
+
+  get passedMs(): number {
+    return this.host.nowMs() + this.others.passedMs;
   }
 
   /** What has expired only by a wrong clock is alive for all others, so it is forgotten and not deleted. */
-  trust(isTrusted: boolean, slowestMs: number = Number.POSITIVE_INFINITY): void {
-    this.slowestMs = slowestMs;
+  trust(isTrusted: boolean, others: OtherClocks = UNCOMPARED): void {
+    this.others = others;
     if (isTrusted) this.trustedOffsetMs = this.offsetMs;
     if (!isTrusted || !this.isTrusted) {
       this.seen.clear();
@@ -93,21 +114,37 @@ export class ExpiryClock {
     const [{ fromMs, revision }, { modRevision }] = [this.lastStepBack, version];
     const wasDue = modRevision <= revision && expiresAtMs < fromMs && expiresAtMs > fromMs - LINGER_MS;
     if (!wasDue && !isDue(expiresAtMs, nowMs)) return false;
-    if (wasDue || !this.isDisputed(name, version, nowMs)) this.noteExpired(name, version);
+    if (wasDue || isDue(expiresAtMs, this.agreedMs)) this.noteExpired(name, version);
     return true;
   }
 
-  /**
-   * Whether the key has expired at `nowMs`, but perhaps not by the clock that gave it its time. No command may act on that before
-   * `reads/lease-witness.ts` has confirmed it. `nowMs` itself may be from before a correction of the clock.
-   */
-  isDisputed(name: string, version: Version, nowMs: number): boolean {
-    const expiresAtMs = expiryOf(version.lease);
-    return isDue(expiresAtMs, nowMs) && !isDue(expiresAtMs, this.agreedMs) && !this.hasSeen(name, version);
+  /** Whether a key that `hasExpired` needs a verdict before a command may act on that. */
+  isUnproven(name: string, version: Version, isWrite: boolean): boolean {
+    if (this.isShared || this.deadlines.leftMs(version) <= 0) return false;
+    return isWrite || !this.hasSeen(name, version);
   }
 
-  disputedIn(looked: States, nowMs: number): NamedVersion[] {
-    return [...looked].filter(([name, held]) => this.isDisputed(name, held, nowMs));
+  /** Those of the keys that a command at `nowMs` has found expired, and that need a verdict. */
+  unprovenIn(looked: States, nowMs: number, isWrite: boolean): Version[] {
+    const unproven: Version[] = [];
+    for (const [name, held] of looked) {
+      if (held.lease === 0n || expiryOf(held.lease) === null) continue;
+      if (isDue(held.record?.expiresAtMs ?? null, nowMs) && this.isUnproven(name, held, isWrite))
+        unproven.push(held);
+    }
+    return unproven;
+  }
+
+  /** Call it once the deadlines have etcd's answer on the lease of this version. */
+  judge(version: Version, grantedSeconds: number, isWrite: boolean): ExpiryVerdict {
+    const expiresAtMs = expiryOf(version.lease);
+    return judgeExpiry({
+      isWrite,
+      leftMs: this.isShared ? Number(expiresAtMs) - this.nowMs() : this.deadlines.leftMs(version),
+      lifeSeconds: grantedSeconds - MARGIN_SECONDS,
+      doClocksAgree: isDue(expiresAtMs, this.agreedMs),
+      haveAllClocksPassed: isDue(expiresAtMs, this.passedMs),
+    });
   }
 
   /** The key as a command must see it. */
@@ -120,7 +157,9 @@ export class ExpiryClock {
     this.nowMs();
     const next = this.isDeleting || !this.isTrusted ? undefined : this.revived.pop();
     if (next === undefined) return;
-    const [key, { lease, modRevision }] = next;
+    const [key, version] = next;
+    if (this.isUnproven(key, version, true)) return;
+    const { lease, modRevision } = version;
     const compare = [
       { target: MOD_REVISION, key, modRevision },
       { target: LEASE, key, lease },
@@ -141,7 +180,7 @@ export class ExpiryClock {
     );
   }
 
-  noteExpired(name: string, { lease, modRevision }: Version): void {
+  private noteExpired(name: string, { lease, modRevision }: Version): void {
     // It must not keep the value alive.
     const version = { lease, modRevision };
     this.expiredKeys += 1;

@@ -12,14 +12,13 @@ import type { EtcdClient } from '../client/etcd-client.js';
 import { expiryOf, privateLease, sharedLease, ttlSecondsFor } from '../keys/lease-ids.js';
 import { LeaseRotation } from './lease-rotation.js';
 import type { OpenLeases } from './open-leases.js';
+import { TagClaims } from './tag-claims.js';
 
 /** A lease that ends this soon is not worth revoking, so it need not be private. */
 const SHORT_MS_MAX = 60_000;
-/** If all these ids are taken, the shared lease is used after all. Open leases of other prefixes may have three ids in four. */
+/** If all these ids are taken, the shared lease is used after all. */
 const ATTEMPTS_MAX = 32;
 const GRANTED_MAX = 50_000;
-/** At least this many retired ids are remembered, and at most twice as many. */
-const RETIRED_MIN = 25_000;
 /** Leases whose time has passed are forgotten after this many grants. */
 const SWEEP_GRANTS = 1000;
 /** etcd decides on each lease by itself. With more at once, other calls would wait too long behind them. */
@@ -28,9 +27,25 @@ const CALLS_MAX = 64;
 /** Gets the error if etcd refuses. Otherwise the lease exists, or the call may be repeated. */
 type LeaseDone = (refusal: ErrorReply | null) => void;
 
+/** The time at which a command runs, by the wall clock and by the monotonic clock. */
+export interface Moment {
+  readonly wallMs: number;
+  readonly atMs: number;
+}
+
+export interface NewLease {
+  readonly id: bigint;
+  /** When its keys expire, on the monotonic clock. */
+  readonly deadlineMs: number;
+  readonly isRevocable: boolean;
+  /** Whether etcd has granted more time than was asked for. */
+  readonly isProlonged: boolean;
+}
+
 interface Grant {
   readonly expiresAtMs: number;
   readonly leftMs: number;
+  readonly deadlineMs: number;
   readonly startedMs: number;
   readonly attempts: number;
 }
@@ -42,11 +57,7 @@ export class ExpiryLeases {
   private readonly requested = new Map<number, LeaseDone[]>();
   /** Requested, but not sent yet. */
   private readonly waiting: Grant[] = [];
-  /** A proxy may repeat the call that has revoked a lease. If the id had been granted again, that would delete the new keys. */
-  private retired = new Set<bigint>();
-  private retiredEarlier = new Set<bigint>();
-  private readonly isRetired = (lease: bigint): boolean =>
-    this.retired.has(lease) || this.retiredEarlier.has(lease);
+  private readonly claims: TagClaims;
   private calls = 0;
   private grants = 0;
 
@@ -54,10 +65,11 @@ export class ExpiryLeases {
     private readonly client: EtcdClient,
     private readonly host: Pick<Host, 'nowMs' | 'random'>,
     private readonly timeoutMs: number,
-    /** Called with each private lease that was created. */
-    private readonly created: (lease: bigint) => void,
+    private readonly created: (lease: NewLease) => void,
     private readonly open: OpenLeases,
-  ) {}
+  ) {
+    this.claims = new TagClaims(client, host, timeoutMs);
+  }
 
   /** Undefined if it has to be created first. */
   find(expiresAtMs: number): bigint | undefined {
@@ -70,8 +82,8 @@ export class ExpiryLeases {
     return this.granted.get(expiresAtMs)?.take(nowMs, this.open, () => this.host.random());
   }
 
-  /** Creates a lease, once for all that ask for it meanwhile. `nowMs` is the time at which the command runs. */
-  grant(expiresAtMs: number, nowMs: number, done: LeaseDone): void {
+  /** Creates a lease, once for all that ask for it meanwhile. */
+  grant(expiresAtMs: number, { atMs, wallMs }: Moment, done: LeaseDone): void {
     const others = this.requested.get(expiresAtMs);
     if (others !== undefined) {
       others.push(done);
@@ -80,18 +92,19 @@ export class ExpiryLeases {
     this.requested.set(expiresAtMs, [done]);
     this.waiting.push({
       expiresAtMs,
-      leftMs: expiresAtMs - nowMs,
+      leftMs: expiresAtMs - wallMs,
+      // The wall clock is rounded down.
+      deadlineMs: atMs + expiresAtMs - wallMs - 1,
       startedMs: this.host.nowMs(),
       attempts: 0,
     });
     this.callNext();
   }
 
-  /** Call this before the lease is revoked. No more keys are attached to it, and its id is not granted again while it is remembered. */
+  /** Call this before the lease is revoked. No more keys are attached to it, and its id is never granted again. */
   retire(lease: bigint): void {
-    if (this.retired.size === RETIRED_MIN) [this.retiredEarlier, this.retired] = [this.retired, new Set()];
-    this.retired.add(lease);
     const expiresAtMs = expiryOf(lease) ?? 0;
+    this.claims.noteRevoked(expiresAtMs);
     if (this.find(expiresAtMs) === lease) this.granted.delete(expiresAtMs);
   }
 
@@ -104,38 +117,42 @@ export class ExpiryLeases {
     while (this.calls < CALLS_MAX) {
       const next = this.waiting.shift();
       if (next === undefined) return;
-      if (!hasTimedOut(this.host, next.startedMs, this.timeoutMs)) this.call(next);
+      if (!hasTimedOut(this.host, next.startedMs, this.timeoutMs)) this.attempt(next);
       else this.end(next, null, null);
     }
   }
 
-  private call(grant: Grant): void {
+  /** It tries the shared id if the lease is short, then a claimed one, and then random ones. */
+  private attempt(grant: Grant): void {
     const { attempts, expiresAtMs, leftMs } = grant;
-    const isFirstOfShort = attempts === 0 && leftMs <= SHORT_MS_MAX;
-    const own =
-      isFirstOfShort || attempts === ATTEMPTS_MAX ? null : privateLease(expiresAtMs, this.host.random());
-    if (own !== null && this.isRetired(own)) {
-      this.waiting.unshift({ ...grant, attempts: attempts + 1 });
-      return;
-    }
-    const id = own ?? sharedLease(expiresAtMs);
-    const ttlSeconds = ttlSecondsFor(leftMs);
+    const claimingAttempt = leftMs <= SHORT_MS_MAX ? 1 : 0;
+    const randomId = (): bigint =>
+      (attempts < ATTEMPTS_MAX && privateLease(expiresAtMs, this.host.random())) || sharedLease(expiresAtMs);
     this.calls += 1;
+    if (attempts < claimingAttempt) this.call(grant, sharedLease(expiresAtMs), false);
+    else if (attempts > claimingAttempt) this.call(grant, randomId(), false);
+    else this.claims.obtain(expiresAtMs, leftMs, (id) => this.call(grant, id ?? randomId(), id !== null));
+  }
+
+  private call(grant: Grant, id: bigint, isRevocable: boolean): void {
+    const { attempts, deadlineMs, expiresAtMs, leftMs } = grant;
+    const ttlSeconds = ttlSecondsFor(leftMs);
     this.client.call(
       METHODS.leaseGrant,
       { ttlSeconds, id },
       { timeoutMs: this.timeoutMs },
-      () => {
+      (answer) => {
         this.calls -= 1;
-        if (own !== null) this.created(own);
+        this.created({ id, deadlineMs, isRevocable, isProlonged: answer.ttlSeconds > ttlSeconds });
         this.end(grant, id, null);
         this.callNext();
       },
       (failure) => {
         this.calls -= 1;
         const exists = failure.type === 'notDone' && failure.reason === 'leaseExists';
-        if (exists && own !== null && this.open.areNeeded) this.joinIfOpen(grant, own);
-        else if (exists && (own !== null || isFirstOfShort))
+        const isShared = id === sharedLease(expiresAtMs);
+        if (exists && !isShared && !isRevocable && this.open.areNeeded) this.joinIfOpen(grant, id);
+        else if (exists && (!isShared || attempts === 0))
           this.waiting.unshift({ ...grant, attempts: attempts + 1 });
         else this.end(grant, exists ? id : null, failure.type === 'refused' ? failure.reply : null);
         this.callNext();
@@ -162,10 +179,7 @@ export class ExpiryLeases {
         if (timeMs < expiresAtMs - leftMs - this.timeoutMs) this.granted.delete(timeMs);
     if (this.granted.size >= GRANTED_MAX) this.granted.clear();
     if (lease !== null)
-      this.granted.set(
-        expiresAtMs,
-        new LeaseRotation(lease, expiresAtMs, expiresAtMs - leftMs, this.isRetired),
-      );
+      this.granted.set(expiresAtMs, new LeaseRotation(lease, expiresAtMs, expiresAtMs - leftMs));
     for (const done of waiting) done(refusal);
   }
 }

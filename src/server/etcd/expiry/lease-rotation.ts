@@ -30,7 +30,6 @@ export class LeaseRotation {
     private readonly expiresAtMs: number,
     /** The time of the command that has asked for the first lease. */
     private readonly firstMs: number,
-    private readonly isRetired: (lease: bigint) => boolean,
   ) {}
 
   /** The lease for one more key, whose command runs at `nowMs`. */
@@ -58,7 +57,6 @@ export class LeaseRotation {
       wideLease(this.expiresAtMs, tag % WIDE_TAGS) ?? taggedLease(this.expiresAtMs, tag % OPEN_TAGS);
     if (lease === null) return;
     this.askedCount += 1;
-    if (this.isRetired(lease)) return;
     this.requests += 1;
     open.obtain(lease, this.expiresAtMs - nowMs, (isUsable) => {
       this.requests -= 1;

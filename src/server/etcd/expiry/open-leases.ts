@@ -9,7 +9,7 @@
 import { METHODS } from '../../../contracts/etcd/messages.js';
 import type { EtcdAccess } from '../client/access.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import { pledgeOf, ttlSecondsFor } from '../keys/lease-ids.js';
+import { MARGIN_SECONDS, pledgeOf, ttlSecondsFor } from '../keys/lease-ids.js';
 
 export class OpenLeases {
   constructor(
@@ -23,7 +23,7 @@ export class OpenLeases {
     return this.access.user !== null || this.access.certificates.cert !== undefined;
   }
 
-  /** Reports whether the lease is open, and lasts for `leftMs`. It may not, if its creator had another clock. */
+  /** Reports whether the lease is open, and outlives `leftMs` by the margin. It may not, if its creator had another clock. */
   check(lease: bigint, leftMs: number, done: (isUsable: boolean) => void): void {
     this.client.call(
       METHODS.leaseTimeToLive,
@@ -31,7 +31,7 @@ export class OpenLeases {
       { timeoutMs: this.timeoutMs },
       // The time left is negative without a pledge, and centuries while the leader changes.
       ({ grantedSeconds, ttlSeconds }) =>
-        done(1000 * Math.min(ttlSeconds, grantedSeconds) > Math.max(0, leftMs)),
+        done(1000 * (Math.min(ttlSeconds, grantedSeconds) - MARGIN_SECONDS) >= Math.max(0, leftMs)),
       () => done(false),
     );
   }
@@ -39,7 +39,8 @@ export class OpenLeases {
   /** Creates the lease, or joins it if it is open already. */
   obtain(lease: bigint, leftMs: number, done: (isUsable: boolean) => void): void {
     const { client, timeoutMs } = this;
-    const ttlSeconds = ttlSecondsFor(leftMs);
+    // `check` sees the rest rounded down.
+    const ttlSeconds = ttlSecondsFor(leftMs + 1000);
     const ignore = (): void => undefined;
     client.call(
       METHODS.leaseGrant,

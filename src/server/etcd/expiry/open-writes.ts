@@ -6,7 +6,7 @@
  * - A write cannot wait, because the others may be behind it. It leaves its time instead, and they catch up with that before they run.
  */
 
-import { isError, type Reply } from '../../../base/resp/reply.js';
+import { type ErrorReply, isError, type Reply } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { Answer } from '../../replica/contract/engine.js';
 import type { ClientCommand } from '../../store/command.js';
@@ -16,7 +16,8 @@ import type { HeldKey, States } from '../keys/held-key.js';
 import type { KeyNames } from '../keys/key-names.js';
 import { expiryOf } from '../keys/lease-ids.js';
 import { isDueBetween } from './due-between.js';
-import type { ExpiryClock, LeaseWitness, NamedVersion } from './expiry-clock.js';
+import type { ExpiryClock } from './expiry-clock.js';
+import type { Version } from './lease-deadlines.js';
 
 interface OpenWrite {
   readonly command: ClientCommand;
@@ -31,7 +32,7 @@ interface OpenWrite {
 export class Look {
   /** The keys whose expiry an open write may still undo. */
   readonly doubtful = new Set<string>();
-  readonly disputed: NamedVersion[] = [];
+  readonly unproven: Version[] = [];
 
   constructor(
     private readonly clock: ExpiryClock,
@@ -44,13 +45,13 @@ export class Look {
   hasExpired(found: Pick<HeldKey, 'lease' | 'modRevision'> & { readonly key: string }): boolean {
     if (!this.clock.hasExpired(found.key, found, this.nowMs)) return false;
     if (!isDue(expiryOf(found.lease), this.openSinceMs)) this.doubtful.add(found.key);
-    if (this.clock.isDisputed(found.key, found, this.nowMs)) this.disputed.push([found.key, found]);
+    if (this.clock.isUnproven(found.key, found, false)) this.unproven.push(found);
     return true;
   }
 
   /** Call it with the keys that a command has looked at. */
   note(looked: States): void {
-    for (const named of this.clock.disputedIn(looked, this.nowMs)) this.disputed.push(named);
+    for (const version of this.clock.unprovenIn(looked, this.nowMs, false)) this.unproven.push(version);
     if (this.openSinceMs >= this.nowMs) return;
     for (const [name, held] of looked)
       if (isDueBetween(held, this.openSinceMs, this.nowMs)) this.doubtful.add(name);
@@ -67,7 +68,7 @@ export class OpenWrites {
   constructor(
     private readonly clock: ExpiryClock,
     private readonly names: KeyNames,
-    private readonly witness: LeaseWitness,
+    private readonly confirm: (unproven: readonly Version[]) => Promise<ErrorReply | number>,
   ) {}
 
   /** No open write runs before this time. */
@@ -105,11 +106,11 @@ export class OpenWrites {
     const begin = (settled: readonly string[]): void => {
       const look = new Look(clock, nowMs, this.sinceMs);
       attempt(look, (reply: Reply) => {
-        const { disputed, doubtful } = look;
+        const { doubtful, unproven } = look;
         for (const name of settled) doubtful.delete(name);
         const isFinal = consistency === 'stale' || isError(reply, 'CLUSTERDOWN');
-        if (isFinal || doubtful.size + disputed.length === 0) answer(reply);
-        else if (doubtful.size === 0) void this.witness(disputed).then((refusal) => answer(refusal ?? reply));
+        if (isFinal || doubtful.size + unproven.length === 0) answer(reply);
+        else if (doubtful.size === 0) void this.confirm(unproven).then((refusal) => answer(refusal || reply));
         else {
           const keys = new Set([...doubtful].map((name) => this.names.placeOf(name)?.key));
           // Even if none is open any more, one may have been stored just after the read.

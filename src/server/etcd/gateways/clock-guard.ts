@@ -1,12 +1,6 @@
 /**
- * Keeps a wrong clock from doing harm, in two ways.
- *
- * - The clock alone expires a key only if no other clock is behind. Otherwise the key's lease decides (`reads/lease-witness.ts`). That
- *   keeps a lock safe without a majority, and after the gateway that has set it is gone.
- * - A gateway that the others outvote refuses all commands on keys, because it would give new keys a wrong time. It judges again after each
- *   step of the clock, without a call, so no command runs at a time that the others are known to contradict.
- *
- * `LOCK` keeps working with a wrong clock, because etcd alone decides when those locks expire.
+ * Collects the evidence for `clock-verdict.ts`, and acts on the verdict. A gateway that the others outvote refuses all commands on keys, because it
+ * would give new keys a wrong time. No lock depends on that, since writes follow `expiry/expiry-verdict.ts`, and `LOCK` uses no clock but etcd's.
  */
 
 import type { ErrorReply } from '../../../base/resp/reply.js';
@@ -15,42 +9,49 @@ import { hasTimedOut } from '../../replica/contract/timeouts.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { noMajority, skewText, wrongClock } from '../error-replies.js';
 import { ExpiryClock } from '../expiry/expiry-clock.js';
-import { ClockSkew, gapMs, middleMs, type Offset, ownOffset } from '../members/clock-skew.js';
+import { ClockSkew, middleMs, type Offset, ownOffset } from '../members/clock-skew.js';
 import { ClockLease } from './clock-lease.js';
-import { type Address, around, isBehind, isFar, outvoting, slowestMs, type Voter } from './clock-vote.js';
+import {
+  type Address,
+  around,
+  HOUR_MS,
+  isAmbiguous,
+  isBehind,
+  isFar,
+  judgeClocks,
+  type Voter,
+} from './clock-verdict.js';
 import { GatewayClocks } from './gateway-clocks.js';
 
 const RETRY_MS = 20;
-/** After an election, a gateway that is running has carried the base over by then. */
+/** After etcd has started its leases again, a gateway that is running has carried the base over by then. */
 const CARRYING_MS = 2000;
 /** After a step or an outage, the others have corrected their entries by then, or have lost them. */
 const ANSWERS_MS = 13_000;
-const HOUR_MS = 3_600_000;
-const LONG_AGO: Offset = { minMs: Number.NEGATIVE_INFINITY, maxMs: Number.NEGATIVE_INFINITY };
 
 interface GuardSettings {
   readonly access: { readonly prefix: string };
   readonly identity?: Address;
   readonly requestTimeoutMs: number;
+  readonly hasOneClock?: boolean;
 }
 
 export class ClockGuard {
   readonly clock: ExpiryClock;
-  readonly skew: ClockSkew;
   readonly peers: GatewayClocks;
   /** What commands get; null unless the clock is wrong. */
   refusal: ErrorReply | null = null;
   hasJudged = false;
-  /** A gateway whose clock is far from this one's. */
+  private readonly skew: ClockSkew;
   private dissenter: Voter | undefined;
-  private readonly base: ClockLease;
+  readonly base: ClockLease;
   /** When the gateway has started, or its clock has last stepped. */
   private steppedMs: number;
-  /** The slowest clock of the last hour. Keys keep the times that it has given them, even if it is gone or right by now. */
-  private lag: { readonly offset: Offset; readonly seenMs: number } | null = null;
+  /** Since when the others have been outvoting it. */
+  private outvotedMs: number | null = null;
   private missedBaseMs: number | null = null;
-  /** Whether gateways that it has compared have outvoted it, and it has not served since. */
-  private wasOutvoted = false;
+  /** Whether etcd's clock has agreed with the base, so that it can have left the base only by a step. */
+  private wasEtcdLevel = false;
 
   constructor(
     private readonly client: EtcdClient,
@@ -66,27 +67,36 @@ export class ClockGuard {
       this.judge();
     };
     this.skew = new ClockSkew(client, host, changed);
-    this.base = new ClockLease(client, host, settings.access.prefix, () => this.chooseBase(), changed);
+    this.base = new ClockLease(client, host, settings, {
+      awaitsCarriers: () => this.awaitsCarriers(),
+      choose: (isNew) => this.chooseBase(isNew),
+      changed,
+    });
     this.peers = new GatewayClocks(host, this.base, changed);
-    this.clock = new ExpiryClock(client, host, () => {
+    const noteStep = (): void => {
       stepped();
       this.steppedMs = host.nowMs();
       this.skew.measureSoon();
-      this.base.readIfDue(true);
+      this.base.readSoon();
       this.judge();
-    });
+    };
+    this.clock = new ExpiryClock(client, host, noteStep, settings.hasOneClock);
   }
 
-  /** Whether an entry that contradicts its clock may just be outdated, as after a sleep of the machine or a restore. */
+  /** The clock of etcd; null if it shows none. */
+  get etcd(): Offset | null {
+    return this.settings.hasOneClock ? ownOffset(this.host) : this.skew.etcd;
+  }
+
+  /** Whether an entry may just be outdated, as after a sleep of the machine or a restore. It is then worth reading them more often. */
   get awaitsAnswers(): boolean {
-    const nowMs = this.host.nowMs();
-    return this.dissenter !== undefined && nowMs - (this.base.steadyMs ?? nowMs) < ANSWERS_MS;
+    return this.outvotedMs !== null && this.host.nowMs() - this.outvotedMs < ANSWERS_MS;
   }
 
   get warnings(): readonly string[] {
-    const { dissenter, host, refusal, skew } = this;
+    const { dissenter, etcd, host, refusal } = this;
     if (refusal !== null) return [`The gateway refuses commands: ${refusal.message}.`];
-    const [own, other] = [ownOffset(host), dissenter?.offset ?? skew.etcd];
+    const [own, other] = [ownOffset(host), dissenter?.offset ?? etcd];
     if (other === null || !isFar(other, own)) return [];
     const name = dissenter ? `the gateway at ${dissenter.host}:${dissenter.port}` : 'etcd';
     return [
@@ -119,58 +129,60 @@ export class ClockGuard {
     else this.judge();
   }
 
-  private chooseBase(): number | null {
-    const { base, host, peers, skew } = this;
+  /** Whether a base that is missing or behind may be about to be replaced by a gateway that has known it. */
+  private awaitsCarriers(): boolean {
+    this.missedBaseMs ??= this.host.nowMs();
+    return this.peers.knowBase && this.host.nowMs() - this.missedBaseMs < CARRYING_MS;
+  }
+
+  /** The offset that the base should have; null if another gateway should create it. `isNew`: its lease has to be created anyway. */
+  private chooseBase(isNew: boolean): number | null {
+    const { base, etcd, host, peers } = this;
     const own = ownOffset(host);
-    // Without the time of etcd, a base that was set by a wrong clock would otherwise dispute every expiry for good.
-    const isOutdated = skew.etcd === null && !this.dissenter && host.nowMs() - this.steppedMs > HOUR_MS;
+    const isRight = etcd !== null && !isFar(etcd, own);
+    if (base.offsetMs === null) {
+      if (isRight || !peers.knowBase) return own.minMs;
+      // By this gateway's clock, the entries of the others would seem to confirm it.
+      return this.awaitsCarriers() ? null : middleMs(etcd ?? own);
+    }
+    const former = around(base.offsetMs);
     // If the two agree, the own clock is more exact than a reading.
-    if (base.offsetMs !== null)
-      return isOutdated || !isFar(around(base.offsetMs), own) ? own.minMs : base.offsetMs;
-    this.missedBaseMs ??= host.nowMs();
-    const isRight = skew.etcd !== null && !isFar(skew.etcd, own);
-    if (isRight || !peers.knowBase) return own.minMs;
-    // By this gateway's clock, the entries of the others would seem to confirm it.
-    return host.nowMs() - this.missedBaseMs > CARRYING_MS ? middleMs(skew.etcd ?? own) : null;
+    if (!isFar(former, own)) return isNew ? own.minMs : base.offsetMs;
+    // A slow clock that serves alone must leave its trace, because its keys outlast it.
+    const isSlow = isBehind(own, former) && (isRight || !isAmbiguous(former, own));
+    const leavesTrace = isSlow && this.refusal === null && !peers.knowBase;
+    if (isSlow) this.wasEtcdLevel = false;
+    const hasSlept = isRight && this.wasEtcdLevel;
+    // A base that was set by a wrong clock would otherwise stay wrong for good.
+    const isOutdated = isNew && host.nowMs() - this.steppedMs > HOUR_MS;
+    return leavesTrace || (!this.dissenter && (hasSlept || isOutdated)) ? own.minMs : base.offsetMs;
   }
 
   private judge(): void {
-    const { base, peers, skew } = this;
-    const { identity } = this.settings;
-    const own = { host: identity?.host ?? '', port: identity?.port ?? 0, offset: ownOffset(this.host) };
-    const contradiction = skew.etcd !== null && isFar(skew.etcd, own.offset) ? skew.etcd : null;
+    const { base, clock, etcd, host, peers, settings } = this;
+    const { isMeasured } = this.skew;
+    const own = { host: '', port: 0, ...settings.identity, offset: ownOffset(host) };
     // Without a majority, the entries cannot be read. The time of etcd must then do for the reads that need none.
-    const mustTrustEtcd =
-      skew.etcd !== null && contradiction === null && this.client.health.quorum === 'lost';
-    this.hasJudged ||= skew.isMeasured && (base.isSettled || identity === undefined || mustTrustEtcd);
-    if (peers.isListed && skew.isMeasured) base.readIfDue();
+    const mustTrustEtcd = etcd !== null && !isFar(etcd, own.offset) && this.client.health.quorum === 'lost';
+    this.hasJudged ||= isMeasured && (base.isSettled || settings.identity === undefined || mustTrustEtcd);
+    if (peers.isListed && isMeasured) base.readIfDue();
     if (!this.hasJudged) return;
-    const voters = peers.voters(skew.etcd);
-    const reference = skew.etcd ?? (base.offsetMs === null ? null : around(base.offsetMs));
-    const known = voters.filter(({ evidence }) => evidence !== 'none');
-    const rival = outvoting(own, known, reference);
-    this.dissenter = voters.find(({ evidence, offset }) => evidence === 'base' && isFar(offset, own.offset));
-    const isSlow = reference !== null && isBehind(own.offset, reference);
-    // A clock has not become right just because the others are being restarted. A slow one would set locks that no other respects.
-    const isAlone = voters.every(({ offset }) => isFar(offset, own.offset));
-    const doubt = isSlow && this.dissenter ? reference : this.wasOutvoted ? contradiction : null;
-    const right = rival?.offset ?? (isAlone ? doubt : null);
-    this.wasOutvoted = right !== null && (this.wasOutvoted || rival?.evidence === 'base');
-    this.refusal = right && wrongClock(middleMs(own.offset) - middleMs(right));
-    const others = this.awaitsAnswers ? [] : voters.map(({ offset }) => offset);
-    const slow = others.filter((offset) => isBehind(offset, own.offset));
-    if (right === null && isSlow) slow.push(own.offset);
-    this.noteLag(slow);
-    // The base repeats, so a large distance from it may be much larger still.
-    const isUndated = skew.etcd === null && reference !== null && gapMs(reference, own.offset) > HOUR_MS;
-    const slowest = slowestMs(own, voters, isUndated ? LONG_AGO : reference, this.lag?.offset);
-    this.clock.trust(right === null, slowest);
-  }
-
-  private noteLag(slow: readonly Offset[]): void {
-    const seenMs = this.host.nowMs();
-    if (this.lag !== null && seenMs - this.lag.seenMs > HOUR_MS) this.lag = null;
-    for (const offset of slow)
-      if (offset.minMs <= (this.lag?.offset.maxMs ?? offset.minMs)) this.lag = { offset, seenMs };
+    const offset = base.offsetMs === null ? null : around(base.offsetMs);
+    if (etcd !== null && offset !== null && !isFar(offset, etcd)) this.wasEtcdLevel = true;
+    const wasWrong = this.refusal !== null;
+    const verdict = judgeClocks(
+      settings.hasOneClock
+        ? { own, others: [], etcd, base: null, wasWrong }
+        : { own, others: peers.voters, etcd, base: offset, wasWrong },
+    );
+    const { dissenter, right } = verdict;
+    this.dissenter = dissenter;
+    this.outvotedMs = right && (this.outvotedMs ?? host.nowMs());
+    // Just after the base was moved, some entries still refer to the former one. So a clock that a reference confirms gets a moment.
+    const references = etcd === null ? [offset] : [etcd, ...(clock.isTrusted ? [] : [offset])];
+    const isConfirmed = references.every((one) => one !== null && !isFar(one, own.offset));
+    const isWrong = right !== null && !(isConfirmed && host.nowMs() - Number(this.outvotedMs) < CARRYING_MS);
+    this.refusal = isWrong ? wrongClock(middleMs(own.offset) - middleMs(right)) : null;
+    clock.trust(!isWrong, verdict);
   }
 }

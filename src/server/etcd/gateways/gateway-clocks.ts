@@ -8,7 +8,7 @@ import type { KeyValue } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
 import { type Offset, ownOffset } from '../members/clock-skew.js';
 import type { ClockLease } from './clock-lease.js';
-import { type Address, around, isFar, type OtherVoter } from './clock-vote.js';
+import { type Address, around, isFar, type Voter } from './clock-verdict.js';
 import { type ClockStamp, decodeEntry, stampIn } from './gateway-entry.js';
 
 /** etcd reports the base in whole seconds, so a smaller change is noise. */
@@ -53,13 +53,11 @@ export class GatewayClocks {
     return [...this.peers.values()].some(({ stamp }) => stamp.aheadMs !== undefined);
   }
 
-  /** A gateway whose clock cannot be compared through the base is presumed to have the time of etcd. */
-  voters(etcd: Offset | null): readonly OtherVoter[] {
-    const own = ownOffset(this.host);
-    return [...this.peers.values()].map(({ host, port, stamp }) => {
+  /** The gateways whose clocks can be compared. */
+  get voters(): readonly Voter[] {
+    return [...this.peers.values()].flatMap(({ host, port, stamp }) => {
       const offset = this.offsetOf(stamp);
-      if (offset !== null) return { host, port, offset, evidence: 'base' };
-      return { host, port, offset: etcd ?? own, evidence: etcd === null ? 'none' : 'etcd' };
+      return offset === null ? [] : { host, port, offset };
     });
   }
 

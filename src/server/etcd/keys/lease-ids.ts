@@ -24,10 +24,10 @@ export const WIDE_TAGS = 4096;
 const BODY_BITS = 48;
 const MEMBER_BITS = 15;
 const PRIVATE_TIME_BITS = 42;
-const TAGS = 2 ** (BODY_BITS - PRIVATE_TIME_BITS);
-/** Open leases of format 2 have the tags below this one. The rest stay free for other prefixes. */
+export const TAGS = 2 ** (BODY_BITS - PRIVATE_TIME_BITS);
+/** Any gateway may use the tags below this one. The others must be claimed: see `tag-claims.ts`. */
 export const OPEN_TAGS = 48;
-/** etcd deletes a key at least this long after its expiry time, so no gateway misses it too early. */
+/** A lease outlives its keys by at least this. Every gateway relies on that to tell when they have expired, so it can never be lowered. */
 export const MARGIN_SECONDS = 2;
 /** The most that etcd accepts. */
 const TTL_SECONDS_MAX = 9_000_000_000;
@@ -47,7 +47,7 @@ export function sharedLease(expiresAtMs: number): bigint {
 
 /** `random` is in [0, 1). Null for times after the year 2109. */
 export function privateLease(expiresAtMs: number, random: number): bigint | null {
-  return taggedLease(expiresAtMs, Math.floor(random * TAGS));
+  return taggedLease(expiresAtMs, Math.floor(random * OPEN_TAGS));
 }
 
 /** Null for times after the year 2109. */

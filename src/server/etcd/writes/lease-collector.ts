@@ -1,12 +1,9 @@
 /**
- * Revokes private leases that have no keys left. Revoking deletes the keys of a lease, so three things must hold: it is no longer
+ * Revokes this gateway's leases that have no keys left. Revoking deletes the keys of a lease, so three things must hold: it is no longer
  * handed out, no write that names it can still arrive, and a linearizable read finds none of its keys attached. etcd's own list of
  * a lease's keys would not do, because it is not linearizable.
  *
- * etcd cannot revoke a lease on a condition. If a proxy repeats a revocation after the id has been granted again, the
- * second copy deletes the new keys. A gateway avoids the ids that it has revoked itself, so one risk remains: a new key
- * at another gateway expires in the same millisecond, and draws the same id. The manual therefore tells users not to
- * let a proxy repeat `LeaseRevoke`.
+ * Only leases with claimed ids come here (`expiry/tag-claims.ts`), so a late copy of the call finds no lease.
  */
 
 import { METHODS } from '../../../contracts/etcd/messages.js';
@@ -24,16 +21,6 @@ const CALLS_MAX = 64;
 const ANSWER_MS_MAX = 3000;
 /** Beyond this, the oldest leases are left to end by themselves. */
 const NAMES_MAX = 100_000;
-
-const MINUTE_MS = 60_000;
-
-/**
- * Many keys expire at the end of an hour or a day, so a free id of such a time is soon granted again. If a proxy then repeated the call that
- * has revoked it, the new keys would be deleted. These times are few, so their leases can be left to end by themselves.
- */
-function isCommonDeadline(expiresAtMs: number): boolean {
-  return [0, 1, 1000].some((beforeMs) => (expiresAtMs + beforeMs) % MINUTE_MS === 0);
-}
 
 interface OwnLease {
   readonly id: bigint;
@@ -61,7 +48,6 @@ export class LeaseCollector {
 
   /** Its write may wait for other leases, or for its keys, for up to `timeoutMs` before it is sent. */
   add(id: bigint, timeoutMs: number): void {
-    if (isCommonDeadline(expiryOf(id) ?? 0)) return;
     const lease = { id, names: new Set<string>(), uses: 0 };
     const former = this.leases.get(id);
     if (former !== undefined) this.drop(former);
@@ -128,7 +114,6 @@ export class LeaseCollector {
     for (const name of lease.names) if (this.leaseOf.get(name) === lease) this.leaseOf.delete(name);
   }
 
-  /** It is never repeated, because the id may belong to another gateway by then. */
   private revoke({ id, names }: OwnLease): void {
     this.retire(id);
     this.calls += 1;

@@ -1,9 +1,11 @@
 /**
- * Ends the leases that have outlived their time. Each new leader of etcd starts all leases again, so a key that lives longer than the
- * time between two elections would never be deleted.
+ * Ends the leases that have outlived their time. etcd starts all leases again at each election, so a key that lives longer than the
+ * time between two elections would never be deleted. Like any write, this needs the verdict of `expiry/expiry-verdict.ts`.
  *
- * Leases end by themselves within one term. So one gateway of the prefix looks for them after its start and after each election, and
- * then calls etcd only when one of those is due.
+ * - Each gateway deletes the keys whose deadlines it knows, as soon as they are due. Writes at other gateways wait for that.
+ * - One gateway of the prefix also lists all leases after its start and after each restart, and asks about each when it is due.
+ *
+ * A revocation has no condition, and may arrive late. So it is sent only once every clock has passed the time in the id, which then no gateway grants again.
  *
  * An id alone does not show that a lease is conclave's, because the id of another program may have the same mark. So a lease is revoked only
  * if no member issues such ids, and either its keys are those of this prefix, or the time in its id lies within its present run.
@@ -13,20 +15,24 @@
  */
 
 import { ErrorReply } from '../../../base/resp/reply.js';
-import { LEASE, METHODS, type Method } from '../../../contracts/etcd/messages.js';
+import { LEASE, LESS, METHODS, type Method, MOD_REVISION } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
+import { FieldSchedule } from '../../store/keyspace/field-schedule.js';
 import { type CallFailure, isPermissionDenied } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
+import { type LeaseTimes, UNTIMED_SECONDS_MIN } from '../expiry/lease-deadlines.js';
 import type { OpenLeases } from '../expiry/open-leases.js';
 import type { ClockGuard } from '../gateways/clock-guard.js';
 import type { KeyNames } from '../keys/key-names.js';
-import { mayBeIssuedBy } from '../keys/lease-ids.js';
+import { expiryOf, mayBeIssuedBy } from '../keys/lease-ids.js';
 import type { Members } from '../members/members.js';
 import { type DueLease, findDueLeases } from '../reads/due-leases.js';
 import { type RangePages, resultOf } from '../reads/range-pages.js';
 
-/** By then, etcd has ended a lease that no election has prolonged. */
-const OVERDUE_MS = 5000;
+/** A lease that was due this recently may have been started again before it ended. */
+const RECENT_MS = 15_000;
+const TIMED_MAX = 100_000;
+const RETRY_MS = 500;
 /** After a start, an election or a failure, etcd has better things to do. */
 const CALM_MS = 5000;
 /** A lease that was new at the search has got its keys by then, even if the clock of its creator is far behind. */
@@ -35,24 +41,17 @@ const FILLING_MS = 10_000;
 const PAUSE_MS_PER_ITEM = 0.5;
 /** etcd reports the time that a lease has left in whole seconds, rounded down. */
 const ROUNDING_MS = 1000;
-/** While the leader changes, etcd reports centuries as the time that a lease has left. */
-const UNTIMED_SECONDS_MIN = 9_100_000_000;
 const LEASES_AT_ONCE = 32;
 const ANSWER_MS_MAX = 10_000;
 
 interface ReaperParts {
-  readonly client: Pick<EtcdClient, 'ask' | 'call' | 'decidedHeader' | 'endpoint'>;
+  readonly client: Pick<EtcdClient, 'ask' | 'call' | 'decidedHeader' | 'endpoint' | 'revision'>;
   readonly pages: RangePages;
   readonly names: KeyNames;
   readonly host: Pick<Host, 'defer' | 'nowMs'>;
-  readonly guard: Pick<ClockGuard, 'clock' | 'peers' | 'skew'>;
+  readonly guard: Pick<ClockGuard, 'base' | 'clock' | 'etcd' | 'peers'>;
   readonly members: Pick<Members, 'reports'>;
   readonly openLeases: Pick<OpenLeases, 'areNeeded' | 'pledgeOf'>;
-}
-
-interface LeaseTimes {
-  readonly grantedSeconds: number;
-  readonly ttlSeconds: number;
 }
 
 export class LeaseReaper {
@@ -60,7 +59,10 @@ export class LeaseReaper {
   private due: DueLease[] = [];
   /** The last search has left out the leases from this time on. */
   private untilMs = Number.POSITIVE_INFINITY;
-  private term = 0;
+  /** The leases that are known to be conclave's and to be prolonged, by when to ask about them on the monotonic clock. */
+  private readonly timed = new FieldSchedule();
+  /** It changes whenever etcd may have started its leases again. */
+  private epoch = '';
   /** When leases may first have been started again since the last search; null if they have not. */
   private restartedMs: number | null;
   /** That of etcd at the last search from the beginning. */
@@ -76,25 +78,27 @@ export class LeaseReaper {
   tick(): void {
     const { client, guard, host, members } = this.parts;
     const nowMs = host.nowMs();
-    const term = client.decidedHeader?.raftTerm ?? 0;
     // A restored etcd may have the same term again.
-    if (term !== this.term || client.endpoint === null) this.restartedMs ??= nowMs;
-    this.term = term;
-    if (this.isBusy || nowMs < this.restsUntilMs || client.endpoint === null) return;
-    const overdueMs = this.overdueMs();
-    if (!guard.clock.isTrusted || !guard.peers.isSenior || members.reports.length === 0) return;
-    if ((this.due.at(-1)?.expiresAtMs ?? Number.POSITIVE_INFINITY) <= overdueMs)
+    const epoch = `${client.decidedHeader?.raftTerm} ${guard.base.restarts} ${client.endpoint === null}`;
+    if (epoch !== this.epoch) {
+      this.epoch = epoch;
+      this.restartedMs ??= nowMs;
+      for (const [id, atMs] of guard.clock.deadlines.after(nowMs - RECENT_MS)) this.plan(id, atMs);
+    }
+    if (this.isBusy || client.endpoint === null || members.reports.length === 0) return;
+    const overdueMs = guard.clock.passedMs;
+    if (this.timed.nextMs <= nowMs) this.run(this.reapTimed(nowMs));
+    else if (nowMs < this.restsUntilMs || !guard.clock.isTrusted || !guard.peers.isSenior) return;
+    else if ((this.due.at(-1)?.expiresAtMs ?? Number.POSITIVE_INFINITY) <= overdueMs)
       this.run(this.reap(overdueMs));
     else if (nowMs < this.nextSearchMs) return;
     else if (this.restartedMs !== null && nowMs - this.restartedMs >= CALM_MS) this.run(this.searchAnew());
     else if (this.untilMs <= overdueMs) this.run(this.search(this.untilMs));
   }
 
-  /** A lease of this time or earlier is overdue by this gateway's clock, and also by those of etcd and the others. */
-  private overdueMs(): number {
-    const { guard, host } = this.parts;
-    const etcdMs = host.nowMs() + (guard.skew.etcd?.minMs ?? Number.POSITIVE_INFINITY);
-    return Math.min(guard.clock.nowMs(), guard.clock.agreedMs, etcdMs) - OVERDUE_MS;
+  plan(lease: bigint, atMs: number): void {
+    if (this.timed.size < TIMED_MAX && Number.isFinite(atMs))
+      this.timed.set(String(lease), Math.max(0, Math.ceil(atMs)));
   }
 
   private run(work: Promise<boolean>): void {
@@ -135,26 +139,52 @@ export class LeaseReaper {
     const { due } = this;
     const count = due.slice(-LEASES_AT_ONCE).filter(({ expiresAtMs }) => expiresAtMs <= overdueMs).length;
     const leases = due.splice(-count);
-    const ended = await Promise.all(leases.map((lease) => this.end(lease)));
+    const ended = await Promise.all(leases.map(({ id }) => this.end(id, false)));
     due.push(...leases.filter((_, at) => !ended[at]));
     return !ended.includes(false);
   }
 
+  private async reapTimed(nowMs: number): Promise<boolean> {
+    const { parts, timed } = this;
+    const ends: Promise<void>[] = [];
+    while (timed.nextMs <= nowMs && ends.length < LEASES_AT_ONCE) {
+      const id = BigInt(timed.first);
+      timed.delete(timed.first);
+      ends.push(
+        this.end(id, true).then((isDone) =>
+          isDone ? undefined : this.plan(id, parts.host.nowMs() + RETRY_MS),
+        ),
+      );
+    }
+    await Promise.all(ends);
+    return true;
+  }
+
   /** Resolves to false if it should be tried again. A key that was renewed has another lease, so it is never deleted. */
-  private async end({ expiresAtMs, id }: DueLease): Promise<boolean> {
-    const { members, names, openLeases } = this.parts;
+  private async end(id: bigint, isKnown: boolean): Promise<boolean> {
+    const { client, guard, host, members, names, openLeases } = this.parts;
+    const { clock } = guard;
+    const expiresAtMs = Number(expiryOf(id));
     const lease = await this.call(METHODS.leaseTimeToLive, { id, keys: true }, true);
     if ('type' in lease) return isFinal(lease);
     if (lease.grantedSeconds === 0) return true;
     if (lease.ttlSeconds >= UNTIMED_SECONDS_MIN) return false;
-    const isProlonged = this.hasStartedBefore(lease, expiresAtMs);
     const own = lease.keys.filter((name) => names.placeOf(name) !== null);
     // Another program may have put keys under the prefix too, with a lease that it has got from such a member.
-    if (members.reports.some((member) => mayBeIssuedBy(id, BigInt(`0x${member.id}`))))
-      return !isProlonged || this.deleteKeys(own, id);
+    const mayBeForeign = members.reports.some((member) => mayBeIssuedBy(id, BigInt(`0x${member.id}`)));
+    const isOfConclave = isKnown || this.hasStartedBefore(lease, expiresAtMs);
+    if (!isOfConclave && (mayBeForeign || own.length === 0)) return true;
+    const version = { lease: id, modRevision: clock.deadlines.extend(id) };
+    clock.deadlines.noteReading(version, lease);
+    if (clock.judge(version, lease.grantedSeconds, true) !== 'expired') {
+      this.plan(id, host.nowMs() + clock.deadlines.leftMs(version));
+      return true;
+    }
+    const earlyMs = expiresAtMs - clock.passedMs;
+    if (earlyMs > 0) this.plan(id, host.nowMs() + earlyMs);
     // Revoking would delete the keys of others too.
-    if (own.length < lease.keys.length) return this.deleteKeys(own, id);
-    if (own.length === 0 && !isProlonged) return true;
+    if (earlyMs > 0 || mayBeForeign || own.length < lease.keys.length)
+      return this.deleteKeys(own, id, earlyMs > 0 ? version.modRevision : client.revision);
     if (openLeases.areNeeded) {
       const pledge = { id: openLeases.pledgeOf(id) };
       const found = await this.call(METHODS.leaseTimeToLive, pledge, true);
@@ -165,7 +195,7 @@ export class LeaseReaper {
   }
 
   /**
-   * Whether etcd has last started the lease before that time, as it has if an election has prolonged a lease of conclave. The id of another
+   * Whether etcd has last started the lease before that time, as it has if an election has prolonged a lease of conclave. With checkpoints, that start only seems earlier. The id of another
    * program reads as any time within a century or more. The lease may be that of another prefix, so only the clock of etcd is evidence.
    *
    * An empty lease of conclave fails this test if a further election has come since its time. It is then left to end by
@@ -173,13 +203,17 @@ export class LeaseReaper {
    */
   private hasStartedBefore({ grantedSeconds, ttlSeconds }: LeaseTimes, timeMs: number): boolean {
     const { guard, host } = this.parts;
-    const etcdMs = host.nowMs() + (guard.skew.etcd?.maxMs ?? Number.POSITIVE_INFINITY);
+    const etcdMs = host.nowMs() + (guard.etcd?.maxMs ?? Number.POSITIVE_INFINITY);
     return etcdMs - 1000 * (grantedSeconds - ttlSeconds) + ROUNDING_MS <= timeMs;
   }
 
-  private async deleteKeys(keys: readonly string[], lease: bigint): Promise<boolean> {
+  private async deleteKeys(keys: readonly string[], lease: bigint, revision: number): Promise<boolean> {
     for (const key of keys) {
-      const request = { compare: [{ target: LEASE, key, lease }], success: [{ deleteRange: { key } }] };
+      const compare = [
+        { target: LEASE, key, lease },
+        { result: LESS, target: MOD_REVISION, key, modRevision: revision + 1 },
+      ];
+      const request = { compare, success: [{ deleteRange: { key } }] };
       const answer = await this.call(METHODS.transaction, request);
       if ('type' in answer && !isFinal(answer)) return false;
     }

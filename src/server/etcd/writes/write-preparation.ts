@@ -1,11 +1,12 @@
-/** What a write may need before it can be sent: the keys that it depends on, leases for those that expire, and drafts of large changes. */
+/** What a write may need before it can be sent: the keys that it depends on, proofs of their expiry, leases, and drafts of large changes. */
 
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { Host } from '../../replica/contract/host.js';
+import { hasTimedOut } from '../../replica/contract/timeouts.js';
 import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
-import { DRAFT_LOST, writtenByOthers } from '../error-replies.js';
+import { DRAFT_LOST, expiryUnproven, writtenByOthers } from '../error-replies.js';
 import { isDueBetween } from '../expiry/due-between.js';
-import type { ExpiryClock, LeaseWitness } from '../expiry/expiry-clock.js';
+import type { ExpiryClock } from '../expiry/expiry-clock.js';
 import type { ExpiryLeases } from '../expiry/expiry-leases.js';
 import type { OpenWrites } from '../expiry/open-writes.js';
 import { ABSENT, type HeldKey, isSame } from '../keys/held-key.js';
@@ -15,6 +16,7 @@ import { ContentNeeded } from '../keys/parted-record.js';
 import type { WantedDraft } from '../parts/drafts.js';
 import type { LargeCollections } from '../parts/large-collections.js';
 import type { TrialReader } from '../parts/trial-reader.js';
+import type { LeaseWitness } from '../reads/lease-witness.js';
 import { resultOf } from '../reads/range-pages.js';
 import { TO_BE_DECIDED, Trial } from '../trial.js';
 import { ScriptForecasts } from '../turns/script-forecasts.js';
@@ -25,6 +27,8 @@ import { WriteTimes } from './write-times.js';
 
 /** Each attempt may leave as much garbage as the write is large. */
 const DRAFTINGS_MAX = 6;
+/** etcd reports the rest of a lease in whole seconds, so a write that waits for a proof has to keep asking. */
+const PROOF_POLL_MS = 50;
 
 export interface PreparationParts {
   readonly machine: LocalScripts;
@@ -36,7 +40,7 @@ export interface PreparationParts {
   readonly witness: LeaseWitness;
   readonly reader: TrialReader;
   readonly large: LargeCollections;
-  readonly host: Pick<Host, 'log' | 'nowMs'>;
+  readonly host: Pick<Host, 'after' | 'log' | 'nowMs'>;
   readonly timeoutMs: number;
 }
 
@@ -46,6 +50,8 @@ export interface LeftQueue {
   readonly hold: (write: Pick<Write, 'names'>) => () => void;
   /** Takes writes back. */
   readonly resume: (writes: readonly Write[]) => void;
+  /** When the timeout of a write began. */
+  readonly countedFrom: (write: Write) => number;
   /** Sends nothing for a moment. */
   readonly pause: () => void;
   /** Has it look at its writes again. */
@@ -75,7 +81,7 @@ export class WritePreparation {
     this.times.fix(write);
     const { leases } = this.parts;
     const { wallMs } = write.time;
-    if (leases.find(wallMs + ttlMs) === undefined) leases.grant(wallMs + ttlMs, wallMs, () => undefined);
+    if (leases.find(wallMs + ttlMs) === undefined) leases.grant(wallMs + ttlMs, write.time, () => undefined);
   }
 
   /** Gets the keys and leases for a write that stays in the queue, behind another of its connection. Failures show when it is next. */
@@ -110,11 +116,31 @@ export class WritePreparation {
     });
   }
 
+  /** Whether the trial has found something expired that this gateway's clock alone may not decide. */
+  restsOnClock({ changes, looked, nowMs }: Trial): boolean {
+    return this.parts.clock.unprovenIn(looked, nowMs, changes.size > 0).length > 0;
+  }
+
+  /** Resolves to the error for the write, or to null. If the proof is pending, it first waits a moment, and the write then reads its keys again. */
+  private async confirm(write: Write, { changes, looked, nowMs }: Trial): Promise<ErrorReply | null> {
+    const { clock, host, timeoutMs, witness } = this.parts;
+    const isWrite = changes.size > 0;
+    const leftMs = await witness.confirm(clock.unprovenIn(looked, nowMs, isWrite), isWrite);
+    if (leftMs instanceof ErrorReply || leftMs === 0) return leftMs || null;
+    // It must end before the queue's own timeout, whose error would blame etcd.
+    if (hasTimedOut(host, this.queue.countedFrom(write), timeoutMs - 4 * PROOF_POLL_MS))
+      return expiryUnproven(leftMs);
+    await new Promise<void>((resume) => host.after(Math.min(leftMs, PROOF_POLL_MS), resume));
+    // The wait must not use up the time to live of its own keys.
+    this.times.advance(write);
+    return null;
+  }
+
   /** The time of the write grows old only from when it has its leases. On a slow etcd, it would otherwise need new ones at once. */
   private grantAhead(write: Write, trial: Trial): void {
     for (const timeMs of this.missingLeases(trial)) {
       write.leaseWaits += 1;
-      this.parts.leases.grant(timeMs, write.time.wallMs, () => {
+      this.parts.leases.grant(timeMs, write.time, () => {
         write.leaseWaits -= 1;
         write.time = { ...write.time, atMs: this.parts.host.nowMs() };
       });
@@ -126,7 +152,6 @@ export class WritePreparation {
     const trial = this.run(write, find, earlier);
     if (earlier === undefined || !this.isOvertaken(trial, earlier)) return trial;
     this.times.advance(write);
-    write.trial = null;
     return this.run(write, find, earlier);
   }
 
@@ -210,7 +235,7 @@ export class WritePreparation {
       if (needed.some((timeMs) => leases.find(timeMs) === undefined)) this.queue.pause();
       this.queue.resume([write]);
     };
-    for (const timeMs of needed) leases.grant(timeMs, write.time.wallMs, created);
+    for (const timeMs of needed) leases.grant(timeMs, write.time, created);
   }
 
   /** Then the write returns to the queue. */
@@ -252,11 +277,11 @@ export class WritePreparation {
           const held = states.get(name);
           if (held !== undefined) this.parts.cache.put(name, held);
         }
-        const disputed = this.parts.clock.disputedIn(trial.looked, trial.nowMs);
-        if (disputed.length > 0)
-          void this.parts.witness(disputed).then((refusal) => end(refusal ?? undefined));
-        else if (trial.changes.size > 0 || isDoubtful(trial) || this.isOvertaken(trial)) end();
-        else end(trial.reply);
+        const isFinal = trial.changes.size === 0 && !isDoubtful(trial) && !this.isOvertaken(trial);
+        const reply = isFinal ? trial.reply : undefined;
+        if (this.restsOnClock(trial))
+          void this.confirm(write, trial).then((refusal) => end(refusal ?? reply));
+        else end(reply);
       },
       failed: end,
     });

@@ -85,6 +85,7 @@ export class WriteQueue {
     const queue: LeftQueue = {
       hold: (write) => this.hold(write),
       resume: (writes) => this.resume(writes),
+      countedFrom: (write) => this.countedFrom(write),
       pause: () => this.pause(),
       wake: parts.wake,
     };
@@ -167,7 +168,7 @@ export class WriteQueue {
 
   /** Returns false if the write has to wait. */
   private place(write: Write, batch: WriteBatch, isBlocked: (write: Write) => boolean): boolean {
-    const { cache, clock, guard, large } = this.parts;
+    const { cache, guard, large } = this.parts;
     const refusal = write.isWanted?.() === false ? WITHDRAWN : guard.refusal;
     if (refusal !== null) {
       write.answer(refusal);
@@ -184,9 +185,10 @@ export class WriteQueue {
       write.answer(trial.reply);
       return true;
     }
-    const leases = this.preparation.missingLeases(trial);
+    const isDisputed = this.preparation.restsOnClock(trial);
+    const leases = isDisputed ? [] : this.preparation.missingLeases(trial);
     // etcd can create the leases while the write waits for its turn.
-    for (const timeMs of leases) this.parts.leases.grant(timeMs, write.time.wallMs, () => undefined);
+    for (const timeMs of leases) this.parts.leases.grant(timeMs, write.time, () => undefined);
     if (isBlocked(write)) return false;
     // A write that follows others in this batch keeps its place.
     const isNext = (): boolean =>
@@ -202,7 +204,6 @@ export class WriteQueue {
     }
     const isKnown = isCheckable(write, trial, batch);
     const isCompared = keepsOthersWaiting(write) && batch.canCompare(write.names.length);
-    const isDisputed = clock.disputedIn(trial.looked, trial.nowMs).length > 0;
     if (isKnown && !isDisputed && (trial.changes.size > 0 || isCompared || batch.decides(write.names))) {
       const wanted = large.planner.plan(trial, write.drafts);
       if (wanted instanceof ErrorReply) write.answer(wanted);
@@ -339,6 +340,7 @@ export class WriteQueue {
       if (isDone) this.turns.feed.noteWritten(name, held);
       else this.parts.cache.put(name, held);
       this.parts.collector.note(name, held.lease);
+      if (held.lease !== 0n) this.parts.clock.deadlines.extend(held.lease);
     }
     if (isDone) {
       if (states.some(([, { record }]) => record !== null)) this.alarm.isRaised = false;
@@ -386,7 +388,6 @@ export class WriteQueue {
     } else for (const { answer } of writes) answer(reply);
   }
 
-  /** When its timeout began. */
   private countedFrom({ place, startedMs: arrivedMs }: Write): number {
     const startedMs = Math.max(arrivedMs, place?.pipeline.progressMs ?? arrivedMs);
     const { guarded, large } = this.parts;

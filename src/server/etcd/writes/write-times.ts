@@ -56,6 +56,7 @@ export class WriteTimes {
   advance(write: Write): void {
     this.renewed = this.now();
     write.time = this.renewed;
+    write.trial = null;
   }
 
   /** A slow etcd takes long for every lease, so that wait alone is no reason to ask for another. */

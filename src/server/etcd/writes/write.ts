@@ -2,6 +2,7 @@
 
 import type { Answer } from '../../replica/contract/engine.js';
 import type { ClientCommand } from '../../store/command.js';
+import type { Moment } from '../expiry/expiry-leases.js';
 import type { HeldKey } from '../keys/held-key.js';
 import type { NameRange } from '../keys/key-names.js';
 import type { Draft } from '../parts/drafts.js';
@@ -9,11 +10,7 @@ import type { Trial } from '../trial.js';
 import type { Contender } from '../turns/turn-taker.js';
 import type { Place } from './pipeline.js';
 
-export interface WriteTime {
-  /** In milliseconds since the epoch. */
-  readonly wallMs: number;
-  /** On the monotonic clock. */
-  readonly atMs: number;
+export interface WriteTime extends Moment {
   /** How long all trials had taken by then. */
   readonly workedMs: number;
 }

@@ -52,6 +52,7 @@ export async function etcdSettings(configuration: NodeConfiguration): Promise<Et
       prefixOrigin: etcd.prefixOrigin,
     },
     quotaBytes: configuration.etcdProgram ? ETCD_QUOTA_BYTES : undefined,
+    hasOneClock: Boolean(configuration.etcdProgram),
     hasEnded: (gateway) => hasEnded(gateway, configuration),
     access: new AccessFiles(etcd),
   };

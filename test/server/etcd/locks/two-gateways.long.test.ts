@@ -1,8 +1,10 @@
 /** Locks through several gateways on virtual time, while calls are late, answers are lost and leases end. */
+
 import { describe, expect, it } from 'vitest';
 import { LOCK_WAITERS_MAX } from '../../../../src/base/resp/lock-limits.js';
 import { OK } from '../../../../src/base/resp/reply.js';
 import { METHODS } from '../../../../src/contracts/etcd/messages.js';
+import { clockLeaseOf } from '../../../../src/server/etcd/keys/lease-ids.js';
 import type { Call } from '../sim/model-connection.js';
 import type { SimulatedGateway } from '../sim/simulated-gateway.js';
 import { simulate, type World } from '../sim/world.js';
@@ -213,8 +215,7 @@ describe('a gateway with locks', () => {
   it('passes over a holder and a waiter that have failed, no sooner than asked and without polling', () =>
     simulate(async (world) => {
       const [failing, ahead] = [await start(world), await start(world, { aheadMs: HOUR_MS })];
-      // By then, they read the lease of their clocks only twice a minute.
-      await world.sleep(50_000);
+      await world.sleep(5000);
       const sentMs = world.nowMs;
       const token = await failing.acquire('a holder 4500');
       await failing.send('LOCK ACQUIRE a waiter 100 WAIT 0');
@@ -225,7 +226,10 @@ describe('a gateway with locks', () => {
       // A lease has whole seconds, and etcd looks for its end twice a second.
       expect(world.nowMs - sentMs).toBeGreaterThan(5000);
       expect(world.nowMs - sentMs).toBeLessThan(5550);
-      const isForLock = ({ method, text }: Call) => method === 'leaseTimeToLive' || text.includes('p/locks/');
+      const isForLock = ({ method, text }: Call) =>
+        method === 'leaseTimeToLive'
+          ? !text.includes(String(clockLeaseOf(2, 'p/')))
+          : text.includes('p/locks/');
       expect(calls.slice(before).filter(isForLock)).toHaveLength(6);
       expect(await ahead.owners('a')).toEqual(['next']);
     }));

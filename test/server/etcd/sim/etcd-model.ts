@@ -40,7 +40,14 @@ export class EtcdModel {
   /** An election only raises it. The calls that it drops are the test's to choose. */
   term = 2;
   store = new ModelStore();
-  leases = new Map<bigint, { readonly ttlSeconds: number; readonly sinceMs: number }>();
+  leases = new Map<
+    bigint,
+    { readonly ttlSeconds: number; readonly sinceMs: number; readonly keptMs?: number }
+  >();
+  /** Its --election-timeout. */
+  electionMs = 1000;
+  /** How often it records the rest of each lease. It is infinite without checkpoints. */
+  checkpointMs = Number.POSITIVE_INFINITY;
   /** Its --max-txn-ops. */
   operationsMax = OPERATIONS_MAX;
   /** Whether the alarm of the quota is raised. */
@@ -82,7 +89,21 @@ export class EtcdModel {
   /** Unlike a new `term` alone, it starts all leases again, as a new leader does. */
   elect(): void {
     this.term += 1;
-    for (const [id, lease] of this.leases) this.leases.set(id, { ...lease, sinceMs: this.nowMs() });
+    this.applyEmptyEntry();
+  }
+
+  /** Each lease gets the rest at its last checkpoint again, and an election timeout more. */
+  applyEmptyEntry(): void {
+    for (const [id, lease] of this.leases) {
+      const keptMs = lease.keptMs ?? 0;
+      const runMs = Math.max(keptMs, this.nowMs() - lease.sinceMs);
+      const checkpointMs = runMs - ((runMs - keptMs) % this.checkpointMs);
+      this.leases.set(id, {
+        ...lease,
+        keptMs: checkpointMs,
+        sinceMs: this.nowMs() - checkpointMs + this.electionMs,
+      });
+    }
   }
 
   /** Returns the function that ends the stream. */
@@ -167,8 +188,9 @@ export class EtcdModel {
     leaseGrant: ({ id, ttlSeconds }) => {
       this.checkRoom();
       if (this.leases.has(id)) throw new EtcdError(9, 'lease already exists');
-      this.leases.set(id, { ttlSeconds: Math.max(1, ttlSeconds), sinceMs: this.nowMs() });
-      return {};
+      const granted = Math.max(Math.ceil((1.5 * this.electionMs) / 1000), ttlSeconds);
+      this.leases.set(id, { ttlSeconds: granted, sinceMs: this.nowMs() });
+      return { ttlSeconds: granted };
     },
     leaseRevoke: ({ id }) => {
       this.checkLease(id);

@@ -21,9 +21,7 @@ export class Nemesis {
   sleptMs = Number.NEGATIVE_INFINITY;
   private readonly random: Random;
   private readonly hasOneAddress: boolean;
-  private disturbedMs = 0;
   private clockErrors = 0;
-  private hasLagged = false;
   private readonly lasting: unknown[] = [];
   private snapshot: { readonly takenMs: number; readonly restore: (downMs: number) => Promise<void> } | null =
     null;
@@ -101,15 +99,17 @@ export class Nemesis {
     },
     'new machine': async (call: Call, gateway: SimulatedGateway) => {
       await call.send();
-      if (gateway.isKilled || !this.isSettled()) return;
-      // Only a gateway that has seen a slow clock knows of it.
-      if (this.hasLagged) return;
+      if (gateway.isKilled) return;
       gateway.kill();
-      const next = this.start();
-      next.clock.jump(this.clockErrorMs());
-      this.gateways[this.gateways.indexOf(gateway)] = next;
+      this.gateways[this.gateways.indexOf(gateway)] = this.start();
     },
-    'prolonged leases': (call: Call) => call.send().then(() => this.isSettled() && this.world.etcd.elect()),
+    'prolonged leases': (call: Call) => call.send().then(() => this.world.etcd.elect()),
+    'empty entry': (call: Call) => call.send().then(() => this.world.etcd.applyEmptyEntry()),
+    'late revocations': async (call: Call) => {
+      await call.send();
+      const calls = this.gateways.flatMap((gateway) => gateway.calls);
+      await Promise.all(calls.filter(({ method }) => method === 'leaseRevoke').map((one) => one.copy()));
+    },
     sleep: (call: Call) => {
       this.sleptMs = this.world.nowMs;
       this.clockErrors += 1;
@@ -156,23 +156,15 @@ export class Nemesis {
       // The gateway is in the middle of a step now, and no fault can strike within one.
       return this.lasting.push(world.sleep(0).then(() => this.faults[kind](call, gateway)));
     };
+    if (this.theme.hasWrongClocks) gateway.clock.jump(this.clockErrorMs());
     this.started(gateway);
     return gateway;
   }
 
-  /** No two errors are alike, because two machines with one wrong time would pass for right. */
+  /** From 10 ms to an hour, in either direction. Each order of magnitude is equally likely. */
   private clockErrorMs(): number {
     this.clockErrors += 1;
-    const errorMs = this.random.pick([1, 1, -1]) * this.clockErrors * this.random.pick([15_000, 1_000_000]);
-    this.hasLagged ||= errorMs < 0;
-    return errorMs;
-  }
-
-  /** Some gateway has to carry the base over an election, so elections and new machines keep a distance. */
-  private isSettled(): boolean {
-    if (this.world.nowMs - this.disturbedMs < SETTLING_MS / 2) return false;
-    this.disturbedMs = this.world.nowMs;
-    return true;
+    return this.random.pick([1, -1]) * Math.round(10 * 360_000 ** this.random.between(0, 1));
   }
 
   private durationMs(): number {

@@ -1,8 +1,12 @@
 /** Faults of the gateway that lose data or leave clients waiting. Random runs must find each, which shows that they can. */
 
-import type { SentTransaction } from '../../../../src/contracts/etcd/messages.js';
+import { METHODS, type SentTransaction } from '../../../../src/contracts/etcd/messages.js';
 import { Logins } from '../../../../src/server/etcd/client/logins.js';
 import { ExpiryClock } from '../../../../src/server/etcd/expiry/expiry-clock.js';
+import { LeaseDeadlines } from '../../../../src/server/etcd/expiry/lease-deadlines.js';
+import { TagClaims } from '../../../../src/server/etcd/expiry/tag-claims.js';
+import { ClockLease } from '../../../../src/server/etcd/gateways/clock-lease.js';
+import { OPEN_TAGS, taggedLease } from '../../../../src/server/etcd/keys/lease-ids.js';
 import { PartedRecord } from '../../../../src/server/etcd/keys/parted-record.js';
 import { WriteBarrier } from '../../../../src/server/etcd/receipts/write-barrier.js';
 import { SilenceCheck } from '../../../../src/server/etcd/silence-check.js';
@@ -23,6 +27,10 @@ interface PlantedFault {
 
 const { enter } = Pipeline.prototype;
 const { add } = WriteBatch.prototype;
+
+const { noteReading } = LeaseDeadlines.prototype;
+const { readIfDue } = ClockLease.prototype;
+const { decode: decodeGrant } = METHODS.leaseGrant.answer;
 
 export const PLANTED_FAULTS: readonly PlantedFault[] = [
   {
@@ -98,7 +106,50 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
     name: 'the clock alone expires a key',
     finding: /lock was taken/,
     theme: 'wrong clocks',
-    run: (seed) => withMethod(seed, ExpiryClock.prototype, 'isDisputed', () => false),
+    run: (seed) => withMethod(seed, ExpiryClock.prototype, 'isUnproven', () => false),
+  },
+  {
+    name: 'a lease is believed without its rounding',
+    finding: /lock was taken/,
+    theme: 'wrong clocks',
+    run: (seed) =>
+      withMethod(
+        seed,
+        LeaseDeadlines.prototype,
+        'noteReading',
+        function (this: LeaseDeadlines, version, times) {
+          noteReading.call(this, version, { ...times, ttlSeconds: times.ttlSeconds - 1 });
+        },
+      ),
+  },
+  {
+    name: 'only a new term is thought to start leases again',
+    finding: /free only long after|TRYAGAIN/,
+    theme: 'restarted leases',
+    run: (seed) =>
+      withMethod(seed, ClockLease.prototype, 'readIfDue', function (this: ClockLease) {
+        readIfDue.call(this);
+        this.restarts = 0;
+      }),
+  },
+  {
+    name: 'etcd is thought to grant what was asked for',
+    finding: /free only long after|TRYAGAIN/,
+    theme: 'restarted leases',
+    run: (seed) =>
+      withMethod(seed, METHODS.leaseGrant.answer, 'decode', (bytes) => ({
+        ...decodeGrant(bytes),
+        ttlSeconds: 0,
+      })),
+  },
+  {
+    name: 'the id of a revoked lease is granted again',
+    finding: /deleted a newer key/,
+    theme: 'revoked leases',
+    run: (seed) =>
+      withMethod(seed, TagClaims.prototype, 'obtain', (timeMs, _, done) =>
+        done(taggedLease(timeMs, OPEN_TAGS)),
+      ),
   },
   {
     name: 'a late copy of an entry passes for the newest',

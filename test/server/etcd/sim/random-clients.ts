@@ -19,8 +19,10 @@ type Source = Pick<OperationSource, 'next' | 'noteUnknown' | 'reads'>;
 const UNKNOWN_WRITES_MAX = 4;
 /** By then, the late copy of a call has arrived. */
 const LATE_MS_MAX = 2600;
-/** A lease that has this little time left counts as ended. */
-const EARLY_MS_MAX = 2000;
+/** Like Redis, a gateway counts a time to live from the beginning of the present millisecond. */
+const EARLY_MS_MAX = 1;
+/** It takes a gateway a second or two to notice that etcd has started its leases again. */
+const TAKEOVER_MS_MAX = 2500;
 /** How long a silent watch may delay a waiting client. */
 export const WAKING_MS_MAX = 8000;
 
@@ -106,6 +108,7 @@ export class RandomClients {
       flush: () => this.repeat(4, () => this.flush()),
       lock: () => this.repeat(5, () => this.contend()),
       mutex: () => this.mutex(),
+      deadline: () => this.deadline(),
       probe: () => this.probe(),
     };
     await Promise.all(this.theme.clients.map((kind) => clients[kind]()));
@@ -212,15 +215,32 @@ export class RandomClients {
 
   /** Takes a lock with `SET NX` whenever it can, and never releases it. */
   private async mutex(): Promise<void> {
-    let heldUntilMs = 0;
+    let [heldUntilMs, freeMs] = [0, 0];
     for (let left = 60; left > 0; left -= 1) {
-      await this.world.sleep(this.random.between(0, 1000));
-      const [ttlMs, sentMs] = [this.random.pick([3000, 8000, 14_000]), this.world.nowMs];
+      // An attempt just before the end is the one that a small error of a clock lets through.
+      const untilEndMs = heldUntilMs - this.world.nowMs - this.random.pick([5, 50, 500]);
+      await this.world.sleep(Math.min(untilEndMs > 0 ? untilEndMs : 1000, this.random.between(0, 1000)));
+      const [ttlMs, sentMs] = [this.random.pick([300, 3000, 4001, 8000]), this.world.nowMs];
       if ((await this.random.pick(this.gateways).ask(`SET mutex 1 NX PX ${ttlMs}`)) !== 'OK') continue;
       const earlyMs = heldUntilMs - this.world.nowMs;
       if (earlyMs > EARLY_MS_MAX)
         throw new Error(`A lock was taken ${Math.round(earlyMs)} ms before its end.`);
-      heldUntilMs = sentMs + ttlMs;
+      // With right clocks, no gateway is killed, so the one that has set the lock ends it however etcd prolongs its lease.
+      if (!this.theme.hasWrongClocks && this.world.nowMs - Math.max(freeMs, sentMs) > TAKEOVER_MS_MAX)
+        throw new Error('A lock was free only long after its end.');
+      [heldUntilMs, freeMs] = [sentMs + ttlMs, this.world.nowMs + ttlMs];
+    }
+  }
+
+  /** Writes and deletes a key that always expires at the same time, so that the ids of its revoked leases would fit again. */
+  private async deadline(): Promise<void> {
+    const timeMs = this.gateways[0]!.clock.wallMs() + 3_600_123;
+    for (let left = 12; left > 0; left -= 1) {
+      const gateway = this.random.pick(this.gateways);
+      await gateway.ask(`SET token 1 PXAT ${timeMs}`);
+      await this.world.sleep(100);
+      if ((await gateway.ask('DEL token')) === 0) throw new Error('A late call has deleted a newer key.');
+      await this.world.sleep(6000);
     }
   }
 

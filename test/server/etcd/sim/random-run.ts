@@ -6,7 +6,7 @@
  *   later write.
  * - No outcome is unknown before its timeout, unless the gateway was killed or etcd was compacted. If all faults are
  *   short, no request fails at all.
- * - No wrong clock takes a lock before its end, and no gateway with a right clock is outvoted.
+ * - No lock has two holders, whatever the clocks say, and no gateway with a right clock is outvoted.
  * - At every revision, etcd has all parts that a head names.
  * - After the faults, every gateway serves every key, has a watch and wakes a blocked client, and a flush leaves no part behind.
  */
@@ -33,7 +33,11 @@ export function randomRun(seed: number, plant?: (gateway: SimulatedGateway) => v
     etcd.observers.add(
       (events) => events.some(({ keyValue }) => keyValue.key.includes('parts/')) && checkParts(etcd),
     );
-    if (theme.hasWrongClocks) world.setEtcdClock(null);
+    if (theme.hasOddLeases) {
+      world.setEtcdClock(random.pick([null, 0]));
+      etcd.electionMs = random.pick([1000, 1000, 8000]);
+      etcd.checkpointMs = random.pick([Number.POSITIVE_INFINITY, 5000]);
+    }
     if (theme.hasUser) {
       etcd.enableAuthentication();
       etcd.watchRefusal = random.pick(['invalid auth token', 'permission denied']);
@@ -66,7 +70,7 @@ export function randomRun(seed: number, plant?: (gateway: SimulatedGateway) => v
     await nemesis.heal();
 
     const cold = world.gateway(options);
-    cold.clock.jump(world.members[0]!.clockAheadMs ?? 0);
+    cold.clock.jump(nemesis.gateways[0]!.clock.wallMs() - cold.clock.wallMs());
     await Promise.all([...nemesis.gateways, cold].map((gateway) => clients.readAll(gateway)));
     timelines.check();
     await Promise.all(nemesis.gateways.map((gateway) => clients.wake(gateway, cold)));

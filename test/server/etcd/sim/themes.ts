@@ -27,7 +27,15 @@ const FAULTS = [
 ] as const;
 const LIST_STEPS = ['push', 'read', 'long push', 'rename', 'delete', 'pop', 'trim'] as const;
 /** These need the clients or the surroundings of their themes. */
-type ThemeFault = 'clock step' | 'new machine' | 'prolonged leases' | 'sleep' | 'replay' | 'lost tokens';
+type ThemeFault =
+  | 'clock step'
+  | 'new machine'
+  | 'prolonged leases'
+  | 'empty entry'
+  | 'late revocations'
+  | 'sleep'
+  | 'replay'
+  | 'lost tokens';
 export type Fault = (typeof FAULTS)[number] | ThemeFault;
 export type ListStep = (typeof LIST_STEPS)[number];
 
@@ -41,6 +49,7 @@ export interface Theme {
     | 'flush'
     | 'lock'
     | 'mutex'
+    | 'deadline'
     | 'probe'
   )[];
   readonly listSteps: readonly ListStep[];
@@ -52,7 +61,9 @@ export interface Theme {
   readonly isUnnoticed?: boolean;
   /** The chance that a gateway has a subscriber, which keeps its watch open. */
   readonly subscriberChance?: number;
-  /** Whether etcd shows no time. A gateway may then be alone, and all may have one host name and port. */
+  /** Whether etcd may have checkpoints or a long election timeout, and may show no time. */
+  readonly hasOddLeases?: boolean;
+  /** Whether clocks differ from the start. A gateway may then be alone, and all may have one host name and port. */
   readonly hasWrongClocks?: boolean;
   /** Whether etcd requires a user. */
   readonly hasUser?: boolean;
@@ -151,10 +162,27 @@ const THEMES = {
   'wrong clocks': {
     clients: ['mutex'],
     listSteps: [],
-    faults: ['clock step', 'clock step', 'new machine', 'prolonged leases'],
+    faults: ['clock step', 'clock step', 'new machine', 'prolonged leases', 'empty entry'],
     targets: [[/mutex/, 0.2]],
     sweepMs: 1000,
     hasWrongClocks: true,
+    hasOddLeases: true,
+  },
+  'restarted leases': {
+    clients: ['mutex', 'probe'],
+    listSteps: [],
+    faults: ['empty entry', 'empty entry', 'prolonged leases'],
+    targets: [[/mutex/, 0.1]],
+    sweepMs: 1000,
+    isUnnoticed: true,
+    hasOddLeases: true,
+  },
+  'revoked leases': {
+    clients: ['deadline'],
+    listSteps: [],
+    faults: ['late revocations'],
+    targets: [[WRITE, 1]],
+    sweepMs: 1000,
   },
   'late copies': {
     clients: ['commands', 'lists', 'overwrite', 'pipeline', 'lock', 'probe'],
@@ -162,6 +190,7 @@ const THEMES = {
     faults: ['replay', 'replay', 'sleep'],
     targets: [[/./, 0.01]],
     sweepMs: 1000,
+    hasOddLeases: true,
   },
   'lost tokens': {
     clients: ['commands', 'commands', 'lock', 'pipeline'],
