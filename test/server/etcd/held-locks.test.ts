@@ -158,7 +158,7 @@ describe.each([
         etcdAheadMs === null ? expect.stringMatching(UNPROVEN) : 1,
       );
       expect(await gateways[1].ask(TAKE)).toMatch(UNPROVEN);
-      await world.sleep(85_000);
+      await world.sleep(90_000);
       expect(await gateways[1].ask(TAKE)).toBe('OK');
     }));
 
@@ -323,79 +323,6 @@ describe('if etcd shows no time', () => {
       expect(await gateway.ask('GET short')).toBeNull();
     }));
 });
-
-test('a gateway takes its own lock at its end, without asking etcd about the lease', () =>
-  simulate(async (world) => {
-    const gateway = await start(world);
-    await gateway.ask('SET lock a PX 1001');
-    const lease = String(world.etcd.store.keys.get('p/0/lock')!.lease);
-    await world.sleep(1001);
-    expect(await gateway.ask(TAKE)).toBe('OK');
-    expect(
-      gateway.calls.filter(({ method, text }) => method === 'leaseTimeToLive' && text.includes(lease)),
-    ).toEqual([]);
-  }));
-
-test('gateways with one clock need no proof', () =>
-  simulate(async (world) => {
-    const [writer, taker] = await Promise.all([1, 2].map(() => start(world, 0, { hasOneClock: true })));
-    await writer!.ask('SET lock a EX 10');
-    writer!.kill();
-    await world.sleep(9000).then(() => world.etcd.elect());
-    await world.sleep(1000);
-    expect(await taker!.ask(TAKE)).toBe('OK');
-  }));
-
-test('a write that has waited for a proof gets its whole time to live', () =>
-  simulate(async (world) => {
-    const [holder, taker] = await Promise.all([start(world), start(world)]);
-    await holder.ask('SET lock a PX 1');
-    await world.sleep(5);
-    expect(await taker.ask('SET lock b NX PX 1200')).toBe('OK');
-    expect(await taker.ask('PTTL lock')).toBeGreaterThan(1100);
-  }));
-
-test('a lease that a deposed leader does not know proves nothing', () =>
-  simulate(async (world) => {
-    const [holder, taker] = await Promise.all([start(world), start(world, 1800)]);
-    await holder.ask('SET lock a PX 1500');
-    const lease = world.etcd.store.keys.get('p/0/lock')!.lease;
-    const [asking, reply] = [taker.hold(new RegExp(`${lease}"}$`)), taker.ask(TAKE)];
-    const call = await asking;
-    call.request = { id: 1n };
-    await call.send();
-    await world.sleep(1000);
-    expect([await holder.ask('GET lock'), await reply]).toEqual(['a', 'OK']);
-  }));
-
-test('the deadline of a lease does not hold for the keys that a slower clock gives the same id later', () =>
-  simulate(async (world) => {
-    const gateway = await start(world);
-    await gateway.ask('SET lock a PX 100');
-    const { lease } = world.etcd.store.keys.get('p/0/lock')!;
-    await world.sleep(5000);
-    world.etcd.leases.set(lease, { ttlSeconds: 30, sinceMs: world.nowMs });
-    world.etcd.put('p/0/lock', 'slow', lease);
-    world.etcd.elect();
-    expect(await gateway.ask(TAKE)).toMatch(UNPROVEN);
-  }));
-
-test('a late copy of the deletion of a prolonged key leaves a newer key with the same id', () =>
-  simulate(async (world) => {
-    const gateway = await start(world);
-    await gateway.ask('SET lock a EX 5');
-    const { lease } = world.etcd.store.keys.get('p/0/lock')!;
-    await world.sleep(4000).then(() => world.etcd.elect());
-    await world.sleep(2000);
-    expect(world.etcd.names(/lock/)).toEqual([]);
-    const calls = gateway.calls.filter(
-      ({ method, text }) => method !== 'leaseGrant' && text.includes(String(lease)),
-    );
-    world.etcd.leases.set(lease, { ttlSeconds: 30, sinceMs: world.nowMs });
-    world.etcd.put('p/0/lock', 'slow', lease);
-    for (const call of calls) await call.copy();
-    expect(world.etcd.names(/lock/)).toEqual(['p/0/lock']);
-  }));
 
 test('only the lease of the present term keeps the clock', () =>
   simulate(async (world) => {

@@ -56,7 +56,7 @@ export class ExpiryClock {
     /** Called after a step in either direction. */
     private readonly stepped: () => void,
     /** Whether all gateways read this very clock, so that it needs no proof. */
-    private readonly isShared = false,
+    readonly isShared = false,
   ) {
     this.deadlines = new LeaseDeadlines(host, client);
     this.offsetMs = host.wallMs() - host.nowMs();

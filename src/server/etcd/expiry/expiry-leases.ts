@@ -10,6 +10,7 @@ import type { Host } from '../../replica/contract/host.js';
 import { hasTimedOut } from '../../replica/contract/timeouts.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { expiryOf, privateLease, sharedLease, ttlSecondsFor } from '../keys/lease-ids.js';
+import { provenRestMs } from './lease-deadlines.js';
 import { LeaseRotation } from './lease-rotation.js';
 import type { OpenLeases } from './open-leases.js';
 import { TagClaims } from './tag-claims.js';
@@ -43,6 +44,7 @@ export interface NewLease {
 }
 
 interface Grant {
+  readonly source: bigint | undefined;
   readonly expiresAtMs: number;
   readonly leftMs: number;
   readonly deadlineMs: number;
@@ -82,8 +84,8 @@ export class ExpiryLeases {
     return this.granted.get(expiresAtMs)?.take(nowMs, this.open, () => this.host.random());
   }
 
-  /** Creates a lease, once for all that ask for it meanwhile. */
-  grant(expiresAtMs: number, { atMs, wallMs }: Moment, done: LeaseDone): void {
+  /** Creates a lease, once for all that ask for it meanwhile. It lasts at least as long as `source`. */
+  grant(expiresAtMs: number, { atMs, wallMs }: Moment, done: LeaseDone, source?: bigint): void {
     const others = this.requested.get(expiresAtMs);
     if (others !== undefined) {
       others.push(done);
@@ -91,6 +93,7 @@ export class ExpiryLeases {
     }
     this.requested.set(expiresAtMs, [done]);
     this.waiting.push({
+      source,
       expiresAtMs,
       leftMs: expiresAtMs - wallMs,
       // The wall clock is rounded down.
@@ -129,9 +132,27 @@ export class ExpiryLeases {
     const randomId = (): bigint =>
       (attempts < ATTEMPTS_MAX && privateLease(expiresAtMs, this.host.random())) || sharedLease(expiresAtMs);
     this.calls += 1;
-    if (attempts < claimingAttempt) this.call(grant, sharedLease(expiresAtMs), false);
+    if (grant.source !== undefined) this.outlast(grant, grant.source);
+    else if (attempts < claimingAttempt) this.call(grant, sharedLease(expiresAtMs), false);
     else if (attempts > claimingAttempt) this.call(grant, randomId(), false);
     else this.claims.obtain(expiresAtMs, leftMs, (id) => this.call(grant, id ?? randomId(), id !== null));
+  }
+
+  private outlast(grant: Grant, id: bigint): void {
+    const { client, host, timeoutMs } = this;
+    void client.ask(METHODS.leaseTimeToLive, { id }, { timeoutMs }).then((times) => {
+      this.calls -= 1;
+      if ('type' in times) this.end(grant, null, times.type === 'refused' ? times.reply : null);
+      else {
+        const restMs = provenRestMs(times);
+        const [leftMs, deadlineMs] = [
+          Math.max(grant.leftMs, restMs),
+          Math.max(grant.deadlineMs, host.nowMs() + restMs),
+        ];
+        this.waiting.unshift({ ...grant, source: undefined, leftMs, deadlineMs });
+      }
+      this.callNext();
+    });
   }
 
   private call(grant: Grant, id: bigint, isRevocable: boolean): void {

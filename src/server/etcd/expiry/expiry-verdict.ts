@@ -10,7 +10,7 @@
  */
 const PROVABLE_SECONDS_MAX = 120;
 /** A lease is up to a second longer than its key needs, and etcd reports the rest in whole seconds. */
-const ROUNDING_MS = 2000;
+export const ROUNDING_MS = 2000;
 
 export interface ExpiryEvidence {
   /** Whether the command would store or delete something because the key has expired. */

@@ -10,8 +10,10 @@ import type { Host } from '../../replica/contract/host.js';
 import type { HeldKey } from '../keys/held-key.js';
 import { MARGIN_SECONDS } from '../keys/lease-ids.js';
 
-/** Beyond this, the older half is forgotten, which only costs a call. */
-const KEPT_MAX = 50_000;
+/** Beyond this, the past deadlines and the most distant ones are forgotten. Their keys then count as those of a gateway that has stopped. */
+const KEPT_MAX = 100_000;
+/** A lease that was due this recently may have been started again before it ended. */
+const RECENT_MS = 15_000;
 /** While the leader changes, etcd reports centuries as the time that a lease has left. */
 export const UNTIMED_SECONDS_MIN = 9_100_000_000;
 
@@ -29,8 +31,13 @@ interface Deadline {
   revision: number;
 }
 
+/** How long the keys of a lease live at most. Its rest is rounded down, and exceeds what was granted during and just after an election. */
+export function provenRestMs({ grantedSeconds, ttlSeconds }: LeaseTimes): number {
+  return 1000 * (Math.min(ttlSeconds + 1, grantedSeconds) - MARGIN_SECONDS);
+}
+
 export class LeaseDeadlines {
-  private readonly known = new Map<bigint, Deadline>();
+  private known = new Map<bigint, Deadline>();
 
   constructor(
     private readonly host: Pick<Host, 'nowMs'>,
@@ -42,9 +49,10 @@ export class LeaseDeadlines {
     return (this.find(version)?.atMs ?? Number.POSITIVE_INFINITY) - this.host.nowMs();
   }
 
-  /** The leases whose keys expire after this time. */
-  *after(timeMs: number): Iterable<readonly [lease: bigint, atMs: number]> {
-    for (const [lease, { atMs }] of this.known) if (atMs > timeMs) yield [lease, atMs];
+  /** The leases that may still exist. */
+  get recent(): (readonly [lease: bigint, deadline: Deadline])[] {
+    const sinceMs = this.host.nowMs() - RECENT_MS;
+    return [...this.known].filter(([, { atMs }]) => atMs > sinceMs);
   }
 
   noteGrant(lease: bigint, atMs: number): void {
@@ -61,10 +69,8 @@ export class LeaseDeadlines {
   }
 
   /** Takes what etcd has just answered about a lease that exists, to a call that began after this version was read. */
-  noteReading(version: Version, { grantedSeconds, ttlSeconds }: LeaseTimes): void {
-    // The rest is rounded down. It exceeds what was granted during and just after an election.
-    const leftSeconds = Math.min(ttlSeconds + 1, grantedSeconds) - MARGIN_SECONDS;
-    const atMs = this.host.nowMs() + 1000 * leftSeconds;
+  noteReading(version: Version, times: LeaseTimes): void {
+    const atMs = this.host.nowMs() + provenRestMs(times);
     const earlier = this.find(version);
     if (earlier === undefined)
       this.add(version.lease, { atMs, lastsUntilMs: 0, revision: version.modRevision });
@@ -80,9 +86,10 @@ export class LeaseDeadlines {
   }
 
   private add(lease: bigint, deadline: Deadline): void {
-    this.known.delete(lease);
     this.known.set(lease, deadline);
-    if (this.known.size > KEPT_MAX)
-      for (const oldest of this.known.keys().take(KEPT_MAX / 2)) this.known.delete(oldest);
+    if (this.known.size <= KEPT_MAX) return;
+    this.known = new Map(
+      this.recent.sort(([, one], [, other]) => one.atMs - other.atMs).slice(0, 0.75 * KEPT_MAX),
+    );
   }
 }

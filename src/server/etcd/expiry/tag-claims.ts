@@ -12,27 +12,28 @@ import type { EtcdClient } from '../client/etcd-client.js';
 import { OPEN_TAGS, TAGS, taggedLease, ttlSecondsFor } from '../keys/lease-ids.js';
 
 const SPAN_MS = 600_000;
-/** While so many are in use, the leases of further spans are left to end by themselves. */
-const SPANS_MAX = 512;
+/** Beyond this, the spans that were used least recently are forgotten. Their claims stay in etcd, so they get other tags if they are used again. */
+const SPANS_MAX = 20_000;
+const REVOKED_MAX = 1_000_000;
 const CLAIMED_TAGS = TAGS - OPEN_TAGS;
 
 interface Span {
   /** Null if other processes have all tags. */
   tag: number | null;
-  usedMs: number;
   /** Those that wait for the claim; null once it is decided. */
   waiting: (() => void)[] | null;
-  /** A bit for each millisecond whose lease has been revoked. */
-  revoked: Uint8Array | null;
+  /** The milliseconds within the span whose leases have been revoked. */
+  readonly revoked: Set<number>;
 }
 
 export class TagClaims {
   /** By their ends. The one that was used last comes last. */
   private readonly spans = new Map<number, Span>();
+  private revokedCount = 0;
 
   constructor(
     private readonly client: Pick<EtcdClient, 'call'>,
-    private readonly host: Pick<Host, 'nowMs' | 'random'>,
+    private readonly host: Pick<Host, 'random'>,
     private readonly timeoutMs: number,
   ) {}
 
@@ -41,18 +42,16 @@ export class TagClaims {
     const [endMs, offsetMs] = [endOf(expiresAtMs), expiresAtMs % SPAN_MS];
     const known = this.spans.get(endMs);
     // The ids at the beginning of a span are the claims of the one before it.
-    if (offsetMs === 0 || (known === undefined && !this.makeRoom())) {
+    if (offsetMs === 0) {
       done(null);
       return;
     }
-    const span = known ?? { tag: null, usedMs: 0, waiting: [], revoked: null };
-    span.usedMs = this.host.nowMs();
+    const span = known ?? { tag: null, waiting: [], revoked: new Set<number>() };
     this.spans.delete(endMs);
     this.spans.set(endMs, span);
-    const report = (): void => {
-      const isRevoked = ((span.revoked?.[offsetMs >> 3] ?? 0) & (1 << (offsetMs & 7))) !== 0;
-      done(span.tag === null || isRevoked ? null : taggedLease(expiresAtMs, span.tag));
-    };
+    this.makeRoom();
+    const report = (): void =>
+      done(span.tag === null || span.revoked.has(offsetMs) ? null : taggedLease(expiresAtMs, span.tag));
     if (span.waiting === null) report();
     else span.waiting.push(report);
     if (known !== undefined) return;
@@ -62,18 +61,17 @@ export class TagClaims {
   }
 
   noteRevoked(expiresAtMs: number): void {
-    const [span, offsetMs] = [this.spans.get(endOf(expiresAtMs)), expiresAtMs % SPAN_MS];
+    const span = this.spans.get(endOf(expiresAtMs));
     if (span === undefined) return;
-    span.revoked ??= new Uint8Array(SPAN_MS / 8);
-    span.revoked[offsetMs >> 3] = (span.revoked[offsetMs >> 3] ?? 0) | (1 << (offsetMs & 7));
+    span.revoked.add(expiresAtMs % SPAN_MS);
+    this.revokedCount += 1;
   }
 
-  /** The claim of a forgotten span stays in etcd, so its tag is never used again. */
-  private makeRoom(): boolean {
-    const [oldest] = this.spans;
-    const isIdle = oldest !== undefined && this.host.nowMs() - oldest[1].usedMs > SPAN_MS;
-    if (isIdle && this.spans.size === SPANS_MAX) this.spans.delete(oldest[0]);
-    return this.spans.size < SPANS_MAX;
+  private makeRoom(): void {
+    if (this.spans.size <= SPANS_MAX && this.revokedCount <= REVOKED_MAX) return;
+    const [endMs, { revoked }] = this.spans.entries().next().value as [number, Span];
+    this.spans.delete(endMs);
+    this.revokedCount -= revoked.size;
   }
 
   private claim(span: Span, endMs: number, ttlSeconds: number, [tag, ...others]: readonly number[]): void {

@@ -29,8 +29,6 @@ import type { Members } from '../members/members.js';
 import { type DueLease, findDueLeases } from '../reads/due-leases.js';
 import { type RangePages, resultOf } from '../reads/range-pages.js';
 
-/** A lease that was due this recently may have been started again before it ended. */
-const RECENT_MS = 15_000;
 const TIMED_MAX = 100_000;
 const RETRY_MS = 500;
 /** After a start, an election or a failure, etcd has better things to do. */
@@ -83,7 +81,7 @@ export class LeaseReaper {
     if (epoch !== this.epoch) {
       this.epoch = epoch;
       this.restartedMs ??= nowMs;
-      for (const [id, atMs] of guard.clock.deadlines.after(nowMs - RECENT_MS)) this.plan(id, atMs);
+      for (const [id, { atMs }] of guard.clock.deadlines.recent) this.plan(id, atMs);
     }
     if (this.isBusy || client.endpoint === null || members.reports.length === 0) return;
     const overdueMs = guard.clock.passedMs;
@@ -177,7 +175,9 @@ export class LeaseReaper {
     const version = { lease: id, modRevision: clock.deadlines.extend(id) };
     clock.deadlines.noteReading(version, lease);
     if (clock.judge(version, lease.grantedSeconds, true) !== 'expired') {
-      this.plan(id, host.nowMs() + clock.deadlines.leftMs(version));
+      // With one clock, the verdict follows that clock, which may have been set back.
+      const leftMs = clock.deadlines.leftMs(version);
+      this.plan(id, host.nowMs() + (leftMs > 0 ? leftMs : CALM_MS));
       return true;
     }
     const earlyMs = expiresAtMs - clock.passedMs;

@@ -8,10 +8,12 @@ import { DRAFT_LOST, expiryUnproven, writtenByOthers } from '../error-replies.js
 import { isDueBetween } from '../expiry/due-between.js';
 import type { ExpiryClock } from '../expiry/expiry-clock.js';
 import type { ExpiryLeases } from '../expiry/expiry-leases.js';
+import { ROUNDING_MS } from '../expiry/expiry-verdict.js';
 import type { OpenWrites } from '../expiry/open-writes.js';
 import { ABSENT, type HeldKey, isSame } from '../keys/held-key.js';
 import type { KeyCache } from '../keys/key-cache.js';
 import type { KeyNames } from '../keys/key-names.js';
+import { expiryOf } from '../keys/lease-ids.js';
 import { ContentNeeded } from '../keys/parted-record.js';
 import type { WantedDraft } from '../parts/drafts.js';
 import type { LargeCollections } from '../parts/large-collections.js';
@@ -121,26 +123,45 @@ export class WritePreparation {
     return this.parts.clock.unprovenIn(looked, nowMs, changes.size > 0).length > 0;
   }
 
-  /** Resolves to the error for the write, or to null. If the proof is pending, it first waits a moment, and the write then reads its keys again. */
+  /** Resolves to the error for the write, or to null. While the proof is pending, the write rests in the queue, where it holds no turn. */
   private async confirm(write: Write, { changes, looked, nowMs }: Trial): Promise<ErrorReply | null> {
     const { clock, host, timeoutMs, witness } = this.parts;
     const isWrite = changes.size > 0;
-    const leftMs = await witness.confirm(clock.unprovenIn(looked, nowMs, isWrite), isWrite);
+    const unproven = clock.unprovenIn(looked, nowMs, isWrite);
+    const leftMs = await witness.confirm(unproven, isWrite);
     if (leftMs instanceof ErrorReply || leftMs === 0) return leftMs || null;
+    // A running gateway deletes a prolonged key at its time. Waiting for longer than that would only hold up the connection.
+    const lastMs = unproven.reduce((last, { lease }) => Math.max(last, Number(expiryOf(lease))), 0);
+    const sinceMs = leftMs > ROUNDING_MS ? host.nowMs() - (clock.nowMs() - lastMs) : Number.POSITIVE_INFINITY;
     // It must end before the queue's own timeout, whose error would blame etcd.
-    if (hasTimedOut(host, this.queue.countedFrom(write), timeoutMs - 4 * PROOF_POLL_MS))
+    if (hasTimedOut(host, Math.min(sinceMs, this.queue.countedFrom(write)), timeoutMs - 4 * PROOF_POLL_MS))
       return expiryUnproven(leftMs);
-    await new Promise<void>((resume) => host.after(Math.min(leftMs, PROOF_POLL_MS), resume));
-    // The wait must not use up the time to live of its own keys.
-    this.times.advance(write);
+    const awake = write.proof ?? 'awaited';
+    write.proof = 'resting';
+    host.after(Math.min(leftMs, PROOF_POLL_MS), () => {
+      write.proof = awake;
+      this.queue.wake();
+    });
     return null;
+  }
+
+  /** A time that `RENAME` or `COPY` takes from another key may be that of another clock, so the new lease must last as long as the former. */
+  grant(write: Write, { looked }: Trial, timeMs: number, done: (refusal: ErrorReply | null) => void): void {
+    const { clock, leases } = this.parts;
+    const isSource = (held: HeldKey): boolean => expiryOf(held.lease) === timeMs;
+    leases.grant(
+      timeMs,
+      write.time,
+      done,
+      clock.isShared ? undefined : looked.values().find(isSource)?.lease,
+    );
   }
 
   /** The time of the write grows old only from when it has its leases. On a slow etcd, it would otherwise need new ones at once. */
   private grantAhead(write: Write, trial: Trial): void {
     for (const timeMs of this.missingLeases(trial)) {
       write.leaseWaits += 1;
-      this.parts.leases.grant(timeMs, write.time, () => {
+      this.grant(write, trial, timeMs, () => {
         write.leaseWaits -= 1;
         write.time = { ...write.time, atMs: this.parts.host.nowMs() };
       });
@@ -150,7 +171,12 @@ export class WritePreparation {
   /** Runs a write on keys as `find` knows them, after the writes that `earlier` has. */
   try(write: Write, find: (name: string) => HeldKey | undefined, earlier?: WriteBatch): Trial {
     const trial = this.run(write, find, earlier);
-    if (earlier === undefined || !this.isOvertaken(trial, earlier)) return trial;
+    if (earlier === undefined) return trial;
+    const isProven = write.proof === 'awaited' && !this.restsOnClock(trial);
+    if (isProven) write.proof = 'obtained';
+    // The wait for a proof must not use up the time to live of the write's own keys.
+    const isLate = isProven && trial.changes.values().some((record) => record?.expiresAtMs);
+    if (!isLate && !this.isOvertaken(trial, earlier)) return trial;
     this.times.advance(write);
     return this.run(write, find, earlier);
   }
@@ -216,7 +242,7 @@ export class WritePreparation {
   }
 
   /** Then the write returns to the queue. */
-  createLeases(write: Write, needed: readonly number[]): void {
+  createLeases(write: Write, trial: Trial, needed: readonly number[]): void {
     const { leases } = this.parts;
     const release = this.queue.hold(write);
     write.leaseWaits += 1;
@@ -235,7 +261,7 @@ export class WritePreparation {
       if (needed.some((timeMs) => leases.find(timeMs) === undefined)) this.queue.pause();
       this.queue.resume([write]);
     };
-    for (const timeMs of needed) leases.grant(timeMs, write.time, created);
+    for (const timeMs of needed) this.grant(write, trial, timeMs, created);
   }
 
   /** Then the write returns to the queue. */

@@ -150,7 +150,7 @@ export class WriteQueue {
       // A write that waits for its own connection blocks no key, so it holds up no other connection.
       if (previous !== null && !batch.has(previous)) this.lookAhead(write, batch);
       else if (write.deletes === null && !write.place?.isReading) {
-        if (!isBlocked(write) && this.place(write, batch, isBlocked)) continue;
+        if (write.proof !== 'resting' && !isBlocked(write) && this.place(write, batch, isBlocked)) continue;
         for (const name of write.names) blocked.add(name);
       }
       left.push(write);
@@ -188,14 +188,14 @@ export class WriteQueue {
     const isDisputed = this.preparation.restsOnClock(trial);
     const leases = isDisputed ? [] : this.preparation.missingLeases(trial);
     // etcd can create the leases while the write waits for its turn.
-    for (const timeMs of leases) this.parts.leases.grant(timeMs, write.time, () => undefined);
+    for (const timeMs of leases) this.preparation.grant(write, trial, timeMs, () => undefined);
     if (isBlocked(write)) return false;
     // A write that follows others in this batch keeps its place.
     const isNext = (): boolean =>
       !write.place?.previous && write.names.every((name) => batch.find(name) === undefined);
     if (leases.length > 0) {
       if (!isNext()) return false;
-      this.preparation.createLeases(write, leases);
+      this.preparation.createLeases(write, trial, leases);
       return true;
     }
     if (write.isAlone) {

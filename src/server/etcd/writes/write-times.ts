@@ -33,8 +33,13 @@ export class WriteTimes {
   /** Call this before a write first uses its time. The times of a connection's scripts must not go back. */
   fix(write: Write): void {
     const { place, time } = write;
-    if (place?.hasTime === false)
-      write.time = { ...time, wallMs: place.pipeline.timeOf(place, time.wallMs, this.clock.nowMs()) };
+    if (place?.hasTime !== false) return;
+    const wallMs = place.pipeline.timeOf(place, time.wallMs, this.clock.nowMs());
+    write.time = {
+      ...time,
+      wallMs,
+      atMs: Math.min(time.atMs + Math.max(0, wallMs - time.wallMs), this.host.nowMs()),
+    };
   }
 
   noteTrial(write: Write, tookMs: number): void {
@@ -46,7 +51,8 @@ export class WriteTimes {
   renew(write: Write, hasTrial: boolean): boolean {
     // A slow trial would only make its next time as old, and a draft fits only the result that it was made from.
     if ((hasTrial && write.attemptMs > WORKED_MS_MAX) || write.drafts.size > 0) return false;
-    if (!this.needsTime(write)) return false;
+    // At a later time, further keys would have expired, and need proofs too.
+    if (write.proof !== undefined || !this.needsTime(write)) return false;
     if (this.renewed.atMs <= write.time.atMs || this.isOld(this.renewed)) this.renewed = this.now();
     write.time = this.renewed;
     return true;

@@ -28,6 +28,8 @@ export interface Write extends Contender {
   readonly isWanted?: (() => boolean) | undefined;
   /** The command runs at this time. See `write-times.ts`. */
   time: WriteTime;
+  /** Set once it has had to wait for the proof of an expiry. It sends nothing while it is `resting`. */
+  proof?: 'resting' | 'awaited' | 'obtained';
   /** How often it has waited for new leases. */
   leaseWaits: number;
   /** When it arrived, on the monotonic clock. */
