@@ -67,7 +67,7 @@ export class ChangeWatch implements ChangeFeed {
   private omitsPrevious = false;
 
   constructor(
-    private readonly client: WatchClient & Pick<EtcdClient, 'call' | 'estimateHistory'>,
+    private readonly client: WatchClient & Pick<EtcdClient, 'ask' | 'estimateHistory'>,
     private readonly names: KeyNames,
     private readonly host: Pick<Host, 'log' | 'nowMs' | 'randomBytes' | 'wallMs'>,
     /** Null if the next stream starts at the present. */
@@ -128,7 +128,7 @@ export class ChangeWatch implements ChangeFeed {
     } else if (listeners.isEmpty) {
       this.position = null;
       this.silence.forget();
-    } else if (!this.isAsking && nowMs >= this.retryMs) this.askRevision();
+    } else if (!this.isAsking && nowMs >= this.retryMs) void this.askRevision();
   }
 
   private checkSilence(): void {
@@ -156,43 +156,32 @@ export class ChangeWatch implements ChangeFeed {
   }
 
   /** A linearizable read shows the present revision. A member's own may be old, which would look like a restored etcd. */
-  private askRevision(): void {
+  private async askRevision(): Promise<void> {
     const { gap, names } = this;
+    const request = { key: gap === null ? names.rangeOf(0).key : names.messages, keysOnly: true };
     this.isAsking = true;
-    this.client.call(
-      METHODS.range,
-      { key: gap === null ? names.rangeOf(0).key : names.messages, keysOnly: true },
-      { timeoutMs: OPEN_MS_MAX },
-      ({ header, keyValues: [newest] }) => {
-        this.isAsking = false;
-        const revision = gap && header && !isBefore(header, gap) ? (newest?.modRevision ?? 0) : UNKNOWN;
-        this.skippedMessageRevision = revision < UNKNOWN && revision <= (gap?.revision ?? 0) ? 0 : revision;
-        if (header === null || this.listeners.isEmpty) this.close();
-        else this.openUnlessFarBehind(header);
-      },
-      () => {
-        this.isAsking = false;
-        this.close();
-      },
-    );
+    const answer = await this.client.ask(METHODS.range, request, { timeoutMs: OPEN_MS_MAX });
+    this.isAsking = false;
+    if ('type' in answer) return this.close();
+    const { header, keyValues } = answer;
+    const revision = gap && header && !isBefore(header, gap) ? (keyValues[0]?.modRevision ?? 0) : UNKNOWN;
+    this.skippedMessageRevision = revision < UNKNOWN && revision <= (gap?.revision ?? 0) ? 0 : revision;
+    if (header === null || this.listeners.isEmpty) this.close();
+    else await this.openUnlessFarBehind(header);
   }
 
-  private openUnlessFarBehind(present: Position): void {
+  private async openUnlessFarBehind(present: Position): Promise<void> {
     const { revision } = this.position ?? present;
-    if (revision >= present.revision) {
-      this.open(present, 0);
-      return;
-    }
+    if (revision >= present.revision) return this.open(present, 0);
     this.isAsking = true;
-    this.client.estimateHistory(revision, OPEN_MS_MAX, (bytes) => {
-      this.isAsking = false;
-      if (this.listeners.isEmpty) this.close();
-      else if (bytes <= BACKLOG_BYTES_MAX) this.open(present, bytes);
-      else
-        this.skip(
-          `etcd has stored about ${Math.ceil(bytes / MEBIBYTE)} MiB since then, and a watch catches up on at most ${BACKLOG_BYTES_MAX / MEBIBYTE} MiB`,
-        );
-    });
+    const bytes = await this.client.estimateHistory(revision, OPEN_MS_MAX);
+    this.isAsking = false;
+    if (this.listeners.isEmpty) this.close();
+    else if (bytes <= BACKLOG_BYTES_MAX) this.open(present, bytes);
+    else
+      this.skip(
+        `etcd has stored about ${Math.ceil(bytes / MEBIBYTE)} MiB since then, and a watch catches up on at most ${BACKLOG_BYTES_MAX / MEBIBYTE} MiB`,
+      );
   }
 
   private open(present: Position, backlogBytes: number): void {

@@ -87,15 +87,14 @@ export class EtcdCopy implements KeyCopy {
     const [part] = this.left;
     if (part === undefined) return null;
     const { database, isPiece, range } = part;
-    const { keyValues, more } = await pages.read(range, {
+    const { keyValues, rest } = await pages.read(range, {
       consistency,
       revision: this.revision,
       keysOnly: !isPiece,
     });
     if (!isPiece) {
       const pieces = piecesOf(keyValues).map((piece) => ({ database, range: piece, isPiece: true }));
-      const rest = more ? [{ ...part, range: { ...range, key: `${keyValues.at(-1)?.key}\0` } }] : [];
-      this.left.splice(0, 1, ...pieces, ...rest);
+      this.left.splice(0, 1, ...pieces, ...(rest === null ? [] : [{ ...part, range: rest }]));
       return this.nextPiece();
     }
     const found = new Map(keyValues.map((one) => [one.key, heldKeyOf(one)]));

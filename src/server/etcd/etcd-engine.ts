@@ -279,10 +279,10 @@ export class EtcdEngine implements EtcdNodeEngine {
     void new Promise<void>((resolve) => {
       this.host.after(PROBE_MS_MAX, resolve);
       const checked = this.members.checkHealth(isRoutine);
-      this.members.ask(() => {
+      void this.members.ask(isRoutine).then(() => {
         const listed = isServing(this.status()) && !isRoutine && this.registry?.refresh();
         void Promise.all([checked, listed, this.members.askStorage(isRoutine)]).then(() => resolve());
-      }, isRoutine);
+      });
     }).then(() => {
       const status = this.status();
       // A tool would take the quorum of a later term as a confirmation of the former leader.
@@ -291,12 +291,8 @@ export class EtcdEngine implements EtcdNodeEngine {
     });
   }
 
-  checkCertificates(): void {
-    this.client.certificates.run(this.host.wallMs());
-  }
-
   transferLeadership(target: NodeId, answer: Answer): void {
-    moveLeader(this.members, this.client, target, this.settings.requestTimeoutMs, answer);
+    void moveLeader(this.members, this.client, target, this.settings.requestTimeoutMs).then(answer);
   }
 
   copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void {

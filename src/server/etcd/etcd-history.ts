@@ -103,7 +103,6 @@ export class EtcdHistory implements ChangeHistory {
    * (`txBuffer.reset`), such as an empty lease. Call the returned function regularly.
    */
   private stallWatchdog(watch: ChangeWatch): () => void {
-    const ignore = (): void => undefined;
     let stall = { revision: -1, sinceMs: 0, remedies: 0 };
     return () => {
       const nowMs = this.host.nowMs();
@@ -112,7 +111,7 @@ export class EtcdHistory implements ChangeHistory {
         stall = { revision, sinceMs: nowMs, remedies: 0 };
       if (stall.remedies >= REMEDIES_MAX || nowMs - stall.sinceMs < STALL_MS * 4 ** stall.remedies) return;
       stall.remedies += 1;
-      this.client.call(METHODS.leaseGrant, { ttlSeconds: 1 }, { timeoutMs: this.timeoutMs }, ignore, ignore);
+      void this.client.ask(METHODS.leaseGrant, { ttlSeconds: 1 }, { timeoutMs: this.timeoutMs });
     };
   }
 
@@ -121,8 +120,8 @@ export class EtcdHistory implements ChangeHistory {
     const { clock, names, pages } = this.parts;
     const { database } = scope;
     const nowMs = Math.min(clock.nowMs(), clock.agreedMs);
-    let range = rangeOf(names.nameOf(database, scope.text), scope.isPrefix);
-    for (let hasMore = true; hasMore;) {
+    let range: NameRange | null = rangeOf(names.nameOf(database, scope.text), scope.isPrefix);
+    while (range !== null) {
       const page = await pages.read(range, { consistency, revision, keysOnly: true });
       for (const piece of piecesOf(page.keyValues)) {
         const { keyValues } = await pages.read(piece, { consistency, revision });
@@ -135,8 +134,7 @@ export class EtcdHistory implements ChangeHistory {
           });
         }
       }
-      hasMore = page.more;
-      range = { ...range, key: `${page.keyValues.at(-1)?.key}\0` };
+      range = page.rest;
     }
   }
 }

@@ -74,7 +74,7 @@ export class EtcdReplica implements NodeReplica {
   }
 
   private askMembers(): void {
-    this.engine.checkCertificates();
+    this.engine.client.certificates.run(this.host.wallMs());
     this.engine.probe(({ leader, term, warnings }) => {
       for (const warning of warnings) if (!this.warnings.includes(warning)) this.host.log.warn({}, warning);
       this.warnings = warnings;

@@ -43,9 +43,8 @@ async function follow({ nodes }: EtcdCluster): Promise<string[]> {
   const access = { endpoints, prefix: 'p/', user: null, password: null, certificates: {} };
   const client = new EtcdClient(access, { id: null, save: () => undefined }, REAL_TIME);
   const watch = new ChangeWatch(client, new KeyNames('p/'), REAL_TIME);
-  const ignore = (): void => undefined;
   const timer = setInterval(() => {
-    for (const endpoint of endpoints) client.callAt(endpoint, METHODS.status, {}, 1000, ignore, ignore);
+    for (const endpoint of endpoints) void client.askAt(endpoint, METHODS.status, {}, 1000);
     watch.tick();
   }, 100);
   onTestFinished(() => {

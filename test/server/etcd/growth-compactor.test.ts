@@ -7,10 +7,11 @@ const MEBIBYTE = 1024 ** 2;
 /** Ten minutes of an etcd that has one revision a second, and frees its history only twice as fast as it is written. */
 function run(liveBytes: number, bytesPerSecond: number) {
   let [compacted, freed, peakBytes, keptBytesMin] = [0, 0, 0, Infinity];
-  const call = (_method: unknown, request: unknown): void => {
+  const ask = async (_method: unknown, request: unknown): Promise<never> => {
     compacted = (request as { revision: number }).revision;
+    return {} as never;
   };
-  const compactor = new GrowthCompactor({ call }, ETCD_QUOTA_BYTES);
+  const compactor = new GrowthCompactor({ ask }, ETCD_QUOTA_BYTES);
   for (let revision = 1; revision <= 600; revision += 1) {
     freed = Math.min(compacted, freed + 2);
     const usedBytes = liveBytes + (revision - freed) * bytesPerSecond;

@@ -80,18 +80,12 @@ export const TOO_LONG = new ErrorReply(
   'NOTSUPPORTED etcd is configured to change fewer keys at once; nothing was done. The limit is its --max-txn-ops',
 );
 
-const REFUSED: readonly (readonly [text: string, refusal: Omit<Refused, 'type'>])[] = [
+const REFUSED: readonly (readonly [text: string, refusal: Refused])[] = [
   [
     'too many requests',
     refusal('TRYAGAIN etcd has too many requests waiting; nothing was done. Try again later'),
   ],
-  [
-    'database space exceeded',
-    {
-      ...refusal(FULL),
-      isFull: true,
-    },
-  ],
+  ['database space exceeded', { ...refusal(FULL), isFull: true }],
   [
     'corrupt cluster',
     refusal(
@@ -122,8 +116,7 @@ export function failureOf({ isUnsent, status, text }: CallError): CallFailure {
   const retried = RETRIED.find(([part]) => text.includes(part));
   if (retried !== undefined) return { type: 'notDone', reason: retried[1] };
   const refused = REFUSED.find(([part]) => text.includes(part));
-  if (refused !== undefined) return { type: 'refused', ...refused[1] };
-  return { type: 'unknown', text: `${text} (code ${status})` };
+  return refused?.[1] ?? { type: 'unknown', text: `${text} (code ${status})` };
 }
 
 /** Whether etcd may have answered otherwise a moment earlier. If a proxy has sent the call twice, the first copy may then have been carried out. */
@@ -159,9 +152,10 @@ export function proxyStatusIn(failure: CallFailure | null): string | null {
 
 /** For calls that fail until the cluster is attached in another way. */
 export function misattached(problem: string, advice: string): CallFailure {
-  return { type: 'refused', ...refusal(`MISCONF ${problem}; nothing was done. ${advice}`) };
+  return refusal(`MISCONF ${problem}; nothing was done. ${advice}`);
 }
 
-function refusal(error: ErrorText | ErrorReply, isAboutOne = false): Omit<Refused, 'type'> {
-  return { reply: error instanceof ErrorReply ? error : new ErrorReply(error), isAboutOne, isFull: false };
+export function refusal(error: ErrorText | ErrorReply, isAboutOne = false): Refused {
+  const reply = error instanceof ErrorReply ? error : new ErrorReply(error);
+  return { type: 'refused', reply, isAboutOne, isFull: false };
 }

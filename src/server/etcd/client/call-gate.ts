@@ -7,13 +7,9 @@ import type { Host } from '../../replica/contract/host.js';
 /** The writes that wait must still be answered within their timeout. */
 const HOLD_MS_MAX = 2000;
 
-interface Hold {
-  /** Null once it was called. */
-  idle: (() => void) | null;
-}
-
 export class CallGate {
-  private readonly holds = new Set<Hold>();
+  /** For each hold, the function that reports that no call is under way. */
+  private readonly holds = new Set<() => void>();
   private readonly held: (() => void)[] = [];
   private running = 0;
 
@@ -30,27 +26,26 @@ export class CallGate {
 
   ended(): void {
     this.running -= 1;
-    if (this.running === 0) for (const hold of this.holds) report(hold);
+    if (this.running === 0) for (const report of this.holds) report();
   }
 
   /** Calls `idle` once no call is under way, or the hold is over. The returned function ends the hold. */
   hold(idle: () => void): () => void {
-    const hold: Hold = { idle };
+    let isReported = false;
+    const report = (): void => {
+      if (isReported) return;
+      isReported = true;
+      idle();
+    };
     const end = (): void => {
       cancel();
-      report(hold);
-      this.holds.delete(hold);
+      report();
+      this.holds.delete(report);
       for (const send of this.held.splice(0)) this.pass(send);
     };
     const cancel = this.host.after(HOLD_MS_MAX, end);
-    this.holds.add(hold);
-    if (this.running === 0) report(hold);
+    this.holds.add(report);
+    if (this.running === 0) report();
     return end;
   }
-}
-
-function report(hold: Hold): void {
-  const { idle } = hold;
-  hold.idle = null;
-  idle?.();
 }

@@ -10,6 +10,7 @@ import type { Host } from '../../replica/contract/host.js';
 import type { ClusterPin, EtcdAccess } from './access.js';
 import { mayTry } from './advertised-urls.js';
 import { type CallFailure, isAboutUser, misattached, proxyStatusIn } from './call-failure.js';
+import { DatabaseGrowth } from './database-growth.js';
 import type { Identity } from './identify.js';
 import { MemberHealth } from './member-health.js';
 import type { Connection, Transport } from './transport.js';
@@ -33,6 +34,7 @@ export interface Endpoint {
   /** That of its last answer that needed a majority; 0 before the first. */
   term: number;
   readonly health: MemberHealth;
+  readonly growth: DatabaseGrowth;
   /** Whether it does not know the token, as after a restart. The others may. */
   refusesToken: boolean;
 }
@@ -201,6 +203,7 @@ export class Endpoints {
       isLearner: false,
       term: 0,
       health: new MemberHealth(),
+      growth: new DatabaseGrowth(),
       refusesToken: false,
     };
     return endpoint;

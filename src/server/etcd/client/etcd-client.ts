@@ -17,9 +17,8 @@ import { NO_LEASE } from '../keys/lease-ids.js';
 import type { ClusterPin, EtcdAccess } from './access.js';
 import { type CallFailure, isAboutToken, isAboutUser, isPermissionDenied } from './call-failure.js';
 import { CallGate } from './call-gate.js';
-import { isAboutMember, provesHealth, writesKeys } from './call-kinds.js';
+import { isAboutLearner, isAboutMember, provesHealth, writesKeys } from './call-kinds.js';
 import { CertificateCheck } from './certificate-check.js';
-import { DatabaseGrowth } from './database-growth.js';
 import { type Endpoint, Endpoints } from './endpoints.js';
 import { HealthChecker } from './health-checker.js';
 import { Logins } from './logins.js';
@@ -73,7 +72,6 @@ export class EtcdClient {
   /** A recent revision that has changed a watched key, as the answers that needed a majority show. */
   changedRevision = 0;
   private readonly watched: NameRange;
-  private readonly growths = new WeakMap<Endpoint, DatabaseGrowth>();
   private readonly logins: Logins;
   /** A key that even the most limited user of a gateway may read. */
   readonly checkedKey: string;
@@ -181,18 +179,18 @@ export class EtcdClient {
   }
 
   /** Calls one member, whether it answered before or not. */
-  callAt<Request, Answer>(
+  askAt<Request, Answer>(
     endpoint: string,
     method: Method<Request, Answer>,
     request: Request,
     timeoutMs: number,
-    done: (answer: Answer) => void,
-    failed: (failure: CallFailure) => void,
-  ): void {
+  ): Promise<Answer | CallFailure> {
     const member = this.endpoints.find(endpoint);
     const options = { timeoutMs, mayBeStale: true, isProbe: true };
-    if (member === undefined || !this.endpoints.isUsable(member)) this.host.defer(() => failed(UNREACHABLE));
-    else this.callMember(member, method, request, options, done, failed);
+    return new Promise((end) => {
+      if (member === undefined || !this.endpoints.isUsable(member)) this.host.defer(() => end(UNREACHABLE));
+      else this.callMember(member, method, request, options, end, end);
+    });
   }
 
   /**
@@ -254,17 +252,15 @@ export class EtcdClient {
   }
 
   /** Estimates how many bytes were written after a revision, also outside the prefix. It is 0 if etcd does not report its size. */
-  estimateHistory(after: number, timeoutMs: number, done: (bytes: number) => void): void {
+  async estimateHistory(after: number, timeoutMs: number): Promise<number> {
     const member = this.choose();
-    const answer = (): void => done(member === null ? 0 : this.growthOf(member).bytesAfter(after));
-    if (member === null) this.host.defer(answer);
-    else this.callAt(member.connection.endpoint, METHODS.status, {}, timeoutMs, answer, answer);
+    if (member !== null) await this.askAt(member.connection.endpoint, METHODS.status, {}, timeoutMs);
+    return member?.growth.bytesAfter(after) ?? 0;
   }
 
   /** Like `estimateHistory`, but from the statuses that have already arrived. */
   knownBytesAfter(revision: number): number {
-    const member = this.choose();
-    return member === null ? 0 : this.growthOf(member).bytesAfter(revision);
+    return this.choose()?.growth.bytesAfter(revision) ?? 0;
   }
 
   /** True for an endpoint that this client does not use, because nothing speaks against it. */
@@ -278,28 +274,16 @@ export class EtcdClient {
     this.endpoints.close();
   }
 
-  private growthOf(member: Endpoint): DatabaseGrowth {
-    const growth = this.growths.get(member) ?? new DatabaseGrowth();
-    this.growths.set(member, growth);
-    return growth;
-  }
-
   private choose(): Endpoint | null {
     return this.isClosed ? null : this.health.best;
   }
 
   /** Revoking a lease that does not exist goes through etcd's log, but needs no permission and creates no revision. */
   private proposeNothing(member: Endpoint, applied: () => void): void {
-    this.callMember(
-      member,
-      METHODS.leaseRevoke,
-      { id: NO_LEASE },
-      { timeoutMs: PROPOSAL_MS_MAX },
-      applied,
-      (failure) => {
-        if (failure.type === 'notDone' && failure.reason === 'lease') applied();
-      },
-    );
+    const options = { timeoutMs: PROPOSAL_MS_MAX };
+    this.callMember(member, METHODS.leaseRevoke, { id: NO_LEASE }, options, applied, (failure) => {
+      if (failure.type === 'notDone' && failure.reason === 'lease') applied();
+    });
   }
 
   private check(member: Endpoint): Promise<void> {
@@ -350,7 +334,7 @@ export class EtcdClient {
         }
         this.revision = header?.revision || this.revision;
         member.failure = null;
-        if (header && usedBytes) this.growthOf(member).note(header.revision, usedBytes);
+        if (header && usedBytes) member.growth.note(header.revision, usedBytes);
         member.isLearner = isLearner ?? member.isLearner;
         // Only a voter lists the members. A user who may not read the status learns of a promotion in no other way.
         if (method.path === METHODS.memberList.path) member.isLearner = false;
@@ -381,9 +365,8 @@ export class EtcdClient {
         // If all its calls wait, its connection is being probed just now, so the quorum counts as unknown and not as lost.
         const isStuck = error.status === DEADLINE_EXCEEDED && health.state === 'failing';
         if (token && isStuck && this.health.quorum !== 'confirmed') logins.logIn(member);
-        const isLearner = failure.type === 'notDone' && failure.reason === 'learner';
-        member.isLearner ||= isLearner;
-        failed((isLearner && this.endpoints.refusal) || failure);
+        member.isLearner ||= isAboutLearner(failure);
+        failed((isAboutLearner(failure) && this.endpoints.refusal) || failure);
       },
     );
   }

@@ -102,7 +102,7 @@ export class MemberConnection {
         failed(errorOf(result));
         return;
       }
-      const decoded = message && decodedBy(answer, message);
+      const decoded = (message && attempt(() => answer.decode(message))) ?? null;
       if (decoded === null) failed(UNREADABLE);
       else done(decoded);
     });
@@ -254,9 +254,4 @@ function isTooLarge({ code, details }: StatusObject): boolean {
 export function errorOf({ code, details }: Pick<StatusObject, 'code' | 'details'>): CallError {
   const text = code === status.DEADLINE_EXCEEDED ? 'there was no answer in time' : details;
   return { status: code, text, isUnsent: code === status.UNAVAILABLE && UNSENT.test(details) };
-}
-
-/** Null if it is not a message of this type. */
-function decodedBy<Answer>(codec: Method<never, Answer>['answer'], message: Buffer): Answer | null {
-  return attempt(() => codec.decode(message)) ?? null;
 }

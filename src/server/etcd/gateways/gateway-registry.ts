@@ -131,7 +131,7 @@ export class GatewayRegistry implements Neighbours {
   /** Removes the entry for good. A put that is still on its way fails without the lease. */
   async leave(): Promise<void> {
     this.hasLeft = true;
-    if (this.mayHaveLease) await this.revoke(LEAVING_MS_MAX);
+    if (this.mayHaveLease) await this.call(METHODS.leaseRevoke, { id: this.entry.lease }, LEAVING_MS_MAX);
   }
 
   private async read(): Promise<boolean | null> {
@@ -223,10 +223,6 @@ export class GatewayRegistry implements Neighbours {
     this.sightings.written = listing;
     if (put.succeeded && listens === this.listeners.listens) this.listeners.written = listens;
     return null;
-  }
-
-  private revoke(timeoutMs: number): Promise<unknown> {
-    return this.call(METHODS.leaseRevoke, { id: this.entry.lease }, timeoutMs);
   }
 
   /** No call is repeated, because the next renewal begins anew. */

@@ -1,6 +1,6 @@
 /** LOCK and FENCE on a gateway. The queues are in etcd, and the feed of changes tells waiting calls when theirs has moved. */
 import { LOCKS_LISTED_MAX } from '../../../base/resp/lock-limits.js';
-import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import type { BinaryString, ErrorReply, Reply } from '../../../base/resp/reply.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Answer } from '../../replica/contract/engine.js';
 import type { LockRequest, Locks } from '../../replica/contract/lock-request.js';
@@ -10,7 +10,7 @@ import { LockCommand } from '../../store/locks/handlers.js';
 import { encodeLock, FREE, type Lock } from '../../store/locks/lock.js';
 import { Refusal } from '../../store/refusal.js';
 import type { KeyNames } from '../keys/key-names.js';
-import { claimIn, decodeClaim, type StoredClaim } from './claim.js';
+import { claimIn, decodeClaim } from './claim.js';
 import { type CallParts, LockCalls } from './lock-calls.js';
 import { LockNames, lockClaimedBy } from './lock-names.js';
 import { LockQueue, lockOf, type QueueParts } from './lock-queue.js';
@@ -73,13 +73,10 @@ export class EtcdLocks implements Locks {
   private async list(): Promise<Reply> {
     const success = [{ range: this.parts.names.allClaims }];
     const { answers } = await new LockCalls(this.parts).repeatable({ success });
-    const queues = new Map<BinaryString, StoredClaim[]>();
-    for (const stored of answers[0]?.range?.keyValues ?? []) {
-      const name = lockClaimedBy(this.keyNames.withoutPrefix(stored.key)) ?? '';
-      const claims = queues.get(name) ?? [];
-      claims.push(claimIn(stored));
-      queues.set(name, claims);
-    }
+    const queues = Map.groupBy(
+      answers[0]?.range?.keyValues.map(claimIn) ?? [],
+      ({ stored }) => lockClaimedBy(this.keyNames.withoutPrefix(stored.key)) ?? '',
+    );
     const shown = [...queues].slice(0, LOCKS_LISTED_MAX).map(async ([name, claims]) => {
       const lock = lockOf(
         claims.sort((one, other) => one.stored.createRevision - other.stored.createRevision),
@@ -124,17 +121,15 @@ export class EtcdLocks implements Locks {
     for (const [name, lock] of locks) {
       this.shared.waits.changed(name, lock, lock !== FREE);
       // If this fails, the next call of any waiter grants the lock.
-      if (lock === FREE) answerWith(this.settle(name), () => undefined);
+      if (lock === FREE) answerWith(new LockQueue(this.parts, name).settle(), () => undefined);
     }
-  }
-
-  private async settle(name: BinaryString): Promise<null> {
-    await new LockQueue(this.parts, name).settle();
-    return null;
   }
 }
 
-function answerWith(work: Promise<Reply>, answer: Answer): void {
+function answerWith<Result>(
+  work: Promise<Result | ErrorReply>,
+  answer: (result: Result | ErrorReply) => void,
+): void {
   void work.then(answer, (thrown) => {
     if (!(thrown instanceof Refusal)) throw thrown;
     answer(thrown.reply);

@@ -1,17 +1,12 @@
 /** The calls of one request about locks. Each is repeated while that is harmless and the request has time left. */
 
 import type { ErrorReply } from '../../../base/resp/reply.js';
-import {
-  METHODS,
-  type Method,
-  type SentTransaction,
-  type TransactionAnswer,
-} from '../../../contracts/etcd/messages.js';
+import { METHODS, type SentTransaction, type TransactionAnswer } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
 import { timeLeftMs } from '../../replica/contract/timeouts.js';
 import { Refusal, refuse } from '../../store/refusal.js';
 import type { CallFailure } from '../client/call-failure.js';
-import type { EtcdClient } from '../client/etcd-client.js';
+import type { CallRequest, EtcdClient } from '../client/etcd-client.js';
 import { noMajority, outcomeUnknown, withObstacle, writtenByOthers } from '../error-replies.js';
 import { lockLease } from '../keys/lease-ids.js';
 import type { GuardedCalls } from '../receipts/guarded-calls.js';
@@ -29,8 +24,6 @@ export interface CallParts {
   readonly timeoutMs: number;
 }
 
-type Result<Answer> = { readonly type: 'done'; readonly answer: Answer } | CallFailure;
-
 /** Its methods reject with a `Refusal`. */
 export class LockCalls {
   private readonly startedMs: number;
@@ -43,8 +36,8 @@ export class LockCalls {
   async repeatable(transaction: SentTransaction): Promise<TransactionAnswer> {
     await this.checkNeighbours();
     for (;;) {
-      const result = await this.call(METHODS.transaction, transaction, this.attemptMs);
-      if (result.type === 'done') return result.answer;
+      const result = await this.parts.client.ask(METHODS.transaction, transaction, this.attempt);
+      if (!('type' in result)) return result;
       await this.pauseAfter(result);
     }
   }
@@ -56,16 +49,16 @@ export class LockCalls {
       if (guarded.refusal !== null) refuse(guarded.refusal);
       await this.pause();
     }
-    const result = await new Promise<Result<TransactionAnswer>>((resolve) =>
+    const result = await new Promise<TransactionAnswer | CallFailure>((resolve) =>
       guarded.send({
         transaction,
         timeoutMs: Math.max(ATTEMPT_MS_MAX, this.leftMs),
         isIndivisible: true,
-        done: (answer) => resolve({ type: 'done', answer }),
+        done: resolve,
         failed: resolve,
       }),
     );
-    if (result.type === 'done') return result.answer;
+    if (!('type' in result)) return result;
     if (result.type === 'unknown') refuse(outcomeUnknown(result.text, this.waitedMs));
     if (result.type === 'refused')
       refuse(result.isFull ? outcomeUnknown('its database is full', this.waitedMs) : result.reply);
@@ -79,16 +72,17 @@ export class LockCalls {
     for (;;) {
       const id = lockLease(this.parts.host.random());
       const ttlSeconds = Math.ceil(ttlMs / MS_PER_SECOND);
-      const result = await this.call(METHODS.leaseGrant, { id, ttlSeconds }, this.attemptMs);
+      const result = await this.parts.client.ask(METHODS.leaseGrant, { id, ttlSeconds }, this.attempt);
       // The id is random, so only a copy of this call can have taken it.
-      if (result.type === 'done' || (result.type === 'notDone' && result.reason === 'leaseExists')) return id;
+      if (!('type' in result) || (result.type === 'notDone' && result.reason === 'leaseExists')) return id;
       await this.pauseAfter(result);
     }
   }
 
   /** For a lease without keys. If this fails, it ends by itself. */
   dropLease(id: bigint): void {
-    void this.call(METHODS.leaseRevoke, { id }, this.parts.timeoutMs);
+    const { client, timeoutMs } = this.parts;
+    void client.ask(METHODS.leaseRevoke, { id }, { timeoutMs, survivesLoss: true });
   }
 
   /** Call it after losing a race, before trying again. */
@@ -110,8 +104,8 @@ export class LockCalls {
     return this.parts.host.nowMs() - this.startedMs;
   }
 
-  private get attemptMs(): number {
-    return Math.min(this.parts.timeoutMs, ATTEMPT_MS_MAX);
+  private get attempt(): CallRequest {
+    return { timeoutMs: Math.min(this.parts.timeoutMs, ATTEMPT_MS_MAX), survivesLoss: true };
   }
 
   private async checkNeighbours(): Promise<void> {
@@ -127,14 +121,5 @@ export class LockCalls {
   private async pause(): Promise<void> {
     if (this.leftMs <= 0) refuse(withObstacle(noMajority(this.waitedMs), this.parts.client.obstacle));
     await new Promise<void>((resolve) => this.parts.host.after(RETRY_MS, resolve));
-  }
-
-  private async call<Request, Answer extends object>(
-    method: Method<Request, Answer>,
-    request: Request,
-    timeoutMs: number,
-  ): Promise<Result<Answer>> {
-    const answer = await this.parts.client.ask(method, request, { timeoutMs, survivesLoss: true });
-    return 'type' in answer ? (answer as CallFailure) : { type: 'done', answer };
   }
 }

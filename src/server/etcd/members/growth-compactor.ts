@@ -16,7 +16,7 @@ export class GrowthCompactor {
   private usedBytes = 0;
 
   constructor(
-    private readonly client: Pick<EtcdClient, 'call'>,
+    private readonly client: Pick<EtcdClient, 'ask'>,
     private readonly quotaBytes: number,
   ) {}
 
@@ -29,14 +29,7 @@ export class GrowthCompactor {
     const stepBytes = (this.quotaBytes - usedBytes) / STEPS_IN_FREE_SPACE;
     if (this.grownBytes < stepBytes || revision === this.stepRevision) return;
     // Another gateway may have compacted further already. The next step makes up for any other failure.
-    const ignore = (): void => undefined;
-    this.client.call(
-      METHODS.compact,
-      { revision: this.stepRevision },
-      { timeoutMs: CALL_MS_MAX },
-      ignore,
-      ignore,
-    );
+    void this.client.ask(METHODS.compact, { revision: this.stepRevision }, { timeoutMs: CALL_MS_MAX });
     this.stepRevision = revision;
     this.grownBytes = 0;
   }

@@ -46,11 +46,10 @@ export class LeaderWatchdog {
   private askSoon(): void {
     if (this.isWaiting) return;
     this.isWaiting = true;
-    this.host.after(ASK_MS, () =>
-      this.members.ask(() => {
-        this.isWaiting = false;
-        this.wake();
-      }),
-    );
+    this.host.after(ASK_MS, async () => {
+      await this.members.ask();
+      this.isWaiting = false;
+      this.wake();
+    });
   }
 }

@@ -5,7 +5,6 @@
 
 import { type Header, METHODS, type MemberStatus } from '../../../contracts/etcd/messages.js';
 import { Backoff } from '../client/backoff.js';
-import type { CallFailure } from '../client/call-failure.js';
 import { isAboutLearner } from '../client/call-kinds.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { staleReadOf } from '../client/identify.js';
@@ -37,23 +36,20 @@ export class MemberStatuses {
   private leader = { term: 0, id: 0n };
 
   constructor(
-    private readonly client: Pick<EtcdClient, 'callAt' | 'checkedKey' | 'decidedHeader' | 'roundTripMsTo'>,
+    private readonly client: Pick<EtcdClient, 'askAt' | 'checkedKey' | 'decidedHeader' | 'roundTripMsTo'>,
     private readonly transport: Pick<Transport, 'readMetrics'>,
     private readonly nowMs: () => number,
   ) {}
 
-  /** `done` gets null if the member does not answer. Unless a tool asks, metrics are seldom read again within a term. */
-  ask(endpoint: string, done: (status: MemberStatus | null) => void, isRoutine = false): void {
-    const answered = (status: MemberStatus): void => {
-      this.isDenied = false;
-      done(status);
-    };
-    const failed = (failure: CallFailure): void => {
-      if (failure.type === 'refused' && failure.reply.code === 'NOPERM')
-        void this.compose(endpoint, isRoutine).then(done);
-      else done(null);
-    };
-    this.client.callAt(endpoint, METHODS.status, {}, ANSWER_MS_MAX, answered, failed);
+  /** Null if the member does not answer. Unless a tool asks, metrics are seldom read again within a term. */
+  async ask(endpoint: string, isRoutine = false): Promise<MemberStatus | null> {
+    const answer = await this.client.askAt(endpoint, METHODS.status, {}, ANSWER_MS_MAX);
+    if ('type' in answer)
+      return answer.type === 'refused' && answer.reply.code === 'NOPERM'
+        ? this.compose(endpoint, isRoutine)
+        : null;
+    this.isDenied = false;
+    return answer;
   }
 
   /** The leader of a term, as far as metrics have shown it; otherwise 0. */
@@ -97,27 +93,22 @@ export class MemberStatuses {
     backoff.pause(nowMs);
     const metrics = await this.transport.readMetrics(endpoint, this.client.roundTripMsTo(endpoint));
     // The leader of another term may not have led in this one.
-    const isSameTerm = (await this.headerOf(endpoint))?.raftTerm === term;
-    const found = isSameTerm ? metrics : null;
-    if (isSameTerm) this.known.set(endpoint, { readMs: nowMs, term, memberId, backoff, metrics });
-    return found;
+    if ((await this.headerOf(endpoint))?.raftTerm !== term) return null;
+    this.known.set(endpoint, { readMs: nowMs, term, memberId, backoff, metrics });
+    return metrics;
   }
 
   /** Null if the member does not answer. */
-  private headerOf(endpoint: string): Promise<Header | null> {
-    return new Promise((resolve) => {
-      // The list of etcd's gRPC proxy has no header. The proxy stands for no single member.
-      const { client } = this;
-      const { decidedHeader } = client;
-      const done = ({ header }: { readonly header: Header | null }): void =>
-        resolve(header ?? (decidedHeader && { ...decidedHeader, memberId: 0n }));
-      const failed = (): void => resolve(null);
-      client.callAt(endpoint, METHODS.memberList, {}, ANSWER_MS_MAX, done, (failure) => {
-        if (!isAboutLearner(failure)) failed();
-        else
-          client.callAt(endpoint, METHODS.range, staleReadOf(client.checkedKey), ANSWER_MS_MAX, done, failed);
-      });
-    });
+  private async headerOf(endpoint: string): Promise<Header | null> {
+    const { client } = this;
+    const { decidedHeader } = client;
+    const list = await client.askAt(endpoint, METHODS.memberList, {}, ANSWER_MS_MAX);
+    const answer =
+      'type' in list && isAboutLearner(list)
+        ? await client.askAt(endpoint, METHODS.range, staleReadOf(client.checkedKey), ANSWER_MS_MAX)
+        : list;
+    // The list of etcd's gRPC proxy has no header. The proxy stands for no single member.
+    return 'type' in answer ? null : (answer.header ?? (decidedHeader && { ...decidedHeader, memberId: 0n }));
   }
 }
 

@@ -2,7 +2,6 @@
 
 import { METHODS, type MemberStatus } from '../../../contracts/etcd/messages.js';
 import type { EtcdMemberReport, Health } from '../../../contracts/report/etcd-report.js';
-import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { EtcdAccess } from '../client/access.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import type { GrowthCompactor } from './growth-compactor.js';
@@ -25,8 +24,7 @@ export class Members {
   /** Whether members may be missing from the reports only because the gateway has just started. */
   isConnecting = true;
   private known: Survey = { members: [], isProxied: false, statuses: new Map() };
-  private isAsking = false;
-  private readonly waiting: (() => void)[] = [];
+  private asking: Promise<void> | null = null;
   private readonly alarms: SeldomRead<readonly Alarm[]>;
   /** By endpoint. */
   private readonly quotas = new Map<string, { generation: number | undefined; bytes: SeldomRead<number> }>();
@@ -73,63 +71,14 @@ export class Members {
   async checkHealth(isRoutine: boolean): Promise<void> {
     await this.client.health.checkAll(isRoutine);
     // A check that waited for an election proves a quorum, but not for the lost leader that the members named before.
-    if (!isRoutine) await new Promise<void>((asked) => this.askIfLeaderIsDoubtful(asked));
+    if (!isRoutine && (this.isLeaderSilent || this.isOutdated)) await this.ask(false);
     this.report();
   }
 
-  /** Asks every member, then calls `done`. */
-  ask(done: () => void, isRoutine = true): void {
-    this.waiting.push(done);
-    if (this.isAsking) return;
-    this.isAsking = true;
-    const statuses = new Map<string, MemberStatus | null>();
-    const { isConnecting } = this.client.endpoints;
-    let { isProxied, members } = this.known;
-    const endpoints = this.client.endpoints.all.map(({ connection }) => connection.endpoint);
-    let left = endpoints.length + 1;
-    const end = (): void => {
-      invariant(left > 0, 'a call to a member of etcd ended twice');
-      left -= 1;
-      if (left > 0) return;
-      this.known = {
-        members,
-        isProxied,
-        statuses: new Map(endpoints.map((url) => [url, statuses.get(url) ?? null])),
-      };
-      // A member may come back with another quota.
-      for (const [endpoint, { generation }] of this.quotas)
-        if (this.generationAt(endpoint) !== generation) this.quotas.delete(endpoint);
-      this.report();
-      this.isConnecting = isConnecting;
-      this.isAsking = false;
-      for (const waiting of this.waiting.splice(0)) waiting();
-    };
-    const options = { timeoutMs: ANSWER_MS_MAX, mayBeStale: true };
-    this.client.call(
-      METHODS.memberList,
-      {},
-      options,
-      (answer) => {
-        // etcd's gRPC proxy lists itself, without a header.
-        isProxied = !answer.header;
-        members = isProxied ? [] : answer.members;
-        if (!isProxied) this.client.endpoints.follow(members);
-        end();
-      },
-      end,
-    );
-    for (const endpoint of endpoints) {
-      this.statuses.ask(
-        endpoint,
-        (status) => {
-          statuses.set(endpoint, status);
-          if (status?.header && endpoint === endpoints[0])
-            this.compactor?.note(status.header.revision, status.usedBytes);
-          end();
-        },
-        isRoutine,
-      );
-    }
+  /** Asks every member, unless that is under way. */
+  ask(isRoutine = true): Promise<void> {
+    this.asking ??= this.survey(isRoutine);
+    return this.asking;
   }
 
   /** Adds what the statuses lack to the reports: the quotas and, for some users, the alarms. */
@@ -148,12 +97,39 @@ export class Members {
     return this.known.members.find((member) => member.name === name)?.id ?? null;
   }
 
-  private askIfLeaderIsDoubtful(done: () => void): void {
+  private async survey(isRoutine: boolean): Promise<void> {
+    const { all, isConnecting } = this.client.endpoints;
+    const listed = this.list();
+    const asked = all.map(async ({ connection: { endpoint } }, place) => {
+      const status = await this.statuses.ask(endpoint, isRoutine);
+      if (status?.header && place === 0) this.compactor?.note(status.header.revision, status.usedBytes);
+      return [endpoint, status] as const;
+    });
+    this.known = { ...(await listed), statuses: new Map(await Promise.all(asked)) };
+    // A member may come back with another quota.
+    for (const [endpoint, { generation }] of this.quotas)
+      if (this.generationAt(endpoint) !== generation) this.quotas.delete(endpoint);
+    this.report();
+    this.isConnecting = isConnecting;
+    this.asking = null;
+  }
+
+  private async list(): Promise<Omit<Survey, 'statuses'>> {
+    const answer = await this.client.ask(
+      METHODS.memberList,
+      {},
+      { timeoutMs: ANSWER_MS_MAX, mayBeStale: true },
+    );
+    if ('type' in answer) return this.known;
+    // etcd's gRPC proxy lists itself, without a header.
+    if (!answer.header) return { members: [], isProxied: true };
+    this.client.endpoints.follow(answer.members);
+    return { members: answer.members, isProxied: false };
+  }
+
+  private get isLeaderSilent(): boolean {
     const answering = this.reports.filter(({ reachable }) => reachable);
-    const names = answering.map(({ name }) => name);
-    const isSilent = answering.some(({ leader }) => leader !== null && !names.includes(leader));
-    if (isSilent || this.isOutdated) this.ask(done, false);
-    else done();
+    return answering.some(({ leader }) => leader !== null && !answering.some(({ name }) => name === leader));
   }
 
   private quotaAt(endpoint: string): SeldomRead<number> {

@@ -6,15 +6,8 @@
  * together with the chunks. So a draft is published whole or not at all, however slow its writer is.
  */
 import type { BinaryString } from '../../../base/resp/reply.js';
-import {
-  CREATE_REVISION,
-  METHODS,
-  type SentCompare,
-  type TransactionAnswer,
-  VALUE,
-} from '../../../contracts/etcd/messages.js';
+import { CREATE_REVISION, METHODS, type SentCompare, VALUE } from '../../../contracts/etcd/messages.js';
 import type { ReadonlyCollection } from '../../store/collections/collection.js';
-import type { EtcdClient } from '../client/etcd-client.js';
 import { DRAFT_LOST } from '../error-replies.js';
 import type { PartedRecord } from '../keys/parted-record.js';
 import type { RangePages } from '../reads/range-pages.js';
@@ -45,10 +38,9 @@ export function lengthOf(pieces: readonly Uint8Array[]): number {
 
 export class DraftWriter {
   constructor(
-    private readonly client: Pick<EtcdClient, 'call'>,
-    private readonly pages: Pick<RangePages, 'retry'>,
+    private readonly pages: Pick<RangePages, 'call'>,
     private readonly names: PartNames,
-    private readonly options: { readonly chunkBytes: number; readonly timeoutMs: number; onProgress(): void },
+    private readonly options: { readonly chunkBytes: number; onProgress(): void },
   ) {}
 
   /** Rejects with an `ErrorReply`. No client sees a draft, so nothing was done then. */
@@ -70,27 +62,20 @@ export class DraftWriter {
   }
 
   private async append(draft: Draft, chunk: BinaryString): Promise<Draft> {
-    const { client, names, options, pages } = this;
+    const { names, pages } = this;
     const { chunkCount, folder, id } = draft;
     const count = String(chunkCount + 1);
-    const { answers, succeeded } = await pages.retry<TransactionAnswer>((done, failed) => {
-      const key = names.draftOf(id, folder);
-      const chunkKey = names.numbered(id, folder, chunkCount);
-      // A late copy of the first call would otherwise make a published draft look abandoned.
-      const isNew = { target: CREATE_REVISION, key: chunkKey, createRevision: 0 };
-      const transaction = {
-        compare: [chunkCount === 0 ? isNew : isIntact(names, draft)],
-        success: [{ put: { key, value: count } }, { put: { key: chunkKey, value: chunk } }],
-        failure: [{ range: { key } }],
-      };
-      client.call(
-        METHODS.transaction,
-        transaction,
-        { ...options, survivesLoss: true, isLarge: true },
-        done,
-        failed,
-      );
-    });
+    const key = names.draftOf(id, folder);
+    const chunkKey = names.numbered(id, folder, chunkCount);
+    // A late copy of the first call would otherwise make a published draft look abandoned.
+    const isNew = { target: CREATE_REVISION, key: chunkKey, createRevision: 0 };
+    const transaction = {
+      compare: [chunkCount === 0 ? isNew : isIntact(names, draft)],
+      success: [{ put: { key, value: count } }, { put: { key: chunkKey, value: chunk } }],
+      failure: [{ range: { key } }],
+    };
+    const options = { survivesLoss: true, isLarge: true };
+    const { answers, succeeded } = await pages.call(METHODS.transaction, transaction, options);
     // An earlier attempt may have stored the chunk.
     if (!succeeded && answers[0]?.range?.keyValues[0]?.value !== count) throw DRAFT_LOST;
     return { ...draft, chunkCount: chunkCount + 1 };

@@ -1,6 +1,5 @@
 /** Creates what a gateway needs to store large collections in parts. `keys/head.ts` and `part-layout.ts` describe the format. */
 import type { Host } from '../../replica/contract/host.js';
-import type { EtcdClient } from '../client/etcd-client.js';
 import type { KeyCache } from '../keys/key-cache.js';
 import type { KeyNames } from '../keys/key-names.js';
 import type { RangePages } from '../reads/range-pages.js';
@@ -12,13 +11,11 @@ import { PartPlanner } from './part-planner.js';
 import { type Neighbours, PrefixMark } from './prefix-mark.js';
 
 interface Dependencies {
-  readonly client: EtcdClient;
   readonly pages: RangePages;
   readonly names: KeyNames;
   readonly cache: KeyCache;
   readonly neighbours: Neighbours;
   readonly host: Pick<Host, 'defer' | 'log' | 'nowMs' | 'randomBytes'>;
-  readonly timeoutMs: number;
   readonly wake: () => void;
 }
 
@@ -33,7 +30,7 @@ export class LargeCollections {
   progressMs: number = Number.NEGATIVE_INFINITY;
 
   constructor(
-    { cache, client, host, names, neighbours, pages, timeoutMs, wake }: Dependencies,
+    { cache, host, names, neighbours, pages, wake }: Dependencies,
     settings: PartSettings = PART_SETTINGS,
   ) {
     const onProgress = (): void => {
@@ -43,7 +40,7 @@ export class LargeCollections {
     this.mark = new PrefixMark(pages, this.names.enabled, neighbours, host, wake);
     this.loader = new PartLoader(pages, host, this.names, cache, onProgress);
     this.planner = new PartPlanner(names, this.names, settings, this.mark);
-    this.drafts = new DraftWriter(client, pages, this.names, { ...settings, timeoutMs, onProgress });
+    this.drafts = new DraftWriter(pages, this.names, { ...settings, onProgress });
     this.collector = new PartCollector(pages, this.names, host, settings.sweepMs);
   }
 

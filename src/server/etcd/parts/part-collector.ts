@@ -82,7 +82,7 @@ export class PartCollector {
   }
 
   private async sweepOwners(range: NameRange): Promise<void> {
-    const { keyValues, more, revision } = await this.pages.read(range, { consistency });
+    const { keyValues, rest, revision } = await this.pages.read(range, { consistency });
     for (let start = 0; start < keyValues.length; start += KEYS_AT_ONCE) {
       const owners = keyValues.slice(start, start + KEYS_AT_ONCE);
       const keys = owners.map(({ value }) => ({ key: value, rangeEnd: '' }));
@@ -90,7 +90,7 @@ export class PartCollector {
       const dead = owners.filter((owner, at) => !found[at]?.[0]?.value.startsWith(this.headBeginning(owner)));
       if (dead.length > 0) await this.deleteUnlessNamed(dead);
     }
-    if (more) await this.sweepOwners({ ...range, key: `${keyValues.at(-1)?.key}\0` });
+    if (rest !== null) await this.sweepOwners(rest);
   }
 
   private async deleteUnlessNamed(owners: readonly KeyValue[]): Promise<void> {

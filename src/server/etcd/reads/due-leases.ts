@@ -98,11 +98,10 @@ async function* leasesOfKeys(
   range: NameRange,
 ): AsyncGenerator<readonly bigint[]> {
   try {
-    for (let { key } = range; ;) {
-      const { keyValues, more } = await pages.readNames({ ...range, key }, { consistency: 'linearizable' });
-      yield keyValues.map(({ lease }) => lease);
-      if (!more) return;
-      key = `${keyValues.at(-1)?.key}\0`;
+    for (let rest: NameRange | null = range; rest !== null;) {
+      const page = await pages.readNames(rest, { consistency: 'linearizable' });
+      yield page.keyValues.map(({ lease }) => lease);
+      rest = page.rest;
     }
   } catch (error) {
     // A user may have only some of the databases.

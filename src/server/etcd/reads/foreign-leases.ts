@@ -28,36 +28,21 @@ export class ForeignLeases {
   resolve(states: States, done: (states: States) => void, failed: (failure: CallFailure) => void): void {
     const leases = new Set<bigint>();
     for (const { lease } of states.values()) if (isForeign(lease)) leases.add(lease);
-    if (leases.size === 0) {
-      done(states);
-      return;
-    }
+    if (leases.size === 0) done(states);
+    else void this.withTimes(states, leases).then((found) => ('type' in found ? failed(found) : done(found)));
+  }
+
+  private async withTimes(states: States, leases: ReadonlySet<bigint>): Promise<States | CallFailure> {
     const times = new Map<bigint, number>();
     let failure: CallFailure | null = null;
-    let left = leases.size;
-    const end = (): void => {
-      left -= 1;
-      if (left > 0) return;
-      if (failure !== null) failed(failure);
-      else done(new Map([...states].map(([name, held]) => [name, withTime(held, times)])));
-    };
-    for (const lease of leases) {
-      this.client.call(
-        METHODS.leaseTimeToLive,
-        { id: lease },
-        { timeoutMs: ANSWER_MS_MAX },
-        ({ grantedSeconds, ttlSeconds }) => {
-          // It is negative if the lease has ended since, and centuries while the leader changes.
-          const leftSeconds = Math.max(0, ttlSeconds);
-          times.set(lease, this.endOf(lease, Math.min(leftSeconds, grantedSeconds)));
-          end();
-        },
-        (reason) => {
-          failure = reason;
-          end();
-        },
-      );
-    }
+    const asked = [...leases].map(async (id) => {
+      const answer = await this.client.ask(METHODS.leaseTimeToLive, { id }, { timeoutMs: ANSWER_MS_MAX });
+      if ('type' in answer) failure = answer;
+      // It is negative if the lease has ended since, and centuries while the leader changes.
+      else times.set(id, this.endOf(id, Math.min(Math.max(0, answer.ttlSeconds), answer.grantedSeconds)));
+    });
+    await Promise.all(asked);
+    return failure ?? new Map([...states].map(([name, held]) => [name, withTime(held, times)]));
   }
 
   /** Stays the same until the lease is extended, or else its keys would differ between two copies. */

@@ -13,7 +13,7 @@ import type { Consistency } from '../../../contracts/report/engines.js';
 import type { Host } from '../../replica/contract/host.js';
 import { hasTimedOut } from '../../replica/contract/timeouts.js';
 import { type CallFailure, isTooLong } from '../client/call-failure.js';
-import type { EtcdClient } from '../client/etcd-client.js';
+import type { CallRequest, EtcdClient } from '../client/etcd-client.js';
 import { noMajority, REVISION_GONE, replyTo } from '../error-replies.js';
 import type { NameRange } from '../keys/key-names.js';
 
@@ -38,6 +38,8 @@ interface PageOptions extends ReadSource {
 export interface Page extends Omit<RangeAnswer, 'header'> {
   /** At which it was read. */
   readonly revision: number;
+  /** The part of the range that comes after it; null if it is the last page. */
+  readonly rest: NameRange | null;
 }
 
 export class RangePages {
@@ -54,10 +56,9 @@ export class RangePages {
   ): Promise<Page> {
     const mayBeStale = consistency === 'stale';
     const request = { ...range, revision, limit, keysOnly, serializable: mayBeStale };
-    const page = await this.retry<RangeAnswer>((done, failed) =>
-      this.client.call(METHODS.range, request, { timeoutMs: this.timeoutMs, mayBeStale }, done, failed),
-    );
-    return { ...page, revision: revision || (page.header?.revision ?? 0) };
+    const page = await this.call(METHODS.range, request, { mayBeStale });
+    const rest = page.more ? { ...range, key: spanOf(page.keyValues).rangeEnd } : null;
+    return { ...page, rest, revision: revision || (page.header?.revision ?? 0) };
   }
 
   /** All keys of each range, in as few calls as etcd allows. The ranges must be short. */
@@ -98,21 +99,22 @@ export class RangePages {
 
   /** All pages of the range, as `readNames` reads them, at the revision of the first. */
   async *list(range: NameRange, options: PageOptions): AsyncGenerator<Page, void> {
-    let { key } = range;
     let { revision = 0 } = options;
-    for (;;) {
-      const page = await this.readNames({ ...range, key }, { ...options, revision });
+    for (let rest: NameRange | null = range; rest !== null;) {
+      const page = await this.readNames(rest, { ...options, revision });
       yield page;
-      if (!page.more) return;
-      key = spanOf(page.keyValues).rangeEnd;
-      revision = page.revision;
+      ({ rest, revision } = page);
     }
   }
 
   /** Makes a call that may be repeated. */
-  call<Request, Answer>(method: Method<Request, Answer>, request: Request): Promise<Answer> {
+  call<Request, Answer>(
+    method: Method<Request, Answer>,
+    request: Request,
+    options: Omit<CallRequest, 'timeoutMs'> = { survivesLoss: true },
+  ): Promise<Answer> {
     return this.retry((done, failed) =>
-      this.client.call(method, request, { timeoutMs: this.timeoutMs, survivesLoss: true }, done, failed),
+      this.client.call(method, request, { ...options, timeoutMs: this.timeoutMs }, done, failed),
     );
   }
 

@@ -26,6 +26,7 @@ import {
   isMomentary,
   isPermissionDenied,
   isTooLong,
+  refusal,
   TOO_LARGE,
 } from '../client/call-failure.js';
 import { writesKeys } from '../client/call-kinds.js';
@@ -127,13 +128,7 @@ export class GuardedCalls {
       if (loss.refusal === undefined) this.end(call, { type: 'unknown', text: loss.text });
       // etcd's own refusal stands. But the call is not tried again, in case there was another copy.
       else if (loss.refusal.type === 'refused') this.end(call, loss.refusal);
-      else
-        this.end(call, {
-          type: 'refused',
-          reply: noMajority(host.nowMs() - sentMs),
-          isAboutOne: false,
-          isFull: false,
-        });
+      else this.end(call, refusal(noMajority(host.nowMs() - sentMs)));
     }
   }
 

@@ -7,7 +7,7 @@ import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js
 import { isAboutDatabases } from '../../store/fetched-keys.js';
 import { Keyspace } from '../../store/keyspace/keyspace.js';
 import { StoredKeys } from '../../store/keyspace/stored-keys.js';
-import { type CallFailure, FULL, isTooLong } from '../client/call-failure.js';
+import { type CallFailure, FULL, isTooLong, refusal } from '../client/call-failure.js';
 import { notSupported, writtenByOthers } from '../error-replies.js';
 import type { KeyNames, NameRange } from '../keys/key-names.js';
 import { type RangePages, resultOf } from '../reads/range-pages.js';
@@ -93,5 +93,5 @@ async function deleteByPages(
   if (!(reply instanceof ErrorReply)) return null;
   // A call that has timed out may have been carried out.
   if (hasDeleted || reply.code === 'CLUSTERDOWN') return PARTLY_DONE;
-  return { type: 'refused', reply: reply === FULL ? TOO_OLD : reply, isAboutOne: false, isFull: false };
+  return refusal(reply === FULL ? TOO_OLD : reply);
 }

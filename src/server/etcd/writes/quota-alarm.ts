@@ -3,33 +3,23 @@
  * quota, and reports an error all the same.
  */
 
-import { METHODS, NO_SPACE } from '../../../contracts/etcd/messages.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-
-const ANSWER_MS_MAX = 2000;
+import { listAlarms } from '../members/member-alarms.js';
 
 export class QuotaAlarm {
   /** A write that fails although this was true when it was sent has certainly not been stored. */
   isRaised = false;
   private isAsking = false;
 
-  constructor(private readonly client: Pick<EtcdClient, 'call'>) {}
+  constructor(private readonly client: Pick<EtcdClient, 'ask'>) {}
 
   /** Call it when a write has failed because the database is full. */
   check(): void {
     if (this.isRaised || this.isAsking) return;
     this.isAsking = true;
-    this.client.call(
-      METHODS.alarms,
-      {},
-      { timeoutMs: ANSWER_MS_MAX },
-      ({ alarms }) => {
-        this.isAsking = false;
-        this.isRaised = alarms.some(({ type }) => type === NO_SPACE);
-      },
-      () => {
-        this.isAsking = false;
-      },
-    );
+    void listAlarms(this.client).then((alarms) => {
+      this.isAsking = false;
+      if (alarms !== null) this.isRaised = alarms.some(({ name }) => name === 'NOSPACE');
+    });
   }
 }

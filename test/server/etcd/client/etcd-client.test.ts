@@ -29,10 +29,9 @@ function clientOf(endpoints: readonly string[]): EtcdClient {
   return client;
 }
 
-function callAt(client: EtcdClient, endpoint: string): Promise<CallFailure | 'done'> {
-  return new Promise((resolve) => {
-    client.callAt(endpoint, METHODS.memberList, {}, 20_000, () => resolve('done'), resolve);
-  });
+async function callAt(client: EtcdClient, endpoint: string): Promise<CallFailure | 'done'> {
+  const answer = await client.askAt(endpoint, METHODS.memberList, {}, 20_000);
+  return 'type' in answer ? answer : 'done';
 }
 
 it('a member that has forgotten the token, as after a restart, does not keep the client from the others', async () => {

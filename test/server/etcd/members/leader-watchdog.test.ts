@@ -5,7 +5,7 @@ import type { Members } from '../../../../src/server/etcd/members/members.js';
 function start(givesStatus = true): {
   readonly watch: LeaderWatchdog;
   readonly world: { nowMs: number; leader: string | null; isConnected: boolean; woken: number };
-  readonly runTimers: () => void;
+  readonly runTimers: () => Promise<unknown>;
 } {
   const world = { nowMs: 0, leader: 'n2' as string | null, isConnected: true, woken: 0 };
   const timers: (() => void)[] = [];
@@ -20,7 +20,7 @@ function start(givesStatus = true): {
     get reports() {
       return ['n1', 'n2', 'n3'].map(report);
     },
-    ask: (done: () => void) => done(),
+    ask: async () => undefined,
   } as unknown as Members;
   const client = { isConnectedTo: (endpoint: string) => endpoint !== 'n2' || world.isConnected };
   const host = {
@@ -33,16 +33,16 @@ function start(givesStatus = true): {
   const watch = new LeaderWatchdog(members, client, host, () => {
     world.woken += 1;
   });
-  return { watch, world, runTimers: () => timers.splice(0).forEach((action) => void action()) };
+  return { watch, world, runTimers: () => Promise.all(timers.splice(0).map((action) => action())) };
 }
 
-it('writes wait from the end of a leader until the next one is known', () => {
+it('writes wait from the end of a leader until the next one is known', async () => {
   const { runTimers, watch, world } = start();
   expect(watch.isLost).toBe(false);
   world.isConnected = false;
   expect(watch.isLost).toBe(true);
   world.leader = 'n3';
-  runTimers();
+  await runTimers();
   expect(world.woken).toBe(1);
   expect(watch.isLost).toBe(false);
 });

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { afterEach, expect, it } from 'vitest';
 import { METHODS, type MemberStatus } from '../../../../src/contracts/etcd/messages.js';
-import { type CallFailure, failureOf } from '../../../../src/server/etcd/client/call-failure.js';
+import { failureOf } from '../../../../src/server/etcd/client/call-failure.js';
 import type { EtcdClient } from '../../../../src/server/etcd/client/etcd-client.js';
 import { networkTransport } from '../../../../src/server/etcd/client/transport.js';
 import { MemberStatuses } from '../../../../src/server/etcd/members/member-status.js';
@@ -48,29 +48,18 @@ function clientOf(
   ids: Readonly<Record<string, bigint>>,
   termOf: (endpoint: string) => number | null,
 ): EtcdClient {
-  const callAt = (
-    endpoint: string,
-    method: unknown,
-    _request: unknown,
-    _timeoutMs: number,
-    done: (answer: never) => void,
-    failed: (failure: CallFailure) => void,
-  ): void => {
-    if (method !== METHODS.memberList) {
-      failed(FORBIDDEN);
-      return;
-    }
+  const askAt = async (endpoint: string, method: unknown): Promise<object> => {
+    if (method !== METHODS.memberList) return FORBIDDEN;
     const raftTerm = termOf(endpoint);
     const header = { memberId: ids[endpoint] ?? 0n, revision: 1, raftTerm };
-    if (raftTerm === null) failed({ type: 'notDone', reason: 'unreachable' });
-    else done({ header, members: [] } as never);
+    return raftTerm === null ? { type: 'notDone', reason: 'unreachable' } : { header, members: [] };
   };
   // The time limit for the metrics grows with the round trip. A busy machine would miss that of a near member.
-  return { callAt, roundTripMsTo: () => 10_000 } as unknown as EtcdClient;
+  return { askAt, roundTripMsTo: () => 10_000 } as unknown as EtcdClient;
 }
 
 const ask = (statuses: MemberStatuses, endpoint: string): Promise<MemberStatus | null> =>
-  new Promise((resolve) => statuses.ask(endpoint, resolve));
+  statuses.ask(endpoint);
 
 it('comes from their metrics, and the leader from its own', async () => {
   const [leader, follower] = [await serve(metricsOf(true)), await serve(metricsOf(false))];

@@ -73,7 +73,7 @@ export class ScriptedMembers {
   async idle(seconds: number): Promise<void> {
     for (let second = 0; second < seconds; second += 1) {
       void this.members.checkHealth(true);
-      this.members.ask(() => void this.members.askStorage(true));
+      void this.members.ask().then(() => this.members.askStorage(true));
       await vi.advanceTimersByTimeAsync(1000);
     }
   }
