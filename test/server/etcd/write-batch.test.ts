@@ -148,7 +148,7 @@ describe('a batch of writes', () => {
 describe('leases', () => {
   it('contain the expiry time of their keys', () => {
     const ids = [sharedLease(NOW_MS), privateLease(NOW_MS, 0)!, privateLease(NOW_MS, 0.999)!];
-    expect(ids).toEqual([0x636c_018b_cfe5_6800n, 0x636d_018b_cfe5_6800n, 0x636d_fd8b_cfe5_6800n]);
+    expect(ids).toEqual([0x636c_018b_cfe5_6800n, 0x636d_018b_cfe5_6800n, 0x636d_bd8b_cfe5_6800n]);
     expect(ids.map(expiryOf)).toEqual([NOW_MS, NOW_MS, NOW_MS]);
     expect(ids.some(isForeign)).toBe(false);
     expect([privateLease(2 ** 42, 0), expiryOf(0n), isForeign(0n)]).toEqual([null, null, false]);
