@@ -2,8 +2,9 @@
 
 import { join } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
+import { shellWord } from '../../../base/text/shell-word.js';
 import { ETCD_CLUSTER_FILE } from '../../../contracts/configuration/configuration.js';
-import { enclosingPrefixes, type OtherOwner } from '../../../contracts/etcd/prefixes.js';
+import { enclosingPrefixes, type OtherOwner, OWNER_NAME } from '../../../contracts/etcd/prefixes.js';
 import {
   type ClusterRecord,
   nodeDataFolder,
@@ -13,7 +14,7 @@ import {
 import type { Home } from '../registry/home.js';
 import { GATEWAY } from './gateway.js';
 
-const CHOOSE_ANOTHER = 'Nothing was attached. Choose a prefix that does not start like the other one.';
+const CHOOSE_ANOTHER = 'Nothing was attached. Choose another prefix, such as conclave/clusters/NAME/.';
 
 /** The error for a gateway that has found another owner in etcd. `name` is the cluster that it refuses. */
 export function ownedByOther(name: string, prefix: string, other: OtherOwner): UserError {
@@ -26,6 +27,8 @@ export function ownedByOther(name: string, prefix: string, other: OtherOwner): U
       'Nothing was attached.',
       `To give "${name}" keys of its own, add: --prefix ${prefix}clusters/${name}/`,
       `To share the keys of "${other.name}", use that name, or add: --prefix ${prefix}`,
+      'A reset of either cluster then deletes the keys of both.',
+      `To take the keys over, detach "${other.name}" everywhere, and run: etcdctl del ${shellWord(prefix + OWNER_NAME)}`,
     ].join('\n'),
   );
 }
