@@ -90,7 +90,9 @@ export class WriteBatch {
   }
 
   get writes(): readonly Write[] {
-    return this.inOrder.flatMap(({ writes }) => writes.map(({ write }) => write));
+    const all: Write[] = [];
+    for (const { writes } of this.inOrder) for (const { write } of writes) all.push(write);
+    return all;
   }
 
   /** What a key holds after the writes that are already in the batch; undefined if it is in none of them. */
@@ -224,7 +226,7 @@ export class WriteBatch {
   }
 
   private get inOrder(): readonly Unit[] {
-    return [...this.closed, ...this.units.values().filter(({ isClosed }) => !isClosed)];
+    return this.closed.concat([...this.units].filter(({ isClosed }) => !isClosed));
   }
 
   private get room(): number {
@@ -240,12 +242,16 @@ export class WriteBatch {
    * further unit. A call holds the most if its units are as long as they are many.
    */
   private unitsFor({ place }: Write, names: readonly string[]): readonly Unit[] {
-    const units = new Set(names.flatMap((name) => this.unitOf.get(name) ?? []));
+    const units: Unit[] = [];
+    for (const name of names) {
+      const unit = this.unitOf.get(name);
+      if (unit !== undefined && !units.includes(unit)) units.push(unit);
+    }
     const followed = place?.previous ? this.unitAt.get(place.previous) : undefined;
-    if (followed === undefined || followed.isClosed) return [...units];
+    if (followed === undefined || followed.isClosed || units.includes(followed)) return units;
     const { size } = followed;
-    if (units.size > 0 || size.compares + size.further > 0 || operationsIn(size) < this.room / 2)
-      return [...units.add(followed)];
+    if (units.length > 0 || size.compares + size.further > 0 || operationsIn(size) < this.room / 2)
+      return [...units, followed];
     followed.isClosed = true;
     this.closed.push(followed);
     return [];
@@ -253,7 +259,8 @@ export class WriteBatch {
 
   /** Units have no key and no connection in common, so their writes may follow each other in any order. */
   private merge(units: readonly Unit[], size: UnitSize): Unit {
-    const [longest, ...others] = units.toSorted((one, other) => other.writes.length - one.writes.length);
+    const [longest, ...others] =
+      units.length < 2 ? units : units.toSorted((one, other) => other.writes.length - one.writes.length);
     const unit: Unit = longest ?? {
       keys: new Map(),
       writes: [],

@@ -233,12 +233,14 @@ export class WritePreparation {
 
   /** The expiry times for which the changes need new leases. */
   missingLeases(trial: Trial): readonly number[] {
-    if (trial.missing.size > 0) return [];
-    return [...trial.changes].flatMap(([name, record]) => {
+    const times: number[] = [];
+    if (trial.missing.size > 0) return times;
+    for (const [name, record] of trial.changes) {
       const timeMs = record?.expiresAtMs ?? null;
-      if (timeMs === null || trial.looked.get(name)?.record?.expiresAtMs === timeMs) return [];
-      return this.parts.leases.find(timeMs) === undefined ? timeMs : [];
-    });
+      if (timeMs === null || trial.looked.get(name)?.record?.expiresAtMs === timeMs) continue;
+      if (this.parts.leases.find(timeMs) === undefined) times.push(timeMs);
+    }
+    return times;
   }
 
   /** Then the write returns to the queue. */
