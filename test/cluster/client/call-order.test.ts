@@ -326,7 +326,8 @@ describe('with shards', () => {
 
 describe('the id of a write', () => {
   const passMs = (durationMs: number): void => {
-    const nowMs = performance.now() + durationMs;
+    // With a fraction, the difference of two times can be a little less than what was added.
+    const nowMs = Math.ceil(performance.now()) + durationMs;
     const clock = vi.spyOn(performance, 'now').mockReturnValue(nowMs);
     onTestFinished(() => clock.mockRestore());
   };
