@@ -103,11 +103,22 @@ test('a write waits only for the keys that had expired when it arrived', () =>
   simulate(async (world) => {
     const [holder, taker] = await Promise.all([start(world), start(world)]);
     const keys = Array.from({ length: 100 }, (_, at) => `k${at}`);
-    for (const key of keys) await holder.ask(`SET ${key} 1 PX 10500`).then(() => world.sleep(100));
+    for (const key of keys) await holder.ask(`SET ${key} 1 PX 10100`).then(() => world.sleep(100));
     await world.sleep(1000);
     const sentMs = world.nowMs;
     expect(await taker.ask(['DEL', ...keys])).toBeGreaterThan(80);
     expect(world.nowMs - sentMs).toBeLessThan(1200);
+  }));
+
+test('a key that only a step of the clocks has hidden is not deleted when they step back', () =>
+  simulate(async (world) => {
+    const gateway = await start(world);
+    await gateway.ask('SET lock a EX 100');
+    await world.stepClocks([gateway], 120_000);
+    expect(await gateway.ask('GET lock')).toBeNull();
+    await world.stepClocks([gateway], -120_000);
+    await world.sleep(1000);
+    expect(world.etcd.names(/lock/)).toEqual(['p/0/lock']);
   }));
 
 test('a write does not wait for a prolonged key that nobody has deleted in its time', () =>

@@ -72,7 +72,7 @@ test('without wide ids, gateways share the open leases of their prefix and user 
   // The first lease is private, so its creator may revoke it.
   const [own, ...shared] = spread(etcd, 7000).ids;
   expect([ids.includes(own!), shared.sort()]).toEqual([false, ids.slice(1).sort()]);
-  for (const other of [{ access: { prefix: 'q/' } }, { access: { user: 'other' } }, { nowMs: -60_000 }])
+  for (const other of [{ access: { prefix: 'q/' } }, { access: { user: 'other' } }, { nowMs: -2500 }])
     expect(spread(etcd, 300, other).ids.filter((id) => ids.includes(id) || !isOfFormat2(id))).toEqual([]);
 });
 
