@@ -28,7 +28,8 @@ export function ownedByOther(name: string, prefix: string, other: OtherOwner): U
       `To give "${name}" keys of its own, add: --prefix ${prefix}clusters/${name}/`,
       `To share the keys of "${other.name}", use that name, or add: --prefix ${prefix}`,
       'A reset of either cluster then deletes the keys of both.',
-      `To take the keys over, detach "${other.name}" everywhere, and run: etcdctl del ${shellWord(prefix + OWNER_NAME)}`,
+      `To take the keys over, detach "${other.name}" everywhere, and run:`,
+      `  etcdctl del ${shellWord(prefix + OWNER_NAME)}`,
     ].join('\n'),
   );
 }

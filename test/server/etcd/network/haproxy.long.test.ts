@@ -23,12 +23,7 @@ const GATEWAYS = 3;
 const RUN_MS_MAX = 1_200_000;
 const RETRIES = {
   'without retries': [],
-  'with retry-on': [
-    'retries 3',
-    'retry-on all-retryable-errors',
-    'option redispatch 1',
-    'http-request disable-l7-retry if { path /etcdserverpb.Lease/LeaseRevoke }',
-  ],
+  'with retry-on': ['retries 3', 'retry-on all-retryable-errors', 'option redispatch 1'],
 };
 
 /** The way from HAProxy to a member. */
