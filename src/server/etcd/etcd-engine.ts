@@ -148,8 +148,9 @@ export class EtcdEngine implements EtcdNodeEngine {
     const readPast: MessageParts['readPast'] = (after) =>
       readPastValues(client, names.messages, after, timeoutMs);
     this.guarded = new GuardedCalls(basics);
-    const { hasEnded, identity, prefixUser } = settings;
-    this.registry = identity && new GatewayRegistry({ ...basics, guard, hasEnded, prefixUser }, identity);
+    const { hasEnded, hasOneClock, identity, prefixUser } = settings;
+    this.registry =
+      identity && new GatewayRegistry({ ...basics, guard, hasEnded, hasOneClock, prefixUser }, identity);
     this.messages = new WatchedMessages({ ...basics, reader, readPast, listeners: this.registry?.listeners });
     const { neighbours } = this;
     const common = { ...basics, cache, clock, guard, neighbours, witness, guarded: this.guarded };

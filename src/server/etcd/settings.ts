@@ -17,7 +17,7 @@ export interface EtcdSettings {
   readonly pin: ClusterPin;
   /** What the other gateways of the prefix see of this one. Left out, it has no entry and lists none. */
   readonly identity?: GatewayIdentity;
-  /** Whether the process behind the entry of a gateway that is too old is known to be gone. Left out, only the end of the entry shows that. */
+  /** Whether the process behind the entry of a gateway is known to be gone. Left out, only the end of the entry shows that. */
   readonly hasEnded?: (gateway: GatewayIdentity) => boolean;
   /** Left out, or without `identity`, it does not ask who owns the prefix. */
   readonly prefixUser?: PrefixUser;

@@ -2,7 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { Redis } from 'ioredis';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { callEtcd, type MemberList } from '../../../src/base/process/call-etcd.js';
 import { listenIn } from '../../../src/base/process/socket-file.js';
 import type { ClusterStatus } from '../../../src/cluster/api/status.js';
@@ -62,6 +63,16 @@ describe.skipIf(!hasEtcd)('a cluster with etcd', () => {
     expect(etcdProcesses()).toEqual([]);
     expect(await conclave.output('up')).toContain('is up again, with its data');
     expect(await conclave.output('get', 'kept')).toBe('yes');
+  });
+
+  test('PUBSUB counts the subscribers of all nodes', async () => {
+    const { nodes }: ClusterStatus = await conclave.json('status');
+    const [asking, ...others] = nodes.map(({ host, port }) => new Redis({ host, port }));
+    onTestFinished(() => {
+      for (const redis of [asking!, ...others]) redis.disconnect();
+    });
+    for (const redis of others) await redis.subscribe('news');
+    expect(await asking!.pubsub('NUMSUB', 'news')).toEqual(['news', 2]);
   });
 
   test('the members have no TCP port, and only the owner may enter the folder of their sockets', async () => {

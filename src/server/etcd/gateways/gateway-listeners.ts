@@ -15,6 +15,7 @@ export class GatewayListeners implements ListeningGateways {
 
   constructor(
     readonly ownId: string,
+    readonly areLocal: boolean,
     private readonly entry: Entry,
   ) {}
 

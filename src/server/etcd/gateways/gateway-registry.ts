@@ -42,6 +42,7 @@ interface Dependencies {
   readonly host: Pick<Host, 'nowMs' | 'randomBytes' | 'wallMs'>;
   readonly hasEnded: ((gateway: GatewayIdentity) => boolean) | undefined;
   readonly names: KeyNames;
+  readonly hasOneClock: boolean | undefined;
   readonly prefixUser: PrefixUser | undefined;
 }
 
@@ -85,7 +86,10 @@ export class GatewayRegistry implements Neighbours {
     const lease = gatewayLease(host);
     this.range = namesAfter(dependencies.names.withPrefix(GATEWAYS_NAME));
     this.entry = { key: this.range.key + lease.toString(16), value: encodeEntry(identity), lease };
-    this.listeners = new GatewayListeners(this.entry.key, { ...access, isRefused: () => this.isRefused });
+    this.listeners = new GatewayListeners(this.entry.key, dependencies.hasOneClock === true, {
+      ...access,
+      isRefused: () => this.isRefused,
+    });
     const own = decodeEntry(this.entry.value);
     invariant(own !== null, 'a gateway can read its own entry');
     this.own = own;

@@ -8,6 +8,7 @@ import { ETCD_QUOTA_BYTES } from '../../../base/resp/limits.js';
 import { packageVersion } from '../../../base/system/package-version.js';
 import { toBinary } from '../../../base/text/binary-text.js';
 import { ETCD_CLUSTER_FILE, type NodeConfiguration } from '../../../contracts/configuration/configuration.js';
+import { isBelowFloor } from '../../../contracts/versions/releases.js';
 import { newConfiguration } from '../../../protocols/consensus/configuration.js';
 import type { ClusterPin } from '../../etcd/client/access.js';
 import type { GatewayIdentity } from '../../etcd/gateways/gateway-entry.js';
@@ -63,11 +64,11 @@ export async function etcdSettings(configuration: NodeConfiguration): Promise<Et
  * started are the nodes of this cluster, and the manager stops those that are too old before it starts others.
  */
 function hasEnded(
-  { host, pid, port }: GatewayIdentity,
-  { etcdProgram, members }: NodeConfiguration,
+  { host, pid, port, release }: GatewayIdentity,
+  { etcdProgram, members, nodeId }: NodeConfiguration,
 ): boolean {
-  if (etcdProgram) return true;
-  const isPredecessor = members.some(({ clientPort }) => clientPort === port);
+  if (etcdProgram && isBelowFloor(release)) return true;
+  const isPredecessor = members.some(({ clientPort, id }) => id === nodeId && clientPort === port);
   return host === hostname() && (isPredecessor || trySignal(pid, 0) === 'no such process');
 }
 

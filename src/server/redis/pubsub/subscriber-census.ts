@@ -72,8 +72,8 @@ export class SubscriberCensus {
 
   /** A script cannot wait for other gateways. `counts` are those of its client's node. */
   runInScript(counts: SubscriberCounts, words: Words): Reply {
-    const others = this.engine.messages?.gateways?.others;
-    const isAlone = others === undefined || (Array.isArray(others) && others.length === 0);
+    const { areLocal = false, others = [] } = this.engine.messages?.gateways ?? {};
+    const isAlone = Array.isArray(others) && others.every(({ listens }) => areLocal && listens === false);
     return isAlone ? describe(countsFor(counts, words), words) : IN_SCRIPT;
   }
 

@@ -59,6 +59,8 @@ export interface OtherGateway {
 /** The gateways that share the messages of this one. */
 export interface ListeningGateways {
   readonly ownId: string;
+  /** Whether they are the nodes of a local cluster, whose endpoint gives all its clients to one of them. */
+  readonly areLocal: boolean;
   /** As last read. An error if etcd has refused that, and null if it has not answered. */
   readonly others: readonly OtherGateway[] | ErrorReply | null;
   /** Reads them again. */

@@ -55,10 +55,22 @@ it.each([
   ['has no process on this machine', { pid: UNUSED_PID }, null, true],
   ['is on another machine', { host: 'far away', port: 6379, pid: UNUSED_PID }, null, false],
   ['is in an etcd that conclave has started', { host: 'far away' }, 'etcd', true],
-])('decides whether an old gateway has ended that %s', async (_, entry, etcdProgram, expected) => {
+  ['is another node of a local cluster', { release: '0.14.0' }, 'etcd', false],
+  ['was another node of a local cluster', { release: '0.14.0', pid: UNUSED_PID }, 'etcd', true],
+])('decides whether a gateway has ended that %s', async (_, entry, etcdProgram, expected) => {
   const etcd = { prefix: 'p/', passwordFile: null, caFile: null, certificateFile: null, keyFile: null };
-  const members = [{ id: 'n1', clientPort: 6379 }];
-  const configuration = { dataFolder: temporaryFolder(), members, limits: {}, etcd, etcdProgram };
+  const members = [
+    { id: 'n1', clientPort: 6379 },
+    { id: 'n2', clientPort: 6380 },
+  ];
+  const configuration = {
+    dataFolder: temporaryFolder(),
+    nodeId: 'n1',
+    members,
+    limits: {},
+    etcd,
+    etcdProgram,
+  };
   const { hasEnded } = await etcdSettings(configuration as unknown as NodeConfiguration);
   const gateway = { host: hostname(), port: 6380, pid: process.pid, release: '0.12.0', ...entry };
   expect(hasEnded?.(gateway)).toBe(expected);
