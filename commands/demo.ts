@@ -17,7 +17,6 @@ import {
 } from '../src/ui/cli/flags/ignored-flags.js';
 import type { CommandLine } from '../src/ui/dashboard/command-line.js';
 import type { TourName, TourPlan } from '../src/ui/learn/demo/after-tour.js';
-import type { Stage } from '../src/ui/learn/demo/stage.js';
 import type { DemoPlan } from '../src/ui/learn/demo/stories/story-of.js';
 import { glyphsFor } from '../src/ui/terminal/glyphs.js';
 
@@ -80,13 +79,10 @@ In a pipe or with --text, prints the same story with real events and measured ti
     const { shards, tempo = isGuided ? 'slow' : 'normal' } = flags;
     const plan = flags.ring ? null : { engine, sharding: shardingOf({ shards }, { engine }), tempo };
     if (isGuided) return this.guide(plan, tempo, flags.readonly);
-    const { tellRingStory } = await import('../src/ui/learn/demo/stories/ring.js');
-    const { runDemo } = await import('../src/ui/learn/demo/run-demo.js');
-    return this.onStage(plan, (stage, signal) =>
-      plan === null
-        ? tellRingStory(stage, glyphsFor(process.env), this.paint)
-        : runDemo(this.clusters, plan, stage, signal),
-    );
+    const result = await this.context.interruptible((signal) => this.tell(plan, signal));
+    const { closingText, commandName, nameOfTour } = await import('../src/ui/learn/demo/after-tour.js');
+    if (result !== null) this.print(`\n${closingText([nameOfTour(plan)], commandName(process.env))}`);
+    return result ?? { left: true };
   }
 
   /** Only `npm start` asks for another tour, because a script may run `demo` on a terminal. */
@@ -94,27 +90,39 @@ In a pipe or with --text, prints the same story with real events and measured ti
     const after = await import('../src/ui/learn/demo/after-tour.js');
     const seen: TourName[] = [];
     for (let plan = first; ;) {
-      const endedBy = await this.context.interruptible((signal) => this.openTour(plan, isReadonly, signal));
-      if (endedBy !== null) return void this.context.setExitCode(128 + constants.signals[endedBy]);
-      if (plan !== null) this.print('The demo cluster was deleted.\n');
+      const end = await this.context.interruptible((signal) => this.openTour(plan, isReadonly, signal));
+      if (end !== null && end !== 'next') return void this.context.setExitCode(128 + constants.signals[end]);
       seen.push(after.nameOfTour(plan));
-      const next =
-        process.env.npm_lifecycle_event === 'start'
-          ? await this.context.interruptible((signal) => after.offerTour(seen, process, signal))
-          : null;
+      // The tour on shards is the live part of the ring's.
+      let next: TourName | null = end === 'next' ? 'shards' : null;
+      if (next === null && process.env.npm_lifecycle_event === 'start')
+        next = await this.context.interruptible((signal) => after.offerTour(seen, process, signal));
       if (next === null) return void this.print(after.closingText(seen, after.commandName(process.env)));
       plan = after.planOfTour(next, tempo);
     }
   }
 
+  /** Resolves as `openLesson` does, but with `next` only if the tour has no cluster. */
   private async openTour(
     plan: TourPlan,
     isReadonly: boolean,
     signal: AbortSignal,
-  ): Promise<NodeJS.Signals | null> {
-    if (plan === null) return (await import('../src/ui/learn/demo/ring-tour.js')).openRingTour(signal);
+  ): Promise<NodeJS.Signals | 'next' | null> {
+    const { lessonOf } = await import('../src/ui/learn/demo/stories/lesson-of.js');
+    const { openLesson } = await import('../src/ui/learn/demo/lesson-screen.js');
+    const lesson = await lessonOf(plan);
+    const end = lesson === null ? 'next' : await openLesson(lesson, signal);
+    if (plan === null || end !== 'next') return end;
+    this.print('Starting the real processes.\n');
     const { runTour } = await import('../src/ui/learn/demo/run-tour.js');
-    return runTour(this.clusters, plan, isReadonly ? null : this.openSession.bind(this), signal);
+    const endedBy = await runTour(
+      this.clusters,
+      plan,
+      isReadonly ? null : this.openSession.bind(this),
+      signal,
+    );
+    if (endedBy === null) this.print('The demo cluster was deleted.\n');
+    return endedBy;
   }
 
   private async openSession(cluster: string, timeoutMs: number): Promise<CommandLine> {
@@ -124,22 +132,27 @@ In a pipe or with --text, prints the same story with real events and measured ti
     return openPanelSession({ table, clusters, timeoutMs, cluster, timeout: timeoutMs, isTemporary: true });
   }
 
-  /** `tell` resolves with null if the user left before the end. */
-  private async onStage(
-    plan: TourPlan,
-    tell: (stage: Stage, signal: AbortSignal) => Promise<unknown>,
-  ): Promise<unknown> {
-    const { PlainStage, TerminalStage } = await import('../src/ui/learn/demo/stage.js');
-    const isLive = process.stdin.isTTY && process.stdout.isTTY && !this.jsonEnabled();
+  /** Prints the lesson and the story. Resolves with the JSON result, or with null if the user left before the end. */
+  private async tell(plan: TourPlan, signal: AbortSignal): Promise<object | null> {
+    const { AudienceLeftError, PlainStage, TerminalStage } = await import('../src/ui/learn/demo/stage.js');
+    const { lessonOf } = await import('../src/ui/learn/demo/stories/lesson-of.js');
+    const { printLesson } = await import('../src/ui/learn/demo/lesson.js');
     const write = (text: string): void => this.print(text);
-    const result = await this.context.interruptible((signal) => {
-      const stage = isLive
+    const stage =
+      process.stdin.isTTY && process.stdout.isTTY && !this.jsonEnabled()
         ? new TerminalStage(write, this.paint, signal, process.stdin)
         : new PlainStage(write, this.paint, signal);
-      return tell(stage, signal);
-    });
-    const { closingText, commandName, nameOfTour } = await import('../src/ui/learn/demo/after-tour.js');
-    if (result !== null) this.print(`\n${closingText([nameOfTour(plan)], commandName(process.env))}`);
-    return result ?? { left: true };
+    const theme = { hasColours: false, glyphs: glyphsFor(process.env) };
+    try {
+      const lesson = this.jsonEnabled() ? null : await lessonOf(plan);
+      if (lesson !== null)
+        await printLesson(lesson, stage, { theme, paint: this.paint, isSkippable: plan !== null });
+      if (plan === null) return { steps: (await import('../src/ui/learn/demo/stories/ring.js')).ringSteps() };
+      const { runDemo } = await import('../src/ui/learn/demo/run-demo.js');
+      return await runDemo(this.clusters, plan, stage, signal);
+    } catch (error) {
+      if (error instanceof AudienceLeftError) return null;
+      throw error;
+    }
   }
 }

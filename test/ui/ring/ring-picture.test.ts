@@ -6,8 +6,8 @@ import { printedLines, widthOf } from '../../../src/base/text/span.js';
 import { placeShards } from '../../../src/contracts/shards/placement.js';
 import { balanceOf, Ring } from '../../../src/protocols/ring/index.js';
 import { formatRing, showRing } from '../../../src/ui/cli/ring/show-text.js';
-import { RingTour } from '../../../src/ui/learn/demo/ring-tour.js';
-import { LESSON, LESSON_MEMBERS } from '../../../src/ui/learn/demo/stories/ring.js';
+import { LessonScreen } from '../../../src/ui/learn/demo/lesson-screen.js';
+import { LESSON_MEMBERS, RING_LESSON } from '../../../src/ui/learn/demo/stories/ring.js';
 import { chanceLines, usualShares } from '../../../src/ui/ring/chance.js';
 import { moduloOwner, movedByModulo, numberingOf } from '../../../src/ui/ring/modulo.js';
 import { moveFiguresOf } from '../../../src/ui/ring/move-figures.js';
@@ -200,7 +200,7 @@ test.each([
   [80, 17],
   [200, 50],
 ])('every step of the lesson fits %i columns and %i rows', (width, height) => {
-  for (const { whatIf } of LESSON) {
+  for (const { whatIf = UNCHANGED } of RING_LESSON.pages) {
     const lines = sceneLines(sceneOf(LESSON_MEMBERS, whatIf), { ...VIEW, width, height });
     expect(lines.length).toBeLessThanOrEqual(height);
     expect(Math.max(...lines.map(widthOf))).toBeLessThanOrEqual(width);
@@ -209,7 +209,9 @@ test.each([
 
 test('the tour goes from step to step, takes a what-if and a key, and quits', async () => {
   const leave = vi.fn();
-  const { lastFrame, stdin, unmount } = render(createElement(RingTour, { leave, suspend: vi.fn() }));
+  const { lastFrame, stdin, unmount } = render(
+    createElement(LessonScreen, { lesson: RING_LESSON, onEnd: leave, suspend: vi.fn() }),
+  );
   onTestFinished(unmount);
   await expect.poll(() => stdin.listenerCount('readable')).toBeGreaterThan(0);
   for (const [keys, text] of [

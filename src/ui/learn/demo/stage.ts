@@ -13,8 +13,8 @@ export interface Stage {
   say(text: string): void;
   /** An event reported by a node. */
   event(text: string): void;
-  /** Waits until the user continues. Throws `AudienceLeftError` on q, an AbortError on Ctrl-C. */
-  next(): Promise<void>;
+  /** Waits until the user continues, or skips a lesson where that is allowed. Throws `AudienceLeftError` on q, an AbortError on Ctrl-C. */
+  next(isSkippable?: boolean): Promise<'next' | 'skip'>;
 }
 
 /** The user pressed q. */
@@ -36,19 +36,19 @@ export class PlainStage implements Stage {
   }
 
   say(text: string): void {
-    this.write(`   ${text}\n`);
+    this.write(text === '' ? '\n' : `   ${text}\n`);
   }
 
   event(text: string): void {
     this.write(`   ${this.paint('dim', `· ${text}`)}\n`);
   }
 
-  async next(): Promise<void> {
+  async next(): Promise<'next' | 'skip'> {
     this.signal.throwIfAborted();
+    return 'next';
   }
 }
 
-const PROMPT = '   press any key to continue, q to quit';
 const CLEAR_LINE = '\r\u001b[K';
 const CTRL_C = '\u0003';
 const CTRL_Z = '\u001a';
@@ -69,18 +69,20 @@ export class TerminalStage extends PlainStage {
     super(write, paint, signal);
   }
 
-  override async next(): Promise<void> {
+  override async next(isSkippable = false): Promise<'next' | 'skip'> {
     this.signal.throwIfAborted();
-    this.write(PROMPT);
+    const prompt = `   press any key to continue, ${isSkippable ? 's to skip the lesson, ' : ''}q to quit`;
+    this.write(prompt);
     try {
       let key = await this.readKey();
       while (key === CTRL_Z) {
         await suspendProcess();
-        this.write(PROMPT);
+        this.write(prompt);
         key = await this.readKey();
       }
       if (key === 'q' || key === 'Q') throw new AudienceLeftError();
       if (key === CTRL_C) throw new DOMException('Interrupted', 'AbortError');
+      return isSkippable && key === 's' ? 'skip' : 'next';
     } finally {
       this.write(CLEAR_LINE);
     }

@@ -47,7 +47,7 @@ export function screenLines(keys: PlayKeys, theme: Theme, { height, width }: Siz
   return [...exactly(body, height - footer.length), ...footer];
 }
 
-function exactly(lines: readonly Line[], rows: number): readonly Line[] {
+export function exactly(lines: readonly Line[], rows: number): readonly Line[] {
   return Array.from({ length: Math.max(0, rows) }, (_, row) => lines[row] ?? BLANK);
 }
 

@@ -19,9 +19,10 @@ async function run(
     text += more;
   };
   const stage = new (class extends PlainStage {
-    override async next(): Promise<void> {
+    override async next() {
       steps += 1;
       onStep(clusters, steps);
+      return 'next' as const;
     }
   })(write, painter(false), signal);
   const outcome = await runDemo(clusters, { engine, tempo: 'normal' }, stage, signal).catch(

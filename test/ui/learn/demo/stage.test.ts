@@ -58,7 +58,7 @@ test('any key continues, q quits, Ctrl-C interrupts, and each restores the termi
     expect(keyboard).toMatchObject({ raw: true, paused: false });
     keyboard.emit('data', Buffer.from(key));
     const outcome = await next;
-    if (expected === null) expect(outcome).toBeUndefined();
+    if (expected === null) expect(outcome).toBe('next');
     else expect(outcome).toBeInstanceOf(expected);
     expect(keyboard).toMatchObject({ raw: false, paused: true });
     expect(keyboard.listenerCount('data')).toBe(0);

@@ -1,26 +1,15 @@
 /** The story of the ring, which needs no cluster. The texts have no figures: those are in the pictures, and come from the rings. */
-import type { Paint } from '../../../../base/text/paint.js';
-import { printedLines } from '../../../../base/text/span.js';
-import { wrapWords } from '../../../../base/text/text-width.js';
 import { changeBetween, type RingChange } from '../../../cli/ring/ring-change.js';
 import { type ShownRing, showRing } from '../../../cli/ring/show-text.js';
 import { sceneLines } from '../../../ring/scene-lines.js';
 import { type RingMembers, sceneOf, UNCHANGED, type WhatIf } from '../../../ring/what-if.js';
-import type { Glyphs } from '../../../terminal/glyphs.js';
-import { AudienceLeftError, type Stage, TEXT_COLUMNS } from '../stage.js';
-
-interface LessonStep {
-  readonly title: string;
-  /** At most three lines of 80 columns. */
-  readonly text: string;
-  readonly whatIf: WhatIf;
-}
+import type { Lesson, Page } from '../lesson.js';
 
 /** Names decide where ring tokens fall. Those of these names lie far enough apart to be labelled on a small circle. */
 const NODES: readonly string[] = ['kv1', 'kv2', 'kv3'];
 export const LESSON_MEMBERS: RingMembers = { all: NODES, running: NODES };
 
-export const LESSON: readonly [LessonStep, ...LessonStep[]] = [
+const PAGES: readonly (Omit<Page, 'picture'> & { readonly whatIf: WhatIf })[] = [
   {
     title: 'Find the owner of a key',
     text: 'All hashes form a circle. Each node takes a position on it, a ring token. A key starts at its own hash and goes clockwise to the next ring token. That node owns the key. Ring tokens fall by chance, so the shares are uneven.',
@@ -53,30 +42,21 @@ export const LESSON: readonly [LessonStep, ...LessonStep[]] = [
   },
 ];
 
-interface RingStory {
-  /** Each has what `ring show --json` and `ring diff --json` print. */
-  readonly steps: readonly { title: string; ring: ShownRing; change: RingChange | null }[];
-}
+export const RING_LESSON: Lesson = {
+  name: 'RING',
+  next: 'the next tour',
+  printedRows: 17,
+  pages: PAGES.map((page) => ({
+    ...page,
+    picture: ({ height, key, theme: { glyphs }, whatIf, width }) =>
+      sceneLines(sceneOf(LESSON_MEMBERS, whatIf), { key, selected: '', glyphs, width, height }),
+  })),
+};
 
-/** With its indentation, title and text, a step fits 80 columns and 24 rows. */
-const SIZE = { width: TEXT_COLUMNS, height: 17 };
-
-/** Shows the story as text. Null if the user left before the end. */
-export async function tellRingStory(stage: Stage, glyphs: Glyphs, paint: Paint): Promise<RingStory | null> {
-  const steps: RingStory['steps'][number][] = [];
-  try {
-    for (const { text, title, whatIf } of LESSON) {
-      if (steps.length > 0) await stage.next();
-      const scene = sceneOf(LESSON_MEMBERS, whatIf);
-      const picture = printedLines(sceneLines(scene, { key: '', selected: '', glyphs, ...SIZE }), paint);
-      stage.title(title);
-      for (const line of [...wrapWords(text, SIZE.width), '', ...picture]) stage.say(line);
-      const { before, ring } = scene;
-      steps.push({ title, ring: showRing(ring), change: before && changeBetween(before, ring) });
-    }
-  } catch (error) {
-    if (error instanceof AudienceLeftError) return null;
-    throw error;
-  }
-  return { steps };
+/** For `--json`. Each step has what `ring show --json` and `ring diff --json` print. */
+export function ringSteps(): readonly { title: string; ring: ShownRing; change: RingChange | null }[] {
+  return PAGES.map(({ title, whatIf }) => {
+    const { before, ring } = sceneOf(LESSON_MEMBERS, whatIf);
+    return { title, ring: showRing(ring), change: before && changeBetween(before, ring) };
+  });
 }
