@@ -95,8 +95,8 @@ const PICTURES: Readonly<Record<string, Picture>> = {
   },
   ring: {
     description:
-      'A ring with one token for each of three nodes. Arrows lead clockwise from the key user:42 to its owner, n2, which has 75 % of all keys.',
-    command: ['ring', 'show', '--nodes', '3', '--virtual-nodes', '1', '--key', 'user:42'],
+      'A ring with one token for each of three nodes. Arrows lead clockwise from the key user:8 to its owner, n3.',
+    command: ['ring', 'show', '--nodes', '3', '--virtual-nodes', '1', '--key', 'user:8'],
     columns: 90,
     rows: 30,
     take: still((terminal) => terminal.exited),
