@@ -69,7 +69,7 @@ test.each([
 
 // These take the same way through oclif as "stauts", so they need no process.
 test.each([
-  [['kill', 'n1'], 'Did you mean "conclave node kill"?'],
+  [['kil', 'n1'], 'Did you mean "conclave node kill"?'],
   [['qqqqqqqq'], 'conclave --help'],
 ])('the unknown command %j gets a hint', (args, hint) => {
   expect(unknownCommand(args, Object.keys(manifest.commands)).hint).toContain(hint);
@@ -147,6 +147,17 @@ test('a topic alone runs its command "show", or fails, so that no script takes h
 test('global flags may stand before the command', async () => {
   const { code, stdout } = await conclave.run(['--json', 'node', '-cother', 'kill', 'n1']);
   expect([code, JSON.parse(stdout).error.message]).toEqual([2, expect.stringContaining('"other"')]);
+});
+
+test('an action on nodes needs no "node" before it, but then never means the whole cluster', async () => {
+  const [kill, stop, help] = await Promise.all([
+    conclave.failure('-c', 'other', 'kill', 'leader:3'),
+    conclave.failure('stop'),
+    conclave.run(['pause', '--help']),
+  ]);
+  expect(kill).toMatchObject({ code: 'UNKNOWN_CLUSTER', message: expect.stringContaining('"other"') });
+  expect(stop).toMatchObject({ exit: 2, hint: expect.stringContaining('Run: conclave down') });
+  expect(help).toMatchObject({ code: 0, stdout: expect.stringContaining('conclave node pause SELECTOR') });
 });
 
 test('an unknown flag gets a suggestion', async () => {

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { idOfShortName } from '../../src/ui/cli/command-entry.js';
 import { COMMANDS_BY_PAGE, pagesOf } from '../../src/ui/cli/manual-pages.js';
 import {
   capturesOf,
@@ -73,7 +74,7 @@ function exists(commandLine: string): boolean {
   const isWord = (word: string): boolean => /^[a-z]/.test(word);
   const flags = words.flatMap((word) => capturesOf(word, /^(--?[a-z][\w-]*)/g));
   const subcommand = commands[`${first}:${second}`];
-  const command = subcommand ?? commands[first];
+  const command = subcommand ?? commands[idOfShortName(first) ?? first];
   if (command !== undefined) {
     const isSurplus = subcommand === undefined && isWord(second) && Object.keys(command.args).length === 0;
     return !isSurplus && flags.every((flag) => flag === '--help' || flagsOf(command).includes(flag));

@@ -9,7 +9,8 @@ import type { Recorder } from './recorder.js';
 import type { ClusterStatus, Leadership } from './status.js';
 import type { OnUpgradeStep, UpgradeResult } from './upgrade.js';
 
-export type NodeAction = 'start' | 'stop' | 'restart' | 'kill' | 'pause' | 'resume';
+export const NODE_ACTIONS = ['start', 'stop', 'restart', 'kill', 'pause', 'resume'] as const;
+export type NodeAction = (typeof NODE_ACTIONS)[number];
 
 /** Changes of members that exist already. */
 export type MemberAction = 'remove' | 'promote' | 'demote';

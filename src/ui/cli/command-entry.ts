@@ -1,5 +1,6 @@
 /** What the REPL and completion know of a command's declaration. It does not load oclif, which would slow down Tab. */
 import type { Command } from '@oclif/core/command';
+import { NODE_ACTIONS } from '../../cluster/api/control.js';
 
 export interface CommandFlag {
   readonly name: string;
@@ -36,6 +37,11 @@ export type Declaration = Pick<Command.Cached, 'args' | 'description' | 'flags' 
 
 export function nameOf(id: string): string {
   return id.replaceAll(':', ' ');
+}
+
+/** As at the prompt, `kill` stands for `node kill` in a shell. Null if the word is no such short name. */
+export function idOfShortName(word: string): string | null {
+  return NODE_ACTIONS.some((action) => action === word) ? `node:${word}` : null;
 }
 
 export function entryOf(command: Declaration): CommandEntry {

@@ -66,6 +66,6 @@ export const COMMAND_GROUPS: readonly CommandGroup[] = [
 export const EXAMPLES: readonly string[] = [
   'conclave up --nodes 5',
   'conclave put greeting hello',
-  'conclave node kill leader',
+  'conclave kill leader',
   'conclave dev -- npm start',
 ];

@@ -9,6 +9,7 @@ import { painterFor } from '../../base/text/paint.js';
 import { formatJson } from '../../base/text/printable.js';
 import { findKind } from '../../contracts/faults/catalogue.js';
 import { writeOutput } from '../terminal/standard-streams.js';
+import { idOfShortName } from './command-entry.js';
 import { describeError, EXIT_USAGE, formatReport, reportToJson } from './error-report.js';
 import { familiarCommands, fitsRedis, redisCommands, runHint } from './familiar-command.js';
 import { splitGlobalFlags } from './flags/global-flags.js';
@@ -25,6 +26,8 @@ const commandNotFound: Hook.CommandNotFound = async ({ id, config, context }) =>
   if (implied !== undefined && known.includes(`fault:${kind?.name}`)) {
     return config.runCommand(`fault:${kind?.name}`, [...implied, ...wordsAfter(typed.slice(0, 2))]);
   }
+  const action = nodeActionIn(process.argv.slice(2));
+  if (action !== null) return config.runCommand(action, wordsAfter(typed.slice(0, 1)));
   const command = commandIn(typed, known) ?? commandInCapitals(typed, known);
   if (command !== null) {
     // It rejects the other words itself.
@@ -58,6 +61,12 @@ export function commandIn(typed: readonly string[], known: readonly string[]): r
     if (known.includes(id)) return known.some((other) => other.startsWith(`${id}:`)) ? null : words;
   }
   return null;
+}
+
+/** The command that `line` names by its short name. Null for lines such as `stop` and `start shop`, which are about a whole cluster. */
+export function nodeActionIn(line: readonly string[]): string | null {
+  const [topic = 'node'] = familiarCommands(line)[0] ?? [];
+  return topic === 'node' ? idOfShortName(line[0]?.toLowerCase() ?? '') : null;
 }
 
 /** The command that `typed` names in another letter case. As in the REPL, capitals mean Redis if it has the word too. */
@@ -115,7 +124,9 @@ export function unknownCommand(
   const shown = subcommands.length > 0 ? typed.slice(0, 2).join(' ') : first;
   const message = first.startsWith('-')
     ? `The flag ${first} cannot stand before the command.`
-    : `There is no command "conclave ${shown}".`;
+    : idOfShortName(first) === null
+      ? `There is no command "conclave ${shown}".`
+      : `"conclave ${first}" takes nodes, such as n1, and not a whole cluster.`;
   // Any word after `ring` could be a key.
   const isTypo = first === 'ring' && closest(line[1] ?? second, subcommands) !== null;
   const familiar = isTypo ? [] : familiarCommands(line);

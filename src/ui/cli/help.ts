@@ -7,6 +7,7 @@ import type { Command } from '@oclif/core/command';
 import { exit } from '@oclif/core/errors';
 import type { Topic } from '@oclif/core/interfaces';
 import { painterFor } from '../../base/text/paint.js';
+import { idOfShortName } from './command-entry.js';
 import { report, unknownCommand } from './command-not-found.js';
 import { EXIT_USAGE } from './error-report.js';
 import { FittingHelp } from './fitting-help.js';
@@ -21,6 +22,8 @@ export default class ConclaveHelp extends FittingHelp {
     const words = typed[0] === 'help' ? typed.slice(1) : typed;
     const known = this.visibleCommands.map((command) => command.id);
     const [topic = '', subcommand = ''] = words;
+    const action = idOfShortName(topic);
+    if (action !== null) return this.showCommandHelp(this.config.findCommand(action, { must: true }));
     const isTopic = known.some((id) => id.startsWith(`${topic}:`)) && !known.includes(topic);
     const asksForHelp = others.some((word) => ['help', '--help', '-h'].includes(word));
     if (isTopic && !asksForHelp && (process.argv[3] ?? '-').startsWith('-'))

@@ -1,6 +1,6 @@
 /** Flags before the command, and the words of other tools. */
 import { expect, test } from 'vitest';
-import { unknownCommand } from '../../../src/ui/cli/command-not-found.js';
+import { nodeActionIn, unknownCommand } from '../../../src/ui/cli/command-not-found.js';
 import { familiarCommands } from '../../../src/ui/cli/familiar-command.js';
 import { FAMILIAR_WORDS } from '../../../src/ui/cli/familiar-words.js';
 import { commandFirst } from '../../../src/ui/cli/flags/global-flags.js';
@@ -28,7 +28,8 @@ test.each([
   ['shell', 'Did you mean "conclave repl"?'],
   ['top', 'Did you mean "conclave dash"?'],
   ['stop -c x', 'Run: conclave down -c x\nOr:  conclave node stop NODES -c x'],
-  ['stop n2', 'Run: conclave node stop n2'],
+  ['shutdown n2', 'Run: conclave node stop n2'],
+  ['start', 'Did you mean "conclave up"?'],
   ['keys user:*', "Run: conclave scan --match 'user:*'"],
   ['fault latency 50ms --to n1', 'Run: conclave fault delay 50ms --to n1'],
   ['ring user:1', 'Run: conclave ring lookup user:1'],
@@ -55,6 +56,25 @@ test.each([
   ['lrange l 0 -1 -c x', 'Run: conclave exec -c x -- LRANGE l 0 -1'],
 ])('%s leads to the right command', (line, hint) => {
   expect(unknownCommand(line.split(' '), known).hint.slice(-hint.length)).toBe(hint);
+});
+
+test.each([
+  ['kill leader', 'node:kill'],
+  ['KILL n1,n2 --json', 'node:kill'],
+  ['stop followers:3 -c x', 'node:stop'],
+  ['start all', 'node:start'],
+  ['restart all --rolling', 'node:restart'],
+  ['pause n2', 'node:pause'],
+  ['resume', 'node:resume'],
+  ['stop', null],
+  ['stop -c x', null],
+  ['stop shop', null],
+  ['start', null],
+  ['start 5', null],
+  ['start --engine paxos', null],
+  ['remove n2', null],
+])('in a shell, %s runs %s', (line, id) => {
+  expect(nodeActionIn(line.split(' '))).toBe(id);
 });
 
 test('a flag that may name another cluster is not dropped from a command that stops one', () => {

@@ -132,6 +132,7 @@ export function formatUpResult(
     `conclave put greeting hello${option}`,
     `redis-cli${status.endpoint === undefined ? ' -c' : ''} -p ${port}${status.password ? ' --askpass' : ''} get greeting`,
     ...(status.sharding === undefined ? [] : [`conclave ring lookup greeting${option}`]),
+    `conclave dash${option}`,
     // The kill comes last, since it may end the node that redis-cli connects to. With a node down already, it could end the quorum.
     ...(nodes.every((node) => node.process === 'running') ? [`conclave node kill ${victim}${option}`] : []),
   ];

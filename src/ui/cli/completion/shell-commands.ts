@@ -1,6 +1,12 @@
 /** The commands and topics that can be typed in a shell. */
 import type { Command } from '@oclif/core/command';
-import { type CommandEntry, type CommandFlag, entryOf, worksOnKeys } from '../command-entry.js';
+import {
+  type CommandEntry,
+  type CommandFlag,
+  entryOf,
+  idOfShortName,
+  worksOnKeys,
+} from '../command-entry.js';
 
 export interface ShellCommand extends CommandEntry {
   readonly isHidden: boolean;
@@ -29,6 +35,10 @@ export function shellCommands(
     { ...root, flags: [...root.flags, VERSION] },
     ...Object.keys(topics).map(topicOf),
     ...declared.map(commandOf),
+    ...declared.flatMap((command) => {
+      const name = command.id.split(':').at(-1) ?? '';
+      return idOfShortName(name) === command.id ? { ...commandOf(command), name } : [];
+    }),
   ];
   return new Map(all.map((command) => [command.name, command]));
 }

@@ -111,7 +111,7 @@ describe('up', () => {
 
   test('shows what was done and what to try next', async () => {
     expect(await result({}, 'test')).toMatch(
-      /^Cluster "test" is up: 3 new nodes\.\n\ncluster test .*\n\nTry: conclave put greeting hello -c test\n {5}redis-cli -c -p \d+ get greeting\n {5}conclave node kill leader -c test\n$/s,
+      /^Cluster "test" is up: 3 new nodes\.\n\ncluster test .*\n\nTry: conclave put greeting hello -c test\n {5}redis-cli -c -p \d+ get greeting\n {5}conclave dash -c test\n {5}conclave node kill leader -c test\n$/s,
     );
     expect(await result({ outcome: 'restarted' })).toContain('is up again, with its data.');
     expect(await result({ outcome: 'completed', started: ['n2'] })).toContain('Started n2; the rest of');

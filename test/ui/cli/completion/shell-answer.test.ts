@@ -42,6 +42,8 @@ test.each([
   ['statu', 'status'],
   ['--vers', '--version'],
   ['node ki', 'kill'],
+  ['ki', 'kill'],
+  ['kill lea', 'leader'],
   ['sim rep', 'replay'],
   ['help statu', 'status'],
   ['help node ki', 'kill'],
