@@ -5,7 +5,6 @@
 import { type ClusterChoice, closeCluster, type OpenedCluster } from './cluster-choice.js';
 import type { Arrival } from './control/cluster-switch.js';
 import { Controller, type ControllerParts } from './control/controller.js';
-import { followCues } from './control/cues.js';
 import { History } from './model/history.js';
 import { Observable } from './observable.js';
 import { Recording } from './replay/recording.js';
@@ -15,7 +14,7 @@ import { DashboardStore } from './store.js';
 export interface SessionOptions
   extends Omit<ControllerParts, 'actions' | 'commandLine' | 'onAnswer' | 'store' | 'switching'> {
   /** The text of a tour or replay under the header. */
-  readonly caption?: (store: DashboardStore) => Caption;
+  readonly caption?: (store: DashboardStore, controller: Controller) => Caption;
   /** Omitted if the dashboard cannot switch. */
   readonly clusters?: ClusterChoice;
   /** Called when another cluster is shown. */
@@ -54,13 +53,11 @@ export class DashboardSession extends Observable {
       replay ? new Recording(replay.fromMs, replay.toMs) : new History(),
     );
     const stop = store.start();
-    const caption = captionOf?.(store) ?? NO_CAPTION;
-    const onAnswer = caption.onAnswer?.bind(caption);
+    const onAnswer: ControllerParts['onAnswer'] = (answered) => caption.onAnswer?.(answered);
     const switching = clusters && { clusters, show: this.show };
     const controller = new Controller({ ...this.options, actions, commandLine, onAnswer, store, switching });
-    const stopCues = followCues(caption, controller);
+    const caption = captionOf?.(store, controller) ?? NO_CAPTION;
     const close = (): void => {
-      stopCues();
       controller.close();
       stop();
       closeCluster(cluster);

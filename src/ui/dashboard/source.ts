@@ -68,22 +68,14 @@ export interface Caption {
   current(): readonly string[];
   /** Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void;
-  /** What a key does that the dashboard has no use for, or Enter at the empty prompt while no line is suggested; null if nothing. */
+  /** What a key does that the dashboard has no use for; null if nothing. */
   keyOf?(key: string): CaptionKey | null;
-  /** The line that the empty prompt offers, and that Enter alone runs; null if there is none. Listeners hear of a change. */
+  /** The line that the empty prompt offers; null if there is none. Listeners hear of a change. */
   suggestion?(): string | null;
-  /** The picture that the text speaks of; null if the viewer's own will do. Listeners hear of a change. */
-  cue?(): Cue | null;
+  /** What Enter does at this moment, if the focus can do without that key; null if nothing. */
+  enter?(): (() => void) | null;
   /** Called after each line that has run at the prompt. */
   onAnswer?(answered: AnsweredLine): void;
-}
-
-/** A view is shown once for each step, so the viewer may then go elsewhere. */
-export interface Cue {
-  readonly step: string;
-  readonly view: 'ring';
-  /** It is marked unless the viewer has marked another. */
-  readonly key: string;
 }
 
 export interface CaptionKey {

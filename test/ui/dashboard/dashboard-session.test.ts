@@ -7,7 +7,7 @@ import { UserError } from '../../../src/base/errors/user-error.js';
 import type { OpenedCluster } from '../../../src/ui/dashboard/cluster-choice.js';
 import { DISCARDED } from '../../../src/ui/dashboard/control/cluster-switch.js';
 import { SECOND_LETTER_MS } from '../../../src/ui/dashboard/control/first-letters.js';
-import { press } from '../../../src/ui/dashboard/control/press.js';
+import { press } from '../../../src/ui/dashboard/control/focus.js';
 import { DashboardSession } from '../../../src/ui/dashboard/dashboard-session.js';
 import { openPanelSession } from '../../../src/ui/repl/panel-session.js';
 import { pasteKey } from '../../../src/ui/terminal/key-input.js';

@@ -5,7 +5,7 @@ import type { DashboardActions, NodeAction } from '../../../src/ui/dashboard/act
 import type { CommandLine } from '../../../src/ui/dashboard/command-line.js';
 import type { Switching } from '../../../src/ui/dashboard/control/cluster-switch.js';
 import { Controller } from '../../../src/ui/dashboard/control/controller.js';
-import { press } from '../../../src/ui/dashboard/control/press.js';
+import { press } from '../../../src/ui/dashboard/control/focus.js';
 import { History } from '../../../src/ui/dashboard/model/history.js';
 import type { Membership, Observation } from '../../../src/ui/dashboard/model/observation.js';
 import { Recording } from '../../../src/ui/dashboard/replay/recording.js';

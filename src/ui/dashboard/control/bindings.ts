@@ -73,7 +73,7 @@ const BINDINGS: readonly Binding[] = [
     run: (controller) => {
       const { shards } = controller;
       if (shards.isActive && shards.canOpen) shards.open();
-      else controller.toggle('details');
+      else controller.toggleDetails();
     },
   },
   {
@@ -120,7 +120,7 @@ const BINDINGS: readonly Binding[] = [
     hint: 'freeze',
     group: 'time',
     help: 'freeze the view; the cluster keeps running',
-    run: (controller) => controller.freeze(),
+    run: ({ freezing }) => freezing.toggle(),
   },
   {
     keys: ['<', '>', ','],
@@ -128,7 +128,7 @@ const BINDINGS: readonly Binding[] = [
     hint: null,
     group: 'time',
     help: 'step back and forth through the last five minutes',
-    run: (controller, key) => controller.step(key === '>' ? 1 : -1),
+    run: ({ freezing }, key) => freezing.step(key === '>' ? 1 : -1),
   },
   {
     keys: ['left', 'right'],
@@ -141,7 +141,7 @@ const BINDINGS: readonly Binding[] = [
     },
     run: (controller, key) => {
       const step = key === 'left' ? -1 : 1;
-      if (controller.current().frozen !== null) controller.step(step);
+      if (controller.current().frozen !== null) controller.freezing.step(step);
       else if (controller.shards.isActive) controller.select(step);
       else showNext(controller, step);
     },
@@ -152,7 +152,7 @@ const BINDINGS: readonly Binding[] = [
     hint: null,
     group: 'time',
     help: 'jump to the previous or next event',
-    run: (controller, key) => controller.stepToEvent(key === '[' ? -1 : 1),
+    run: ({ freezing }, key) => freezing.stepToEvent(key === '[' ? -1 : 1),
   },
   {
     keys: [' '],
@@ -160,7 +160,7 @@ const BINDINGS: readonly Binding[] = [
     hint: 'play',
     group: 'replay',
     help: 'play in slow motion, or pause',
-    run: (controller) => controller.freeze(),
+    run: ({ freezing }) => freezing.toggle(),
   },
   {
     keys: ['<', '>', ',', 'left', 'right'],
@@ -168,7 +168,7 @@ const BINDINGS: readonly Binding[] = [
     hint: 'step',
     group: 'replay',
     help: 'step back and forth, like Left and Right',
-    run: (controller, key) => controller.step(key === '>' || key === 'right' ? 1 : -1),
+    run: ({ freezing }, key) => freezing.step(key === '>' || key === 'right' ? 1 : -1),
   },
   {
     keys: ['[', ']'],
@@ -176,7 +176,7 @@ const BINDINGS: readonly Binding[] = [
     hint: 'event',
     group: 'replay',
     help: 'jump to the previous or next event',
-    run: (controller, key) => controller.stepToEvent(key === '[' ? -1 : 1),
+    run: ({ freezing }, key) => freezing.stepToEvent(key === '[' ? -1 : 1),
   },
   {
     keys: ['v'],
@@ -218,7 +218,7 @@ const BINDINGS: readonly Binding[] = [
     hint: 'help',
     group: 'other',
     help: 'this help',
-    run: (controller) => controller.toggle('help'),
+    run: ({ help }) => help.toggle(),
   },
 ];
 

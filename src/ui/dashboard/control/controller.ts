@@ -1,17 +1,15 @@
-/** Turns keys into changes of the view and actions on the cluster. Drawing happens elsewhere. */
+/** The changes of the view, and the actions on the cluster, that keys ask for. `focus.ts` says who gets a key. */
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { toText } from '../../../base/text/binary-text.js';
 import type { KeyUse } from '../../../cluster/api/key-use.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
 import { UNCHANGED, whatIfAfter } from '../../ring/what-if.js';
-import { pastedBy } from '../../terminal/key-input.js';
 import type { DashboardActions } from '../actions.js';
 import type { AnsweredLine, CommandLine } from '../command-line.js';
 import { type ClusterState, focusOf, raftReport, ringMembersOf } from '../model/cluster-state.js';
 import { Observable } from '../observable.js';
 import type { Replay } from '../replay/replay.js';
-import type { CaptionKey } from '../source.js';
 import type { DashboardStore } from '../store.js';
 import { Acting } from './acting.js';
 import { ActionQueue } from './action-queue.js';
@@ -22,6 +20,8 @@ import { CommandBrowser } from './commands/command-browser.js';
 import { Console } from './console.js';
 import { Field, type Filtered } from './field.js';
 import { FirstLetters } from './first-letters.js';
+import { Freezing } from './freezing.js';
+import { HelpPages } from './help-pages.js';
 import type { KeyTerminal } from './keys/key-actions.js';
 import { KeyBrowser } from './keys/key-browser.js';
 import { OwnWrite } from './own-write.js';
@@ -34,7 +34,6 @@ import {
   shownChange,
   shownPlacementChange,
   subjectOf,
-  takesSuggestions,
   type View,
   type ViewState,
 } from './view-state.js';
@@ -96,6 +95,9 @@ export class Controller extends Observable {
   readonly partitioning: Partitioning | null;
   /** Plays a replay; null for a live cluster. */
   readonly player: Player | null;
+  readonly freezing: Freezing;
+  readonly help: HelpPages;
+  readonly field: Field;
   readonly shards: ShardChoice;
   /** Null without a command line, where every letter is a key. */
   readonly letters: FirstLetters | null;
@@ -114,7 +116,6 @@ export class Controller extends Observable {
   readonly clusterList: ClusterList | null = null;
   private state: ViewState;
   private identity: ClusterState['identity'];
-  private readonly field: Field;
   private readonly queue = new ActionQueue((queued) => this.change({ queued }));
   private readonly stopKeepingSelection: () => void;
 
@@ -169,6 +170,8 @@ export class Controller extends Observable {
         showPending: (pending) => this.change({ pending }),
       });
     this.player = replay === null ? null : new Player(replay, view);
+    this.freezing = new Freezing(store, view, this.player);
+    this.help = new HelpPages(view);
     const selected = store.source.membership.nodes[0]?.id ?? '';
     this.state = { ...FIRST_STATE, view: parts.view ?? 'overview', selected };
     this.identity = store.current().identity;
@@ -191,44 +194,16 @@ export class Controller extends Observable {
 
   readonly current = (): ViewState => this.state;
 
-  /** Handles keys that work everywhere, the answer to a question, and keys for the line being typed. Returns false for all others. */
-  takeKey(key: string): boolean {
-    if (this.state.view === 'keys' && this.keys?.actions.interrupt(key) === true) return true;
-    if (key === 'ctrl-z') this.parts.suspend?.();
-    else if (this.state.question !== null) this.acting?.answer(key);
-    else if (this.commands?.current().isOpen === true) this.commands.press(key);
-    else if (this.state.clusterList !== null) this.clusterList?.press(key);
-    else if (this.state.typedLine !== null) this.field.press(key);
-    else if (key === 'ctrl-c') this.parts.leave();
-    else if (pastedBy(key) !== null && this.commands !== null) this.openPrompt(key);
-    else return false;
-    return true;
-  }
+  readonly leave = (): void => this.parts.leave();
 
-  /** With a `key`, that text or paste begins a new line. The help closes, since it would scroll with the typed letters. */
-  openPrompt(key?: string): void {
-    if (this.commands !== null && this.state.overlay === 'help') this.toggle('help');
-    if (this.commands !== null && key !== undefined) this.takeBackSpace();
-    this.commands?.open(key);
-  }
+  readonly suspend = (): void => this.parts.suspend?.();
 
-  /** Runs the line that a tour suggests, or `otherwise` if there is none. Returns false if Enter has another meaning now. */
-  continueTour(suggestion: string | null, otherwise: CaptionKey | null): boolean {
-    const { commands, state } = this;
-    if (commands === null || !takesSuggestions(state, commands.current().isOpen)) return false;
-    // A command may run while the prompt has made room for a picture. An early Enter must not replace that picture.
-    if (!commands.isEmpty) return otherwise !== null && !commands.current().isOpen;
-    if (suggestion !== null) {
-      // This very Enter may have released a waiting key, such as K, which the suggestion does not yet know of.
-      if (state.busy !== null || this.queue.hasWaiting) return true;
-      this.change({ overlay: null });
-      void commands.enter(suggestion);
-    } else if (otherwise === null) return false;
-    else {
-      if (otherwise.clearsAnswers) commands.press('ctrl-l');
-      else commands.readOn();
-      otherwise.run();
-    }
+  /** With a `key`, that text or paste begins a new line. Returns false if there is no prompt. */
+  openPrompt(key?: string): boolean {
+    if (this.commands === null) return false;
+    if (this.state.overlay === 'help') this.help.toggle();
+    if (key !== undefined) this.takeBackSpace();
+    this.commands.open(key);
     return true;
   }
 
@@ -238,14 +213,6 @@ export class Controller extends Observable {
     action();
     const changed = Object.entries(before).filter(([name, value]) => value !== Reflect.get(this.state, name));
     return () => this.change(Object.fromEntries(changed));
-  }
-
-  /** Whether characters go into a line of text. */
-  get isTyping(): boolean {
-    const { clusterList, question, typedLine } = this.state;
-    return (
-      question === null && ((typedLine ?? clusterList) !== null || this.commands?.current().isOpen === true)
-    );
   }
 
   /** The state on the screen: the newest, or a past one while frozen. */
@@ -297,8 +264,8 @@ export class Controller extends Observable {
     this.change({ view, overlay: null, scroll: 0, entry: null, showsMetadata: false });
   }
 
-  toggle(overlay: 'help' | 'details'): void {
-    this.change({ overlay: this.state.overlay === overlay ? null : overlay });
+  toggleDetails(): void {
+    this.change({ overlay: this.state.overlay === 'details' ? null : 'details' });
   }
 
   /** Explains the rule that was at work last, or ends that. */
@@ -327,9 +294,8 @@ export class Controller extends Observable {
     else this.show('overview');
   }
 
-  /** Scrolls the timeline view; elsewhere selects another shard or node. The help handles its own scrolling. */
+  /** Scrolls the timeline view; elsewhere selects another shard or node. */
   move(step: 1 | -1): void {
-    if (this.state.overlay === 'help') return;
     if (this.state.view === 'timeline' && this.state.overlay === null) this.scroll(-step);
     else if (this.shards.isActive) this.shards.move(step);
     else this.select(step);
@@ -356,46 +322,8 @@ export class Controller extends Observable {
 
   /** Positive: back in time. */
   scroll(entries: number): void {
-    if (this.state.overlay === 'help') return;
     const last = Math.max(0, focusOf(this.shown()).timeline.entries.length - 1);
     this.change({ scroll: Math.min(last, Math.max(0, this.state.scroll + entries)) });
-  }
-
-  /** Freezes or unfreezes a live view. A replay plays or pauses instead. */
-  freeze(): void {
-    if (this.player !== null) {
-      this.player.toggle();
-      return;
-    }
-    if (this.state.frozen !== null) {
-      this.change({ frozen: null });
-      return;
-    }
-    const frames = this.parts.store.remembered();
-    if (frames.length > 0) this.change({ frozen: { frames, position: frames.length - 1 } });
-  }
-
-  /** Moves by a number of frames, after freezing a live view. */
-  step(frames: number): void {
-    const frozen = this.hold();
-    if (frozen === null) return;
-    const position = Math.min(frozen.frames.length - 1, Math.max(0, frozen.position + frames));
-    this.change({ frozen: { ...frozen, position } });
-  }
-
-  /** Moves to the next or previous timeline entry. */
-  stepToEvent(direction: 1 | -1): void {
-    const frozen = this.hold();
-    if (frozen === null) return;
-    const timelineAt = (position: number): unknown => {
-      const frame = frozen.frames[position];
-      return frame && focusOf(frame).timeline;
-    };
-    let { position } = frozen;
-    const start = timelineAt(position);
-    do position += direction;
-    while (position > 0 && position < frozen.frames.length - 1 && timelineAt(position) === start);
-    this.step(position - frozen.position);
   }
 
   /** Opens the input line for a filter, or for a key in views that look up keys. */
@@ -429,7 +357,8 @@ export class Controller extends Observable {
   /** A space before a command has frozen the screen, which would hide the effect. Whoever has moved since then meant to freeze it. */
   private takeBackSpace(): void {
     const { application, state } = this;
-    if (state.frozen !== null && state.frozen.position === state.frozen.frames.length - 1) this.freeze();
+    if (state.frozen !== null && state.frozen.position === state.frozen.frames.length - 1)
+      this.freezing.toggle();
     if (state.view === 'application') application?.takeBackFreeze();
   }
 
@@ -482,13 +411,6 @@ export class Controller extends Observable {
     this.letters?.forget();
     this.change({ selected: first.id });
   };
-
-  /** Stops all movement and returns the frozen frames; null if nothing is recorded yet. */
-  private hold(): ViewState['frozen'] {
-    if (this.player !== null) this.player.pause();
-    else if (this.state.frozen === null) this.freeze();
-    return this.state.frozen;
-  }
 
   private change(changes: Partial<ViewState>): void {
     this.state = { ...this.state, ...changes };

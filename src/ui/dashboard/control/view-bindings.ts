@@ -1,4 +1,4 @@
-/** The keys of the log and of the ring. */
+/** The keys of the log, of the ring and of the help. */
 import type { ViewBinding } from './binding.js';
 import { PAGE } from './key-names.js';
 
@@ -41,5 +41,15 @@ export const RING_BINDINGS: readonly ViewBinding[] = [
     hint: null,
     help: 'add a node, or remove the selected one, only in the picture',
     run: (controller, key) => controller.tryOnRing(key),
+  },
+];
+
+export const HELP_BINDINGS: readonly Pick<ViewBinding, 'keys' | 'run'>[] = [
+  { keys: ['tab', 'shift-tab'], run: ({ help }) => help.turn() },
+  { keys: ['up', 'k'], run: ({ help }) => help.scroll(-1) },
+  { keys: ['down', 'j'], run: ({ help }) => help.scroll(1) },
+  {
+    keys: ['pageup', 'pagedown'],
+    run: ({ help }, key) => help.scroll(key === 'pageup' ? -help.rows : help.rows),
   },
 ];

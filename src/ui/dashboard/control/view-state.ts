@@ -86,6 +86,8 @@ export interface ViewState extends Selection {
   /** With shards, the log and the messages are those of the metadata group instead of the selected shard. */
   readonly showsMetadata: boolean;
   readonly overlay: 'help' | 'details' | null;
+  /** Where the user is in the help. `top` is its first line on the screen. */
+  readonly help: { readonly isAboutDetails: boolean; readonly showsWords: boolean; readonly top: number };
   /** Whether the rule that was at work last is explained, below the view. */
   readonly explainsRule: boolean;
   /** How many timeline entries are below the screen. */
@@ -130,6 +132,7 @@ export const FIRST_STATE: Omit<ViewState, 'selected' | 'view'> = {
   shard: 0,
   showsMetadata: false,
   overlay: null,
+  help: { isAboutDetails: false, showsWords: false, top: 0 },
   explainsRule: false,
   scroll: 0,
   entry: null,
@@ -151,12 +154,3 @@ export const FIRST_STATE: Omit<ViewState, 'selected' | 'view'> = {
   clusterList: null,
   switchingTo: null,
 };
-
-/** Whether Enter is free for the line that a tour suggests. Fields, questions and the views with rows of their own need it themselves. */
-export function takesSuggestions(
-  { group, question, typedLine, view }: ViewState,
-  isPromptOpen: boolean,
-): boolean {
-  if ((group ?? question ?? typedLine) !== null) return false;
-  return isPromptOpen || (view !== 'locks' && view !== 'keys' && view !== 'application');
-}

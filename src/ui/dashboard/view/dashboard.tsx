@@ -5,8 +5,8 @@ import { type ReactElement, useSyncExternalStore } from 'react';
 import { BLANK, type Line } from '../../../base/text/span.js';
 import { activeBindings, isReadOnly } from '../control/bindings.js';
 import type { Controller } from '../control/controller.js';
-import { pressAll } from '../control/press.js';
-import { takesSuggestions, type ViewState } from '../control/view-state.js';
+import { enterOf, hasFocus, pressAll } from '../control/focus.js';
+import type { ViewState } from '../control/view-state.js';
 import { VIEW_NAMES, viewTitles } from '../control/views.js';
 import { type ClusterState, focusOf } from '../model/cluster-state.js';
 import type { Caption } from '../source.js';
@@ -79,17 +79,16 @@ function ClusterScreen({ store, controller, caption }: DashboardProps): ReactEle
     explanation: [...explanationOf(state, ui, columns), ...partitionLines(cluster, ui)],
   });
   const viewRows = DRAWINGS[ui.view].rowsNeeded?.(state) ?? 0;
-  const prompt = usePromptLines(controller.commands, caption, ui, { width: columns, room: body, viewRows });
+  const prompt = usePromptLines(controller, caption, ui, { width: columns, room: body, viewRows });
   const view = { state, ui, source: store.focusedSource, width: columns, height: body - prompt.length };
-  const isTyping = controller.commands?.current().isOpen === true;
-  const isEnterTaken = takesSuggestions(ui, isTyping) && Boolean(caption.keyOf?.('return'));
+  const isEnterTaken = enterOf(controller, caption) !== null;
   const hinted = activeBindings(controller).filter(({ keys }) => !(isEnterTaken && keys.includes('return')));
   const footer =
     ui.pending !== null && prompt.length === 0
       ? pendingLine(ui.pending, columns)
       : footerLine(
           ui,
-          { isReadOnly: isReadOnly(controller.can), isTypingCommand: isTyping },
+          { isReadOnly: isReadOnly(controller.can), isTypingCommand: hasFocus(controller, 'prompt') },
           hinted,
           theme,
           columns,
@@ -160,7 +159,6 @@ function Content(drawing: Drawing): ReactElement {
     const place = { shown: drawing.whole.source.membership.cluster, width, height };
     return <Lines lines={clusterLines(ui.clusterList, place, theme)} width={width} height={height} />;
   }
-  if (ui.overlay === 'help')
-    return <Help can={drawing.controller.can} view={ui.view} width={width} height={height} />;
+  if (ui.overlay === 'help') return <Help {...drawing} />;
   return ui.overlay === 'details' ? <Details {...drawing.view} /> : DRAWINGS[ui.view].draw(drawing);
 }

@@ -1,8 +1,9 @@
 /** The rows of the prompt: a panel with answers while it is open, and otherwise one line in the overview, in a tour, and while a command runs. */
 import { useEffect, useSyncExternalStore } from 'react';
 import type { Line } from '../../../base/text/span.js';
-import type { Console } from '../control/console.js';
-import { takesSuggestions, type ViewState } from '../control/view-state.js';
+import type { Controller } from '../control/controller.js';
+import { isEnterFree } from '../control/focus.js';
+import type { ViewState } from '../control/view-state.js';
 import type { Caption } from '../source.js';
 import {
   CONSOLE_FRAME_ROWS,
@@ -26,11 +27,12 @@ const SHORT_ANSWER_ROWS = 3;
 const NEVER = (): (() => void) => () => undefined;
 
 export function usePromptLines(
-  commands: Console | null,
+  controller: Controller,
   caption: Caption,
   ui: ViewState,
   { room, viewRows, width }: PromptRoom,
 ): readonly Line[] {
+  const { commands } = controller;
   const theme = useTheme();
   // The output of a command is not worth a frame while the panel is closed.
   useSyncExternalStore(commands?.subscribe ?? NEVER, () =>
@@ -46,7 +48,7 @@ export function usePromptLines(
     commands.columns = width;
     commands.rows = Math.max(1, height - CONSOLE_FRAME_ROWS);
   }, [commands, width, height]);
-  const suggestion = takesSuggestions(ui, isOpen) ? suggested : null;
+  const suggestion = isEnterFree(controller) ? suggested : null;
   const isShown =
     isOpen ||
     suggestion !== null ||

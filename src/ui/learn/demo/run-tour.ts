@@ -12,6 +12,7 @@ import { TIMEOUT_MS } from './demo-cluster.js';
 import { GuidedDuel, playMove } from './stories/duel.js';
 import { type DemoPlan, nodesFor, storyOf } from './stories/story-of.js';
 import { Tour } from './tour.js';
+import { captionOf } from './tour-caption.js';
 
 /** A line that is typed right after the kill must outlast a slow election, and a second one after a split vote. */
 const LINE_TIMEOUT_MS = 30_000;
@@ -38,12 +39,12 @@ export function runTour(
       source: new LiveSource(backend),
       actions,
       commandLine,
-      caption(store) {
-        if (actions === null) return new Tour(store, storyOf(plan), backend.name);
+      caption(store, controller) {
+        if (actions === null) return captionOf(new Tour(store, storyOf(plan), backend.name), controller);
         // The cluster is opened for every move: it may have other nodes by then.
         const duel = new GuidedDuel(store, (move) => playMove(clusters.open(backend.name), move, TIMEOUT_MS));
         actions.tour = new Tour(store, storyOf(plan, duel));
-        return actions.tour;
+        return captionOf(actions.tour, controller);
       },
       leaving: 'quit and delete this cluster',
       endsCluster: true,

@@ -5,7 +5,7 @@
 
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { ClusterState } from '../../dashboard/model/cluster-state.js';
-import type { CaptionKey, Cue } from '../../dashboard/source.js';
+import type { CaptionKey } from '../../dashboard/source.js';
 import type { DemoCluster } from './demo-cluster.js';
 import type { Instruction } from './instructions.js';
 
@@ -21,6 +21,14 @@ export interface Scene extends Instruction {
   readonly happened: string;
   /** For a step with several parts, what stands in place of its number, such as `Duel 2 of 8`. */
   readonly number?: string;
+}
+
+/** A view is shown once for each step, so the viewer may then go elsewhere. */
+export interface Cue {
+  readonly step: string;
+  readonly view: 'ring';
+  /** It is marked unless the viewer has marked another. */
+  readonly key: string;
 }
 
 /** Where a tour is. A story adds what its later steps must remember. */

@@ -5,17 +5,17 @@ import type { KeyUse } from '../../../cluster/api/key-use.js';
 import type { AnsweredLine } from '../../dashboard/command-line.js';
 import { type ClusterState, isPresent, votesMissing } from '../../dashboard/model/cluster-state.js';
 import type { TimelineEntry } from '../../dashboard/model/timeline/timeline-entry.js';
-import type { Caption, CaptionKey, Cue } from '../../dashboard/source.js';
+import type { CaptionKey } from '../../dashboard/source.js';
 import type { DashboardStore } from '../../dashboard/store.js';
 import { type Instruction, inShell, KEY, remedyFor } from './instructions.js';
-import type { Progress, Scene, Step, Story, Viewer } from './story.js';
+import type { Cue, Progress, Scene, Step, Story, Viewer } from './story.js';
 
 /** An election at the slow tempo takes up to 12 s. */
 const PATIENCE_MS = 20_000;
 /** An Enter that comes too early would otherwise open a node or a shard, and hide the overview. */
 const TOO_EARLY: CaptionKey = { intent: 'wait', run: () => undefined };
 
-export class Tour implements Caption {
+export class Tour {
   private progress: Progress;
   private viewer: Viewer;
   /** What the viewer has done with keys since the kill. */

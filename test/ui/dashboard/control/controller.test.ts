@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { EngineName } from '../../../../src/contracts/report/engines.js';
 import { bindings } from '../../../../src/ui/dashboard/control/bindings.js';
+import { press } from '../../../../src/ui/dashboard/control/focus.js';
 import { EMPTY_LINE, edit } from '../../../../src/ui/dashboard/control/line-editor.js';
-import { press } from '../../../../src/ui/dashboard/control/press.js';
 import type { Observation } from '../../../../src/ui/dashboard/model/observation.js';
 import { sentenceOf } from '../../../../src/ui/dashboard/model/timeline/timeline.js';
 import { event, HEALTHY, NOON_MS, raftAt, reported } from '../cluster.js';

@@ -2,6 +2,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { SECOND_LETTER_MS } from '../../../../src/ui/dashboard/control/first-letters.js';
 import { NO_CAPTION } from '../../../../src/ui/dashboard/source.js';
+import { captionOf } from '../../../../src/ui/learn/demo/tour-caption.js';
 import { pasteKey } from '../../../../src/ui/terminal/key-input.js';
 import { event, membership, NOON_MS } from '../cluster.js';
 import { open } from './typing-desk.js';
@@ -139,7 +140,14 @@ it.for([
   ['9', []],
   [':5', []],
 ] as const)('after the keys "%s", Enter in a tour runs %j', async ([keys, lines]) => {
-  const { desk, type } = await open('overview', { ...NO_CAPTION, suggestion: () => 'kill leader' });
+  const tour = {
+    ...NO_CAPTION,
+    suggestion: () => 'kill leader',
+    keyOf: () => null,
+    cue: () => null,
+    onAnswer() {},
+  };
+  const { desk, type } = await open('overview', (controller) => captionOf(tour, controller));
   const run = vi.spyOn(desk.commandLine, 'run');
   type([...keys, 'return']);
   await vi.advanceTimersByTimeAsync(1);

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { SECOND_LETTER_MS } from '../../../../src/ui/dashboard/control/first-letters.js';
-import { press } from '../../../../src/ui/dashboard/control/press.js';
+import { press } from '../../../../src/ui/dashboard/control/focus.js';
 import { Desk } from '../hand-fed-source.js';
 
 beforeEach(() => void vi.useFakeTimers());

@@ -1,6 +1,7 @@
 /** Random pastes in every view of the dashboard. */
 import { expect, it } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
+import { isTyping } from '../../../../src/ui/dashboard/control/focus.js';
 import { VIEW_NAMES } from '../../../../src/ui/dashboard/control/views.js';
 import { TEST_SEED } from '../../../seed.js';
 import { open, pasted, piecesOf } from './pastes.js';
@@ -25,7 +26,7 @@ it.for(VIEW_NAMES)('no random paste acts or crashes in the view %s, at random si
       false,
       view,
     ]);
-    expect(desk.controller.isTyping).toBe(true);
+    expect(isTyping(desk.controller)).toBe(true);
     expect(shown.text).not.toContain('ERROR');
   }
 });

@@ -1,15 +1,18 @@
 /** A guided tour on a dashboard that a test feeds by hand. */
 import { onTestFinished } from 'vitest';
 import type { KeyUse } from '../../../../src/cluster/api/key-use.js';
-import { press } from '../../../../src/ui/dashboard/control/press.js';
+import { press } from '../../../../src/ui/dashboard/control/focus.js';
 import type { Observation } from '../../../../src/ui/dashboard/model/observation.js';
+import type { Caption } from '../../../../src/ui/dashboard/source.js';
 import type { Story } from '../../../../src/ui/learn/demo/story.js';
 import { Tour } from '../../../../src/ui/learn/demo/tour.js';
+import { captionOf } from '../../../../src/ui/learn/demo/tour-caption.js';
 import { NOON_MS } from '../../dashboard/cluster.js';
 import { Desk } from '../../dashboard/hand-fed-source.js';
 
 export class Visit {
   readonly tour: Tour;
+  readonly caption: Caption;
   nowMs = NOON_MS;
   private readonly reports = new Map<string, Extract<Observation, { type: 'report' }>>();
 
@@ -20,7 +23,8 @@ export class Visit {
   ) {
     desk.source.nowMs = (): number => this.nowMs;
     this.tour = new Tour(desk.store, story, readonlyCluster);
-    onTestFinished(this.tour.subscribe(() => undefined));
+    this.caption = captionOf(this.tour, desk.controller);
+    onTestFinished(this.caption.subscribe(() => undefined));
   }
 
   get text(): string {
@@ -47,7 +51,7 @@ export class Visit {
   }
 
   press(...keys: readonly string[]): void {
-    for (const key of keys) press(this.desk.controller, key, this.tour);
+    for (const key of keys) press(this.desk.controller, key, this.caption);
     this.desk.controller.letters?.settle();
   }
 }

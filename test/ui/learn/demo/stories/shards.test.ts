@@ -1,7 +1,6 @@
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { movesBetween } from '../../../../../src/contracts/shards/moves.js';
 import { keyInShard } from '../../../../../src/contracts/shards/slots.js';
-import { followCues } from '../../../../../src/ui/dashboard/control/cues.js';
 import { SHARD_STORY } from '../../../../../src/ui/learn/demo/stories/shards.js';
 import { membership } from '../../../dashboard/cluster.js';
 import { Desk } from '../../../dashboard/hand-fed-source.js';
@@ -93,7 +92,6 @@ test('Enter opens no shard while a command runs out of sight', async () => {
 /** The visit is one lookup before the step that speaks of the ring, with an open prompt. */
 async function beforeTheRing(): Promise<Visit> {
   const visit = new Visit(SHARD_STORY, new Desk({ nodes: 5, shards: 8 }));
-  onTestFinished(followCues(visit.tour, visit.desk.controller));
   const [leader = '', heir] = placed(5, 8)[2] ?? [];
   await visit.see(...shardedReports({ nodes: 5, shards: 8 }));
   const change: ShardedScene['change'] = (shard, node) =>
