@@ -28,7 +28,6 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     DISK_FAILURE: 'A node ended, because it could not read or write its files.',
     DISK_FULL: 'The disk that holds the files of conclave is full.',
     DISK_READ_ONLY: 'The disk that holds the files of conclave is read-only.',
-    DUEL_FAILED: 'A proposer in a duel of Paxos answered with an error, or did not report its messages.',
     EDITOR_FAILED: 'The editor of `edit` did not start or ended with an error, so nothing was written.',
     ENDPOINT_FAILED: 'The process of the endpoint did not start; the hint names its log.',
     ETCD_ENDED: 'The etcd process behind a node ended.',

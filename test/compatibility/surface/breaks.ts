@@ -25,4 +25,5 @@ export const LISTED_BREAKS: readonly { readonly facts: RegExp; readonly step: st
     facts: /^gone: status: \.nodes\[\]\.peerPort is number/,
     step: 'The members of a local etcd have no TCP ports.',
   },
+  { facts: /^gone: DUEL_FAILED$/, step: 'The tours of `demo` begin with a lesson.' },
 ];

@@ -72,13 +72,13 @@ export class DemoCluster {
     await this.withKeys(node, (keys) => putKey(keys, KEY, VALUE));
     const writeMs = since(startedMs);
     const by = node === undefined ? '' : ` by ${node}`;
-    this.stage.say(`OK (acknowledged${by} after ${writeMs} ms, including the connection)`);
+    this.stage.say(`OK (answered${by} after ${writeMs} ms, including the connection)`);
     return { writeMs };
   }
 
   /** Throws `LOST_WRITE` unless the node answers with the value of `put`. */
   async get(node: string): Promise<{ readMs: number }> {
-    this.stage.title('Get the key: the acknowledged write is still there');
+    this.stage.title('Get the key: its value is still there');
     this.showLine(lineFor('get', KEY));
     const startedMs = performance.now();
     const value = await this.withKeys(node, (keys) => getKey(keys, KEY));
@@ -118,7 +118,7 @@ export class DemoCluster {
     this.isPrintingEvents = false;
     const leader = status?.leader ?? 'no node';
     if (status !== null) this.stage.say(`${leader} leads in term ${status.term}`);
-    this.stage.say(`next write acknowledged ${ms} ms after the kill (${formatCount(attempts, 'attempt')})`);
+    this.stage.say(`the next write got OK ${ms} ms after the kill (${formatCount(attempts, 'attempt')})`);
     return { ms, leader };
   }
 

@@ -16,15 +16,14 @@ export interface Instruction {
 }
 
 /** The prompt reads the line back as this very key, whatever bytes it has. */
-export function lineFor(command: 'get' | 'ring lookup', key: BinaryString): string {
+export function lineFor(command: 'get' | 'put' | 'ring lookup', key: BinaryString): string {
   if (/^\w[\w:./-]*$/.test(key)) return `${command} ${key}`;
   const text = toText(key);
   return `${command} ${key.startsWith('-') ? '-- ' : ''}${text === null ? quoteBytes(key) : quote(text)}`;
 }
 
-/** A shell lacks the short names of the prompt. */
 export function inShell(line: string, cluster: string): string {
-  return `In another shell: conclave ${line.replace(/^(kill|start|pause|resume) /, 'node $&')} -c ${cluster}`;
+  return `In another shell: conclave ${line} -c ${cluster}`;
 }
 
 /** Null if nothing is broken. A node that is down comes last, because the tours ask for one to be killed. */

@@ -1,6 +1,6 @@
 /** The first part of a tour: pages that teach an idea before any process runs. `lesson-screen.tsx` shows them, and `printLesson` prints them. */
 import type { Paint } from '../../../base/text/paint.js';
-import { BLANK, type Line, merged, printedLines } from '../../../base/text/span.js';
+import { BLANK, beside, type Line, merged, printedLines } from '../../../base/text/span.js';
 import { wrapWords } from '../../../base/text/text-width.js';
 import type { Question } from '../../../verify/sim/scenario/language/scenario.js';
 import type { Theme } from '../../dashboard/view/theme.js';
@@ -26,6 +26,8 @@ export interface Page {
   readonly question?: Question | undefined;
   /** Only for a picture of the ring, which the viewer may then change. */
   readonly whatIf?: WhatIf;
+  /** The words that its picture explains. */
+  readonly labels?: readonly string[];
   picture(context: PictureContext): readonly Line[];
 }
 
@@ -56,6 +58,20 @@ export function textLines(text: string, width: number): readonly Line[] {
     end = start + row.length;
     return merged([...row].map((letter, at) => ({ text: letter, bold: isMarked[start + at] })));
   });
+}
+
+/** A page that explains, in place of a picture, the labels of the screen that comes next. */
+export function legendPage(
+  title: string,
+  text: string,
+  legend: readonly (readonly [label: string, meaning: string])[],
+): Page {
+  const indent = Math.max(...legend.map(([label]) => label.length)) + 2;
+  const picture = ({ width }: PictureContext): readonly Line[] =>
+    legend.flatMap(([label, meaning]) =>
+      beside([[{ text: label, bold: true }]], textLines(meaning, Math.max(1, width - indent)), indent),
+    );
+  return { title, text, picture, labels: legend.map(([label]) => label) };
 }
 
 /** Throws as `Stage.next` does. On a terminal, the viewer can skip the rest if a live part follows. */

@@ -9,7 +9,6 @@ import type { CommandLine } from '../../dashboard/command-line.js';
 import { LiveActions } from '../../dashboard/live/live-actions.js';
 import { LiveSource } from '../../dashboard/live/live-source.js';
 import { TIMEOUT_MS } from './demo-cluster.js';
-import { GuidedDuel, playMove } from './stories/duel.js';
 import { type DemoPlan, nodesFor, storyOf } from './stories/story-of.js';
 import { Tour } from './tour.js';
 import { captionOf } from './tour-caption.js';
@@ -40,11 +39,9 @@ export function runTour(
       actions,
       commandLine,
       caption(store, controller) {
-        if (actions === null) return captionOf(new Tour(store, storyOf(plan), backend.name), controller);
-        // The cluster is opened for every move: it may have other nodes by then.
-        const duel = new GuidedDuel(store, (move) => playMove(clusters.open(backend.name), move, TIMEOUT_MS));
-        actions.tour = new Tour(store, storyOf(plan, duel));
-        return captionOf(actions.tour, controller);
+        const tour = new Tour(store, storyOf(plan), actions === null ? backend.name : null);
+        if (actions !== null) actions.tour = tour;
+        return captionOf(tour, controller);
       },
       leaving: 'quit and delete this cluster',
       endsCluster: true,

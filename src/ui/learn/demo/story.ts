@@ -4,8 +4,8 @@
  */
 
 import type { BinaryString } from '../../../base/resp/reply.js';
+import type { KeyUse } from '../../../cluster/api/key-use.js';
 import type { ClusterState } from '../../dashboard/model/cluster-state.js';
-import type { CaptionKey } from '../../dashboard/source.js';
 import type { DemoCluster } from './demo-cluster.js';
 import type { Instruction } from './instructions.js';
 
@@ -19,8 +19,6 @@ export interface Viewer {
 /** Each text should fit a line of 80 columns, so that the nodes, their logs and an answer fit below the caption. */
 export interface Scene extends Instruction {
   readonly happened: string;
-  /** For a step with several parts, what stands in place of its number, such as `Duel 2 of 8`. */
-  readonly number?: string;
 }
 
 /** A view is shown once for each step, so the viewer may then go elsewhere. */
@@ -51,9 +49,7 @@ export interface Step<P extends Progress, Result> {
   /** The view that the caption speaks of. The dashboard shows it when the step begins. */
   readonly view?: Cue['view'];
   /** In place of `advance`: such a line at the prompt, at any time since the kill, leads to the next step. */
-  readonly endsWith?: 'read' | 'lookup';
-  /** What a key does that the dashboard has no use for; null if nothing. */
-  keyOf?(key: string): CaptionKey | null;
+  readonly endsWith?: KeyUse['kind'];
 }
 
 export interface Story<P extends Progress = Progress, Result = object> {

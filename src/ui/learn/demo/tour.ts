@@ -64,14 +64,8 @@ export class Tour {
   }
 
   keyOf(key: string): CaptionKey | null {
-    if (this.viewer.readonlyCluster !== null) return null;
-    const ofStep = this.step.keyOf?.(key) ?? null;
-    if (ofStep === null) return key === 'return' && this.progress.step !== 'done' ? TOO_EARLY : null;
-    const run = (): void => {
-      ofStep.run();
-      this.follow();
-    };
-    return { ...ofStep, run };
+    const isWaiting = this.viewer.readonlyCluster === null && this.progress.step !== 'done';
+    return key === 'return' && isWaiting ? TOO_EARLY : null;
   }
 
   onAnswer({ line, ok, use }: AnsweredLine): void {
@@ -139,7 +133,7 @@ export class Tour {
     const remedy = setback !== null || !hasQuorum ? remedyFor(state) : null;
     const { line, next }: Instruction = remedy ?? (hasQuorum ? scene : { next: scene.next });
     const cluster = viewer.readonlyCluster;
-    const number = scene.number ?? `${shownSteps.indexOf(progress.step) + 1} of ${shownSteps.length}`;
+    const number = `${shownSteps.indexOf(progress.step) + 1} of ${shownSteps.length}`;
     const lines = [
       `${number}: ${setback ?? scene.happened}`,
       ...next.split('\n'),

@@ -45,18 +45,16 @@ test('a leader is elected, killed and replaced, and no acknowledged write is los
   expect(text).toMatch(/^1\. Start: three real processes/);
   expect(text).toMatch(/ {3}· n1 started an election for term 1\n {3}n1 leads in term 1\n/);
   expect(text).toMatch(
-    /4\. Kill the leader: send SIGKILL to n1 and keep writing\n.*\n {3}· n2 started an election for term 2\n/,
+    /4\. Kill the leader: end the process of n1, and keep writing\n.*\n {3}· n2 started an election for term 2\n/,
   );
   expect(text.match(/(?<=^ {3}: ).*/gm)).toEqual([
     'put user:1001 kim',
     'kill leader',
     'get user:1001',
-    'ring lookup user:1001',
     'start n1',
   ]);
-  expect(text).toMatch(/user:1001 +2593701824 +\d+ +n3 +n3, n2, n1/);
   expect(text).toContain('n1 is back as a follower');
-  expect(text).toMatch(/\n8\. Done: the processes have stopped and their data is deleted\n$/);
+  expect(text).toMatch(/\n7\. Done: the processes have stopped and their data is deleted\n$/);
 });
 
 test('under Paxos, the proposer is killed and writes continue without an election', async () => {
@@ -66,14 +64,11 @@ test('under Paxos, the proposer is killed and writes continue without an electio
     'put user:1001 kim',
     'kill n1',
     'get user:1001',
-    'ring lookup user:1001',
+    'put user:1001 lee',
     'start n1',
   ]);
   expect(text).toContain('kim (answered by n2');
   expect(text).not.toContain('election in term');
-  // This cluster cannot hold a duel, and the story says so.
-  expect(text).toContain('That failed: These nodes exchange no messages.\n   The story goes on');
-  expect(outcome).toMatchObject({ duel: [] });
 });
 
 test('quitting early is not an error', async () => {

@@ -24,16 +24,14 @@ export const LOOK_UP: Omit<Step<Progress, object>, 'advance'> = {
   endsWith: 'lookup',
 };
 
-/** The prompt takes all text while it is open, so a key needs Esc first. */
-export function keyHint(key: string, { readonlyCluster }: Viewer): string {
-  return readonlyCluster === null ? `Esc, then ${key}` : key;
-}
-
 /** The last step suggests no line, so that one Enter too many neither breaks nor deletes the cluster. */
 export function whereNext(experiment: string, { readonlyCluster }: Viewer): Instruction {
   const lines =
     readonlyCluster === null
-      ? [`Try "${experiment}".`, 'Or type quit, to find the other tours.']
+      ? [
+          `Try "${experiment}", or type quit to find the other tours.`,
+          `Esc, then a number opens another view. On every view, ? explains its words.`,
+        ]
       : [inShell(experiment, readonlyCluster), 'Or press q, to find the other tours.'];
   return { next: lines.join('\n') };
 }

@@ -1,23 +1,15 @@
-/**
- * The story of Paxos: two proposers compete for a key. Then a proposer is killed, and the others continue without an election. The duel
- * comes first because a restart skips 100,000 ballots.
- */
-import { roundsPerOperation } from '../../../../contracts/report/paxos-report.js';
-import {
-  type ClusterState,
-  figuresOfNode,
-  isDown,
-  isPresent,
-  type NodeState,
-} from '../../../dashboard/model/cluster-state.js';
-import { since, TIMEOUT_MS } from '../demo-cluster.js';
-import { PUT_LINE } from '../instructions.js';
-import type { Scene, Story } from '../story.js';
-import { askToGet, askToKill, LOOK_UP, whereNext } from './common-steps.js';
-import { type GuidedDuel, type PlayedMove, performDuel } from './duel.js';
+/** The story of Paxos: a proposer is killed, and the others read its value and change it without an election. */
+
+import { putKey } from '../../../cli/keys/key-operations.js';
+import { figuresOfNode, isDown, isPresent, type NodeState } from '../../../dashboard/model/cluster-state.js';
+import { since } from '../demo-cluster.js';
+import { KEY, lineFor, PUT_LINE } from '../instructions.js';
+import { legendPage, type Page } from '../lesson.js';
+import type { Story } from '../story.js';
+import { askToGet, askToKill, whereNext } from './common-steps.js';
 
 export interface PaxosProgress {
-  readonly step: 'write' | 'duel' | 'kill' | 'get' | 'look up' | 'start' | 'done';
+  readonly step: 'write' | 'kill' | 'get' | 'change' | 'start' | 'done';
   /** The proposer of the write, which is to be killed, then the killed node. Empty before the first write. */
   readonly proposer: string;
 }
@@ -28,25 +20,35 @@ interface PaxosResult {
   readonly readMs: number;
   /** From SIGKILL of the writer to the next acknowledged write. */
   readonly gapMs: number;
-  /** The moves of the duel; fewer than three if one has failed. */
-  readonly duel: readonly PlayedMove[];
 }
 
 /** In the printed story, this node takes the write and is then killed. */
 const WRITER = 'n1';
 const READER = 'n2';
-const LEARNING = 'learns each key the next time that key is written';
+const NEW_VALUE = 'lee';
+const LEARNING = 'gets the newest value with the next ballot for that key';
+
+export const PAXOS_HANDOVER: Page = legendPage(
+  'Now with real processes',
+  'Next, you break a _cluster_ of three real processes. It adds one shortcut. With an accept, a proposer also asks for promises for its next ballot. So its next command for that key needs no prepare, unless another proposer came in between. These labels are new:',
+  [
+    ['quorum 2/3', 'Two of the three nodes work together. That is a majority.'],
+    ['chosen', 'How many reads and writes have been done. Each needs a ballot.'],
+    ['rounds/op', 'How many ballots a read or write has needed, on average.'],
+    ['conflicts', 'How many ballots have lost to a higher one.'],
+  ],
+);
 
 export const PAXOS_STORY: Story<PaxosProgress, PaxosResult> = {
   start: { step: 'write', proposer: '' },
   steps: {
     write: {
       perform(demo) {
-        demo.stage.title(`Put a key: no leader needed; ${WRITER} proposes, a majority accepts`);
+        demo.stage.title(`Put a key: ${WRITER} proposes the value, and a majority accepts it`);
         return demo.put(WRITER);
       },
       caption: () => ({
-        happened: 'Three nodes, no leader. Any node can propose.',
+        happened: 'Three real processes. Any of them can propose.',
         next: 'Put a key, and watch a majority accept it.',
         line: PUT_LINE,
       }),
@@ -54,18 +56,20 @@ export const PAXOS_STORY: Story<PaxosProgress, PaxosResult> = {
         // Reads are chosen too, so the count alone serves only where no prompt reports the write.
         const mayHaveWritten = key !== null || readonlyCluster !== null;
         const node = nodes.find(isDown) ?? nodes.find((one) => mayHaveWritten && chosenBy(one) > 0);
-        return node === undefined ? null : { step: isDown(node) ? 'kill' : 'duel', proposer: node.id };
+        return node === undefined ? null : { step: 'kill', proposer: node.id };
       },
     },
-    duel: { perform: async (demo) => ({ duel: await performDuel(demo) }) },
     kill: {
       async perform(demo) {
-        demo.stage.title(`Kill ${WRITER}: send SIGKILL and keep writing; no election needed`);
+        demo.stage.title(`Kill ${WRITER}: end its process, and keep writing`);
         demo.showLine(`kill ${WRITER}`);
         const gap = await demo.killAndWrite(WRITER);
         return { killed: WRITER, gapMs: gap.ms };
       },
-      caption: ({ proposer }, state) => killScene(firstWrite(proposer), proposer, state),
+      caption: ({ proposer }, state) => ({
+        happened: `${proposer} was the proposer, and the value is chosen.`,
+        ...askToKill(proposer, `Does the value depend on its proposer? Kill ${proposer}.`, state),
+      }),
       advance(_, { nodes }) {
         const down = nodes.find(isDown);
         return down === undefined ? null : { step: 'get', proposer: down.id };
@@ -79,7 +83,20 @@ export const PAXOS_STORY: Story<PaxosProgress, PaxosResult> = {
       }),
       endsWith: 'read',
     },
-    'look up': LOOK_UP,
+    change: {
+      async perform(demo) {
+        demo.stage.title(`Change the key: ${READER} adopts its value, and applies the put to it`);
+        demo.showLine(`${lineFor('put', KEY)} ${NEW_VALUE}`);
+        await demo.withKeys(READER, (keys) => putKey(keys, KEY, NEW_VALUE));
+        demo.stage.say('OK');
+      },
+      caption: (_, _state, { key }) => ({
+        happened: 'A read is a ballot too. Its proposer adopts the value that it finds.',
+        next: 'Now change the key, which makes its next version.',
+        line: `${lineFor('put', key ?? KEY)} ${NEW_VALUE}`,
+      }),
+      endsWith: 'write',
+    },
     start: {
       async perform(demo) {
         demo.stage.title(`Restart ${WRITER}: it ${LEARNING}`);
@@ -88,14 +105,9 @@ export const PAXOS_STORY: Story<PaxosProgress, PaxosResult> = {
         await demo.act('start', WRITER);
         await demo.waitFor('healthy');
         demo.stage.say(`all three nodes connected again after ${since(startedMs)} ms`);
-        const { paxos } = await demo.backend.describe(TIMEOUT_MS);
-        if (!paxos) return;
-        demo.stage.say(
-          `operations chosen: ${paxos.chosen}, rounds per operation: ${roundsPerOperation(paxos) ?? '-'}, conflicts: ${paxos.conflicts}`,
-        );
       },
       caption: ({ proposer }) => ({
-        happened: `The cluster works without ${proposer}, and held no election.`,
+        happened: `The new version is chosen, without ${proposer}.`,
         next: `Start ${proposer} again. It ${LEARNING}.`,
         line: `start ${proposer}`,
       }),
@@ -104,44 +116,12 @@ export const PAXOS_STORY: Story<PaxosProgress, PaxosResult> = {
     },
     done: {
       caption: ({ proposer }, _, viewer) => ({
-        happened: `${proposer} is back. No acknowledged write was lost.`,
-        // A read-only tour has no duel, but the printed story does.
+        happened: 'Any majority can go on, and it always finds what was chosen before.',
         ...whereNext(`fault isolate ${proposer} --for 30s`, viewer),
       }),
     },
   },
 };
-
-/** The story in which the viewer plays the duel. It needs all nodes, so it is skipped if one is down before the first write. */
-export function paxosStoryWith(duel: GuidedDuel): typeof PAXOS_STORY {
-  const steps: typeof PAXOS_STORY.steps = {
-    ...PAXOS_STORY.steps,
-    duel: {
-      caption: ({ proposer }) => duel.scene(firstWrite(proposer)),
-      keyOf(key) {
-        if (key === 'N') return { intent: 'end the duel', run: () => duel.end() };
-        return key === 'return'
-          ? { intent: 'continue the duel', run: () => duel.continue(), clearsAnswers: true }
-          : null;
-      },
-      advance: () => (duel.isOver ? { step: 'kill' } : null),
-    },
-    kill: {
-      ...PAXOS_STORY.steps.kill,
-      caption: ({ proposer }, state) =>
-        killScene('Any node can propose, and no chosen value is lost.', proposer, state),
-    },
-  };
-  return { ...PAXOS_STORY, steps };
-}
-
-function firstWrite(proposer: string): string {
-  return `${proposer} proposed the value, a majority accepted.`;
-}
-
-function killScene(happened: string, proposer: string, state: ClusterState): Scene {
-  return { happened, ...askToKill(proposer, `There is no leader to kill, so kill ${proposer}.`, state) };
-}
 
 /** Counted from the start of the node, since a write can be faster than the first report. */
 function chosenBy(node: NodeState): number {

@@ -1,5 +1,6 @@
 /** The story of engines with a leader: a cluster elects a leader, loses it and loses no acknowledged write. */
 import { UserError } from '../../../../base/errors/user-error.js';
+import type { EngineName } from '../../../../contracts/report/engines.js';
 import {
   type ClusterState,
   highestCommit,
@@ -14,11 +15,12 @@ import {
 import { lagOf } from '../../../dashboard/model/lag.js';
 import { since } from '../demo-cluster.js';
 import { PUT_LINE } from '../instructions.js';
+import { legendPage, type Page } from '../lesson.js';
 import type { Story, Viewer } from '../story.js';
-import { askToGet, askToKill, keyHint, LOOK_UP, whereNext } from './common-steps.js';
+import { askToGet, askToKill, whereNext } from './common-steps.js';
 
 export interface RaftProgress {
-  readonly step: 'elect' | 'write' | 'kill' | 'fail over' | 'get' | 'look up' | 'start' | 'catch up' | 'done';
+  readonly step: 'elect' | 'write' | 'kill' | 'fail over' | 'get' | 'start' | 'catch up' | 'done';
   /** The current leader, then the leader that was killed. Empty before the first election. */
   readonly leader: string;
   /** Under etcd: what the gateways had counted when the step began. Their reports do not show whose entries a log has. */
@@ -37,6 +39,20 @@ interface RaftResult {
 const CANDIDATE = 'first node whose election timer runs out asks for votes';
 const COMMITTED = 'a majority has the entry on disk';
 const CATCHING_UP = 'it catches up on the entries it missed';
+
+export function raftHandover(engine: EngineName): Page {
+  return legendPage(
+    'Now with real processes',
+    `Next, you break a _cluster_ of three real ${engine === 'etcd' ? '_etcd_ servers' : 'processes'}. It differs in one rule. Before an election, a node holds a _pre-vote_: as a _pre-candidate_, it asks whether it could win, so that it starts no term in vain. These labels are new:`,
+    [
+      ['quorum 2/3', 'Two of the three nodes work together. That is a majority.'],
+      ['commit', 'The number of the newest committed entry.'],
+      ['lag', "How many of the leader's entries a node lacks."],
+      ['links', 'Which nodes can reach each other; a dot means yes.'],
+      ['timeline', 'What has happened, with the newest line last.'],
+    ],
+  );
+}
 
 export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
   start: { step: 'elect', leader: '' },
@@ -62,12 +78,12 @@ export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
     },
     write: {
       perform(demo) {
-        demo.stage.title(`Put a key: acknowledged once ${COMMITTED}`);
+        demo.stage.title(`Put a key: the client hears OK once ${COMMITTED}`);
         return demo.put();
       },
       caption: ({ leader }) => ({
-        happened: `${leader} is the leader: a majority voted for it.`,
-        next: 'Put a key, and watch the commit index rise.',
+        happened: `${leader} is the leader, and its empty entry is the first.`,
+        next: 'Put a key, and watch its entry reach the logs.',
         line: PUT_LINE,
       }),
       advance: (progress, state, viewer) =>
@@ -76,7 +92,7 @@ export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
     },
     kill: {
       async perform(demo, { leader = '' }) {
-        demo.stage.title(`Kill the leader: send SIGKILL to ${leader} and keep writing`);
+        demo.stage.title(`Kill the leader: end the process of ${leader}, and keep writing`);
         demo.showLine('kill leader');
         const gap = await demo.killAndWrite(leader);
         return { newLeader: gap.leader, failoverMs: gap.ms };
@@ -88,13 +104,9 @@ export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
       advance: followLeader,
     },
     'fail over': {
-      caption: ({ leader }, { engine }, viewer) => ({
-        happened: `${leader} is down. A follower will time out and ask for votes.`,
-        // The messages between the members of etcd cannot be observed.
-        next:
-          engine === 'etcd'
-            ? 'Wait for the election.'
-            : `Wait for the election. ${keyHint('6', viewer)} shows its messages; 1 returns.`,
+      caption: ({ leader }) => ({
+        happened: `${leader} is down, so its heartbeats have stopped.`,
+        next: 'Wait: an election timer runs out, and that node asks for votes.',
       }),
       advance: (_, state) => leaderOf(state) && { step: 'get' },
       awaits: 'new leader',
@@ -108,7 +120,6 @@ export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
       }),
       endsWith: 'read',
     },
-    'look up': LOOK_UP,
     start: {
       async perform(demo, { leader = '' }) {
         demo.stage.title(`Restart ${leader}: ${CATCHING_UP}`);
@@ -118,10 +129,10 @@ export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
         const { commitIndex, nodes } = await demo.waitFor('converged');
         const back = `${leader} is back as a ${nodes.find(({ id }) => id === leader)?.role}`;
         demo.stage.say(`${back}; all three nodes have the same data after ${since(startedMs)} ms`);
-        demo.stage.say(`commit index ${commitIndex}, applied on every node`);
+        demo.stage.say(`every node has committed entry ${commitIndex}`);
       },
       caption: ({ leader }) => ({
-        happened: `The cluster works without ${leader}, whose log now lags behind.`,
+        happened: `The committed write has survived. The log of ${leader} is now behind.`,
         next: `Start ${leader} again, and watch it catch up.`,
         line: `start ${leader}`,
       }),
@@ -143,8 +154,8 @@ export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
       awaits: 'sign that it has caught up',
     },
     done: {
-      caption: ({ leader }, { engine }, viewer) => ({
-        happened: `${leader} caught up. No acknowledged write was lost.`,
+      caption: (_, { engine }, viewer) => ({
+        happened: 'Only a leader with a majority can commit, and what it commits stays.',
         // The network of etcd cannot be disturbed.
         ...whereNext(engine === 'etcd' ? 'pause leader' : 'fault isolate leader --for 30s', viewer),
       }),

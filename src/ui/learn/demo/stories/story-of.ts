@@ -4,8 +4,7 @@ import { ENGINES, type EngineName } from '../../../../contracts/report/engines.j
 import type { Tempo } from '../../../../contracts/settings/cluster-settings.js';
 import type { Sharding } from '../../../../contracts/shards/slots.js';
 import type { Story } from '../story.js';
-import type { GuidedDuel } from './duel.js';
-import { PAXOS_STORY, paxosStoryWith } from './paxos.js';
+import { PAXOS_STORY } from './paxos.js';
 import { RAFT_STORY } from './raft.js';
 import { SHARD_STORY } from './shards.js';
 
@@ -15,11 +14,9 @@ export interface DemoPlan {
   readonly sharding?: Sharding | undefined;
 }
 
-/** `duel`: only for a tour that may change the cluster. */
-export function storyOf({ engine, sharding }: DemoPlan, duel: GuidedDuel | null = null): Story {
+export function storyOf({ engine, sharding }: DemoPlan): Story {
   if (sharding !== undefined) return SHARD_STORY;
-  if (ENGINES[engine].hasLeader) return RAFT_STORY;
-  return duel === null ? PAXOS_STORY : paxosStoryWith(duel);
+  return ENGINES[engine].hasLeader ? RAFT_STORY : PAXOS_STORY;
 }
 
 /** With shards, there are more nodes than a shard has replicas, so that each node has only some of the keys. */

@@ -51,18 +51,17 @@ async function beforeKill(key?: string): Promise<Visit> {
 }
 
 describe('the tour', () => {
-  it('suggests a put, a kill, a get, a lookup and a start, and nothing at its end', async () => {
+  it('suggests a put, a kill, a get and a start, and nothing at its end', async () => {
     const visit = await beforeKill();
     expect(await visit.see(...KILLED)).toBeNull();
-    expect(visit.text).toContain('Esc, then 6');
+    expect(visit.text).toContain('4 of 8: n1 is down');
     expect(await visit.see(...FAILED_OVER)).toBe('get user:1001');
-    expect(visit.ran('read')).toBe('ring lookup user:1001');
-    expect(visit.ran('lookup')).toBe('start n1');
+    expect(visit.ran('read')).toBe('start n1');
     expect(await visit.see(...STARTED)).toBeNull();
     expect(await visit.see(...KILLED)).toBe('start n1');
-    expect(visit.text).toContain('8 of 9: n1 went down again');
+    expect(visit.text).toContain('7 of 8: n1 went down again');
     expect(await visit.see(...CAUGHT_UP)).toBeNull();
-    expect(visit.text).toMatch(/^9 of 9: n1 caught up.*type quit/s);
+    expect(visit.text).toMatch(/^8 of 8: Only a leader with a majority.*type quit/s);
     expect(visit.tour.keyOf('return')).toBeNull();
   });
 
@@ -70,7 +69,7 @@ describe('the tour', () => {
     const visit = await beforeKill('my key');
     visit.ran('read');
     expect(await visit.see(...KILLED, ...FAILED_OVER)).toBe('get "my key"');
-    expect(visit.ran('read')).toBe('ring lookup "my key"');
+    expect(visit.ran('read')).toBe('start n1');
     expect(lineFor('get', '-\xff')).toBe('get -- "-\\xff"');
   });
 
@@ -84,7 +83,7 @@ describe('the tour', () => {
     const visit = await beforeKill();
     await visit.see(reported('n1', report()), leads('n2'));
     await visit.see(reported('n2', null, 'crashed'));
-    expect(visit.text).toMatch(/^4 of 9: n2 is down/);
+    expect(visit.text).toMatch(/^4 of 8: n2 is down/);
   });
 
   it('recommends no fault of the network under etcd', () => {
@@ -99,12 +98,12 @@ describe('the tour', () => {
     expect(visit.desk.controller.current().overlay).toBeNull();
   });
 
-  it('names commands if it is read-only, and waits for no get or lookup', async () => {
+  it('names commands if it is read-only, and waits for no get', async () => {
     const visit = new Visit(RAFT_STORY, new Desk({ canAct: false }), 'demo');
     expect(await visit.see(...LED, ...WRITTEN)).toBeNull();
-    expect(visit.text).toContain('In another shell: conclave node kill leader -c demo');
+    expect(visit.text).toContain('In another shell: conclave kill leader -c demo');
     await visit.see(...KILLED, ...FAILED_OVER);
-    expect(visit.text).toMatch(/^5 of 7: .*conclave node start n1 -c demo$/s);
+    expect(visit.text).toMatch(/^5 of 7: .*conclave start n1 -c demo$/s);
   });
 });
 
