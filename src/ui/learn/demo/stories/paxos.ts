@@ -6,7 +6,7 @@ import { since } from '../demo-cluster.js';
 import { KEY, lineFor, PUT_LINE } from '../instructions.js';
 import { legendPage, type Page } from '../lesson.js';
 import type { Story } from '../story.js';
-import { askToGet, askToKill, whereNext } from './common-steps.js';
+import { askToGet, askToKill, PROMPT_LEGEND, whereNext } from './common-steps.js';
 
 export interface PaxosProgress {
   readonly step: 'write' | 'kill' | 'get' | 'change' | 'start' | 'done';
@@ -36,6 +36,8 @@ export const PAXOS_HANDOVER: Page = legendPage(
     ['chosen', 'How many reads and writes have been done. Each needs a ballot.'],
     ['rounds/op', 'How many ballots a read or write has needed, on average.'],
     ['conflicts', 'How many ballots have lost to a higher one.'],
+    ['ballot', 'The highest counter of any ballot so far.'],
+    ...PROMPT_LEGEND,
   ],
 );
 

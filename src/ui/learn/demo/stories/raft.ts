@@ -17,7 +17,7 @@ import { since } from '../demo-cluster.js';
 import { PUT_LINE } from '../instructions.js';
 import { legendPage, type Page } from '../lesson.js';
 import type { Story, Viewer } from '../story.js';
-import { askToGet, askToKill, whereNext } from './common-steps.js';
+import { askToGet, askToKill, PROMPT_LEGEND, whereNext } from './common-steps.js';
 
 export interface RaftProgress {
   readonly step: 'elect' | 'write' | 'kill' | 'fail over' | 'get' | 'start' | 'catch up' | 'done';
@@ -46,10 +46,12 @@ export function raftHandover(engine: EngineName): Page {
     `Next, you break a _cluster_ of three real ${engine === 'etcd' ? '_etcd_ servers' : 'processes'}. It differs in one rule. Before an election, a node holds a _pre-vote_: as a _pre-candidate_, it asks whether it could win, so that it starts no term in vain. These labels are new:`,
     [
       ['quorum 2/3', 'Two of the three nodes work together. That is a majority.'],
-      ['commit', 'The number of the newest committed entry.'],
+      ['commit', 'The number of the newest entry that is known to be committed.'],
+      ['commits/s', 'Commits in each second, now and as bars for the last seconds.'],
       ['lag', "How many of the leader's entries a node lacks."],
       ['links', 'Which nodes can reach each other; a dot means yes.'],
       ['timeline', 'What has happened, with the newest line last.'],
+      ...PROMPT_LEGEND,
     ],
   );
 }
@@ -146,7 +148,10 @@ export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
               next: 'Start it again.',
               line: `start ${leader}`,
             }
-          : { happened: `${leader} is back as a follower.`, next: `Wait: ${CATCHING_UP}.` },
+          : {
+              happened: `${leader} is back with its log, but must hear again what is committed.`,
+              next: `Wait: ${CATCHING_UP}.`,
+            },
       advance({ leader }, state) {
         const back = state.nodes.filter(isPresent).find(({ id }) => id === leader);
         return back && leaderOf(state) && lagOf(state, back) === 0 ? { step: 'done' } : null;

@@ -20,7 +20,8 @@ test('the proposer of a write is the node to kill, and a read is no write', asyn
   expect(await visit.see()).toBe('kill n2');
   expect(await visit.see(reported('n2', null, 'crashed'))).toBe('get user:1001');
   expect(visit.ran('read')).toBe('put user:1001 lee');
-  expect(visit.ran('write')).toBe('start n2');
+  visit.ran('write');
+  expect(await visit.see()).toBe('start n2');
 });
 
 test('a read-only tour ends without a get or a second put', async () => {
