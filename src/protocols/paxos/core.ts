@@ -249,7 +249,7 @@ export class PaxosCore<Reply> {
   }
 
   /** The ballot in progress for a key, and the newest acceptance it found, or null. */
-  round(key: string): Pick<Round, 'ballot' | 'newest' | 'rejected'> | null {
+  round(key: string): Pick<Round, 'ballot' | 'newest' | 'phase' | 'rejected' | 'skipsPrepare'> | null {
     return this.proposer.round(key);
   }
 

@@ -34,6 +34,8 @@ export interface Round {
   /** The proposer's age when the round began. All messages of the round carry it, including repeated ones. */
   readonly age: number;
   phase: 'prepare' | 'accept';
+  /** Whether the ballot was promised with the accept before it. */
+  readonly skipsPrepare: boolean;
   /** The newest acceptance among the promises so far. */
   newest: Acceptance | null;
   /** The nodes that promised or, in the second phase, accepted. */

@@ -309,6 +309,7 @@ export class Proposer<Reply> {
       ballot,
       age: durable.age,
       phase: 'prepare',
+      skipsPrepare: newest !== null,
       newest,
       answered: 0,
       rejected: 0,

@@ -11,12 +11,12 @@ test('an acceptor that holds nothing differs from one that was not seen', () => 
   expect(acceptorWords(undefined)).toEqual({ promised: '?', accepted: '?', pair: null });
 });
 
-test('a value is cut before its ballot is, and a deleted key has no value', () => {
+test('a value is cut before its ballot is, and a deleted key is not taken for a value', () => {
   const held = { promised: '2.n3', accepted: '1.n1', value: 'reddish' };
   expect(acceptorWords(held, (value) => value.slice(0, 3))).toEqual({
     promised: '2.n3',
     accepted: '"red" in 1.n1',
     pair: '1.n1=red',
   });
-  expect(acceptorWords({ ...held, value: null }).accepted).toBe('no value in 1.n1');
+  expect(acceptorWords({ ...held, value: null }).accepted).toBe('(no key) in 1.n1');
 });

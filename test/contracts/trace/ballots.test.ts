@@ -97,7 +97,7 @@ describe('the facts of different nodes', () => {
   it('leave a refusal out while it could belong to either phase', () => {
     const refusal = answer('n2', '1.n1', null, { type: 'refusal', promised: '2.n3' });
     expect(rowsOf(request('1.n1', null), refusal)).toEqual([
-      '1.n1|prepare|?|REFUSED|?|refused',
+      '1.n1|prepare|?|REFUSED|?|-',
       'n2 refused: it had promised 2.n3, a higher ballot than 1.n1',
     ]);
     expect(rowsOf(request('1.n1', null), request('1.n1', 'A'), refusal).join()).not.toContain('REFUSED');

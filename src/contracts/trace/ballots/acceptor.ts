@@ -36,9 +36,9 @@ export function acceptorWords(
   };
 }
 
-/** A deletion proposes that the key has no value, and so does a read of a missing key. */
+/** A deletion proposes that the key does not exist, and so does a read of a missing key. */
 export function valueWords(value: string | null): string {
-  if (value === null) return 'no value';
+  if (value === null) return '(no key)';
   // A value with escapes has its quotes already.
   return value.startsWith('"') ? value : `"${value}"`;
 }

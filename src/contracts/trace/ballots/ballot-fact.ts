@@ -14,6 +14,13 @@ export interface Vote {
   readonly value: string | null;
 }
 
+/**
+ * Why a proposer runs a ballot. `proposal` is the write of classic Paxos, which keeps any value that it finds. `upkeep` is the cleanup of a
+ * deleted key, or the copying of a key when the members change.
+ */
+export type Purpose = 'read' | 'write' | 'proposal' | 'expiry' | 'upkeep';
+
+/** Nodes of 0.13.0 report none of the optional fields. */
 export interface BallotRequest {
   /** Null in a prepare. */
   readonly value: string | null;
@@ -24,6 +31,11 @@ export interface BallotRequest {
   /** It needs a majority of each of these. */
   readonly electorates: readonly (readonly string[])[];
   readonly obstacles: Readonly<Record<string, Obstacle>>;
+  readonly purpose?: Purpose | undefined;
+  /** Whether an accept sends exactly the value that its proposer has found. */
+  readonly isUnchanged?: boolean | undefined;
+  /** Whether the ballot was promised in advance, with the accept before it. */
+  readonly skipsPrepare?: boolean | undefined;
 }
 
 export type BallotAnswer =
@@ -39,6 +51,8 @@ interface AboutKey {
   readonly timeMs: number;
   /** The node is under load, and leaves out most ballots. */
   readonly isSample?: true;
+  /** The reporting node refuses all ballots below this one, for every key, because the node that it names has restarted. */
+  readonly floor?: string | undefined;
 }
 
 export interface RequestFact extends AboutKey, BallotRequest {

@@ -3,7 +3,6 @@
  * different nodes may arrive in any order, twice or never, and a table holds only what they say.
  */
 import { toPrintable } from '../../../base/text/printable.js';
-import { isLaterBallot } from '../proposal.js';
 import type { Acceptor } from './acceptor.js';
 import type {
   AnswerFact,
@@ -11,14 +10,30 @@ import type {
   BallotFact,
   BallotRequest,
   HeldFact,
+  Obstacle,
   Phase,
   RequestFact,
 } from './ballot-fact.js';
+import { isLaterBallot } from './ballot-text.js';
 
 export const KEYS_MAX = 8;
 export const ROUNDS_MAX = 24;
+const FLOORS_MAX = 16;
 /** Under load, all nodes report a sample at about the same moment. The first of them decides which key is shown. */
 const SAME_SAMPLE_MS = 1000;
+
+/** Why a message has had no effect so far. An acceptor ignores requests while it recovers, and those for other members. */
+export type Fate = Obstacle | 'in flight' | 'lost' | 'ignored';
+
+/** What has become of the messages of a round. */
+export interface Course {
+  /** By acceptor: of the request while that has no answer, and then of the promise or acceptance until it arrives. */
+  readonly fates: Readonly<Record<string, Fate>>;
+  /** The acceptors whose promise or acceptance has reached the proposer before it left the ballot. */
+  readonly counted: readonly string[];
+  /** Whether the proposer is still waiting for answers. */
+  readonly isOpen: boolean;
+}
 
 /** One phase of one ballot. */
 export interface Round {
@@ -27,6 +42,8 @@ export interface Round {
   /** Null if the proposer's report was not seen. */
   readonly request: BallotRequest | null;
   readonly answers: Readonly<Record<string, BallotAnswer>>;
+  /** Only a scenario knows it. */
+  readonly course?: Course;
 }
 
 interface SeenAcceptor extends Acceptor {
@@ -42,6 +59,10 @@ export interface BallotTable {
   readonly acceptors: Readonly<Record<string, SeenAcceptor>>;
   /** The oldest first. */
   readonly rounds: readonly Round[];
+  /** The highest ballot that was named by the rounds that have made room for newer ones; null if none has. */
+  readonly droppedUpTo: string | null;
+  /** The ballots that come from restarts. They hold for all keys, so all tables have the same. */
+  readonly floors: readonly string[];
   /** When its latest use was reported as a sample; null if it was reported in full. */
   readonly sampledMs: number | null;
 }
@@ -51,10 +72,19 @@ export type BallotTables = readonly BallotTable[];
 
 /** Returns `tables` itself if the fact is no news. */
 export function tablesAfter(tables: BallotTables, fact: BallotFact): BallotTables {
+  const after = withFact(tables, fact);
+  const known = tables[0]?.floors ?? [];
+  if (fact.floor === undefined || known.includes(fact.floor)) return after;
+  const floors = [...known, fact.floor].slice(-FLOORS_MAX);
+  return after.map((table) => ({ ...table, floors }));
+}
+
+function withFact(tables: BallotTables, fact: BallotFact): BallotTables {
   const known = tables.find(({ key }) => key === fact.key);
-  const before = known ?? { key: fact.key, acceptors: {}, rounds: [], sampledMs: null };
-  const table = tableAfter(before, fact);
   const [shown] = tables;
+  const empty = { acceptors: {}, rounds: [], droppedUpTo: null, sampledMs: null };
+  const before = known ?? { key: fact.key, ...empty, floors: shown?.floors ?? [] };
+  const table = trimmed(tableAfter(before, fact));
   if (shown === undefined || takesOver(fact, before, shown)) {
     const sampledMs = fact.isSample ? fact.timeMs : null;
     if (table === shown && sampledMs === shown.sampledMs) return tables;
@@ -115,18 +145,42 @@ function tableAfter(table: BallotTable, fact: BallotFact): BallotTable {
   }
 }
 
+function trimmed(table: BallotTable): BallotTable {
+  const [oldest, ...rounds] = table.rounds;
+  if (oldest === undefined || rounds.length < ROUNDS_MAX) return table;
+  const named = oldest.request?.next ?? oldest.ballot;
+  const droppedUpTo =
+    table.droppedUpTo !== null && isLaterBallot(table.droppedUpTo, named) ? table.droppedUpTo : named;
+  return { ...table, rounds, droppedUpTo };
+}
+
 export function roundIn({ rounds }: BallotTable, ballot: string, phase: Phase): Round | undefined {
   return rounds.findLast((round) => round.ballot === ballot && round.phase === phase);
 }
 
 function withRequest(table: BallotTable, fact: RequestFact): BallotTable {
-  const { adopted, ballot, electorates, next, obstacles, phase, timeMs, value } = fact;
+  const {
+    adopted,
+    ballot,
+    electorates,
+    isUnchanged,
+    next,
+    obstacles,
+    phase,
+    purpose,
+    skipsPrepare,
+    timeMs,
+    value,
+  } = fact;
   const { answers = {}, request = null } = roundIn(table, ballot, phase) ?? {};
   if (request !== null && request.value === value) return table;
-  const asked = { ballot, phase, request: { value, adopted, next, electorates, obstacles } };
+  const asked = {
+    ballot,
+    phase,
+    request: { value, adopted, next, electorates, obstacles, purpose, isUnchanged, skipsPrepare },
+  };
   // Only a bug gives a ballot a second value. The votes for the first must not count for it.
-  if (request !== null)
-    return { ...table, rounds: [...table.rounds, { ...asked, answers: {} }].slice(-ROUNDS_MAX) };
+  if (request !== null) return { ...table, rounds: [...table.rounds, { ...asked, answers: {} }] };
   return withRound(table, { ...asked, answers }, Object.keys(answers), timeMs);
 }
 
@@ -160,7 +214,7 @@ function withRound(table: BallotTable, round: Round, nodes: readonly string[], t
   const accept = round.phase === 'prepare' ? roundIn(table, round.ballot, 'accept') : undefined;
   const later = known ?? accept;
   const place = later === undefined ? table.rounds.length : table.rounds.indexOf(later);
-  const rounds = table.rounds.toSpliced(place, known === undefined ? 0 : 1, round).slice(-ROUNDS_MAX);
+  const rounds = table.rounds.toSpliced(place, known === undefined ? 0 : 1, round);
   const acceptors = { ...table.acceptors };
   for (const node of nodes) {
     const told = acceptorAfter(round, round.answers[node], acceptors[node]);

@@ -1,10 +1,10 @@
 /** The state of Paxos in a scenario: what the acceptors hold of the key of the latest step, its ballots, and the other keys. */
 
 import { toPrintable } from '../../../base/text/printable.js';
-import { beside, cut, fitted, type Line, type Span } from '../../../base/text/span.js';
+import { beside, cut, fitted, type Line, type Span, widthOf } from '../../../base/text/span.js';
 import { padText, textWidth } from '../../../base/text/text-width.js';
 import { type Acceptor, acceptorWords, valueWords } from '../../../contracts/trace/ballots/acceptor.js';
-import type { Frame } from '../../../verify/sim/scenario/frame.js';
+import type { Frame, NodeView } from '../../../verify/sim/scenario/frame.js';
 import { ballotLines } from '../../dashboard/view/panels/ballot-lines.js';
 import { laneName } from '../../dashboard/view/panels/lane-lines.js';
 import type { Theme } from '../../dashboard/view/theme.js';
@@ -39,11 +39,18 @@ export function keysIn({ nodes }: Frame): readonly string[] {
   return [...new Set(nodes.flatMap(({ registers }) => registers.map(({ key }) => key)))];
 }
 
+/** As in `down` or `cut off, learner`; empty for a voter that is running and not in a minority. */
+export function standingOf({ id, isUp, membership }: NodeView, { cutOff }: Frame): string {
+  const state = isUp ? (cutOff.includes(id) ? ['cut off'] : []) : ['down'];
+  return [...state, ...(membership === 'voter' ? [] : [membership])].join(', ');
+}
+
 export function acceptorLines(frame: Frame, selected: string, theme: Theme): readonly Line[] {
   const shorten = (value: string): string => cut(value, VALUE_COLUMNS, theme.glyphs.ellipsis);
-  const rows = frame.nodes.map(({ id, isUp, membership }): Line => {
+  const rows = frame.nodes.map((node): Line => {
+    const { id, isUp } = node;
     const { accepted, promised } = acceptorWords(acceptorIn(frame, id), shorten);
-    const standing = [...(isUp ? [] : ['down']), ...(membership === 'voter' ? [] : [membership])].join(', ');
+    const standing = standingOf(node, frame);
     return [
       laneName(id, selected, !isUp, theme),
       { text: `${padText(promised, 12)} ${accepted}`, dim: !isUp },
@@ -62,7 +69,8 @@ export function paxosLines(
   { height, width }: Size,
 ): readonly Line[] {
   const { ellipsis } = theme.glyphs;
-  const at = Math.max(0, Math.min(Math.floor(width / 2) + 1, width - FLIGHT_COLUMNS_MIN));
+  const wanted = Math.max(Math.floor(width / 2), ...acceptors.map(widthOf)) + 1;
+  const at = Math.max(0, Math.min(wanted, width - FLIGHT_COLUMNS_MIN));
   const spare = height - ballotsAndKeys(frame, theme, { width, height }).length;
   const forFlights = Math.min(spare, flights({ width: width - at, height }).length + 1);
   const rows = Math.max(acceptors.length, FLIGHT_ROWS, Math.floor(height / 3), forFlights);

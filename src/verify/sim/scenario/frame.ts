@@ -76,6 +76,8 @@ export interface RequestView {
 
 export interface Snapshot {
   readonly nodes: readonly NodeView[];
+  /** The nodes that a partition leaves with at most half of all nodes. */
+  readonly cutOff: readonly NodeId[];
   /** In flight, the oldest first. */
   readonly messages: readonly MessageView[];
   readonly requests: readonly RequestView[];

@@ -18,15 +18,15 @@ async function drawn(steps: string, bug: string | null = null, height = 20): Pro
 it('says why a proposer was refused, and why it adopted a value', async () => {
   const steps = 'partition n1; propose k A --at n3; settle; partition n3; propose k B --at n1; settle';
   expect((await drawn(steps)).slice(1)).toEqual([
-    'BALLOT  FROM  REQUEST       n1        n2        n3        RESULT',
-    '1.n3    n3    prepare       cut off   promised  promised  majority',
+    'BALLOT  FROM  REQUEST       n1         n2         n3         RESULT',
+    '1.n3    n3    prepare       cut off    promised   promised   majority',
     '  + no promise reported a value, so n3 is free to propose its own',
-    '1.n3    n3    accept "A"    cut off   accepted  accepted  chosen',
-    '1.n1    n1    prepare       promised  REFUSED   cut off   refused',
+    '1.n3    n3    accept "A"    cut off    accepted   accepted   chosen',
+    '1.n1    n1    prepare       promised   REFUSED    cut off    given up',
     '  + n2 refused: it had promised 1.n3, a higher ballot than 1.n1',
-    expect.stringMatching(/^\d\.n1 {4}n1 {4}prepare {7}promised {2}promised {2}cut off {3}majority$/),
-    '  + n1 must adopt "A": n2 had accepted it in 1.n3, so it may already be chosen',
-    expect.stringMatching(/^\d\.n1 {4}n1 {4}accept "A" {4}accepted {2}accepted {2}cut off {3}chosen$/),
+    expect.stringMatching(/^\d\.n1 {4}n1 {4}prepare {7}promised {3}promised {3}cut off {4}majority$/),
+    '  + n1 must adopt "A": n2 had accepted it in 1.n3, where it was chosen',
+    expect.stringMatching(/^\d\.n1 {4}n1 {4}accept "A" {4}accepted {3}accepted {3}cut off {4}chosen$/),
   ]);
 });
 
@@ -35,12 +35,51 @@ it('does not call a value adopted whose promise came too late', async () => {
   const lines = await drawn(`${first}; propose k B --at n3; deliver n3 n2; deliver n3 n1; deliver n2 n3`);
   expect(lines).toContain('  + n1 had accepted "A" in 1.n1, but n3 went on without that');
   expect(lines.join()).not.toContain('adopt');
-  expect(lines[0]).toContain('? no answer seen');
+  expect(lines.join()).not.toContain('?');
+});
+
+it.each([
+  ['', /prepare +promised +in flight +in flight +waiting$/],
+  [
+    '; deliver n1 n2',
+    /promised +promised +in flight +waiting\n.*the promise of n2 is still in flight to n1$/,
+  ],
+  ['; deliver n1 n2; partition n2', /waiting\n.*the promise of n2 cannot reach n1$/],
+  [
+    '; deliver n1 n2; drop all',
+    /promised +promised +lost +waiting\n.*the promise of n2 was lost on the way to n1$/,
+  ],
+  ['; deliver n1 n2; kill n1', /promised +promised +lost +given up\n/],
+  ['; drop all; timeout n1', /promised +in flight +in flight +waiting$/],
+  ['; deliver n1 n2; deliver n2 n1', /promised +promised +in flight +majority\n/],
+  [
+    '; settle prepare,promise; deliver n1 n2',
+    /in flight +chosen\n.*the answer of n2 is still in flight to n1$/,
+  ],
+  ['; propose k B --at n3; deliver n3 n2; deliver n1 n2', /promised +REFUSED +in flight +waiting\n/],
+  ['; propose k B --at n3; deliver n3 n2; deliver n1 n2; deliver n1 n3', /REFUSED +REFUSED +refused\n/],
+])('a scenario says what has become of each message: propose%s', async (steps, expected) => {
+  expect((await drawn(`propose k A --at n1${steps}`)).join('\n')).toMatch(expected);
+});
+
+it('gives the reason for the promise of a restart at once, and for what follows from it', async () => {
+  const restart = 'propose k A --at n1; settle; restart n3';
+  expect((await drawn(restart))[1]).toBe(
+    'n3 restarted: to keep its old promises, it refuses all ballots below 12.n3',
+  );
+  expect(await drawn(`${restart}; propose k B --at n1; settle`)).toContain(
+    '  + n3 refused: when it restarted, it ruled out all ballots below 12.n3',
+  );
+  expect(await drawn(`${restart}; propose k B --at n3`)).toContain(
+    '  + ballots skip ahead: n3 restarted, and must never use a ballot twice',
+  );
 });
 
 it('calls nothing chosen that a bug takes for chosen without a majority', async () => {
   const steps = 'nodes 4; partition n3,n4; propose k A --at n1; settle';
-  expect((await drawn(steps, 'quorum-of-others')).at(-1)).toMatch(/accepted +accepted +cut off +cut off$/);
+  expect((await drawn(steps, 'quorum-of-others')).at(-1)).toMatch(
+    /accepted +accepted +cut off +cut off +given up$/,
+  );
 });
 
 it('has a column for each of nine nodes at 80 columns, and the oldest rows give way', async () => {

@@ -50,9 +50,10 @@ describe('the overview', () => {
       '  n2     ● running     4.n2           "hello" in 3.n2                    3   7402      1m',
       '  n3     ✗ crashed     ?              ?                                  3   7403       -',
       expect.stringMatching(/^── BALLOTS for the key greeting ── \? no answer seen ─+$/),
+      '4.n2 came while this table was not watching',
       expect.stringMatching(/^BALLOT +FROM +REQUEST +n1 +n2 +n3 +RESULT$/),
       expect.stringMatching(/^3\.n2 +n2 +accept "hello" +accepted +accepted +\? +chosen$/),
-      ...Array(9).fill(''),
+      ...Array(8).fill(''),
       'TIMELINE',
       '12:00:02.000  ✗ n3 crashed: its process is gone',
       '',
@@ -112,7 +113,7 @@ describe('the registers', () => {
     await shown.type('2');
     await expect.poll(() => shown.text).toContain('greeting');
     expect(shown.text).toMatch(/^greeting +● 3\.n2 ▲4\.n2 +● 3\.n2 ▲4\.n2 +○ 1\.n3 ▲4\.n2 +"hello"$/m);
-    expect(shown.text).toMatch(/^gone +● 3\.n2 ▲4\.n2 +nothing ▲9\.n1 +\? no answer +no v.*$/m);
+    expect(shown.text).toMatch(/^gone +● 3\.n2 ▲4\.n2 +nothing ▲9\.n1 +\? no answer +\(no key\)$/m);
   });
 
   it('show long ballots whole at 80 columns, even under a long caption, and mark those that are cut', async () => {

@@ -42,6 +42,14 @@ async function open(
 }
 
 describe('a viewer', () => {
+  it('sees in the row of an acceptor that it is cut off', async () => {
+    const { screen, type } = await open({ name: 'paxos', scenario: emptyScenario('paxos') });
+    for (const step of ['propose k A', 'settle', 'partition n3']) await type(':', step);
+    expect(screen().match(/(?<=^. )n\d(?= .*\(cut off\))/gm)).toEqual(['n3']);
+    await type(':', 'partition n2');
+    expect(screen().match(/(?<=^. )n\d(?= .*\(cut off\))/gm)).toEqual(['n2']);
+  });
+
   it('saves in the home folder with ~', async () => {
     const home = temporaryUserFolder();
     const { press, type } = await open({ name: 'raft', scenario: emptyScenario('raft') });
@@ -96,7 +104,7 @@ describe('a viewer', () => {
     await press('return', 'return', 'return');
     expect(screen()).toMatch(/n2 +1\.n3 +nothing/);
     expect(screen()).toMatch(/n3 +1\.n3 +"red" in 1\.n3/);
-    expect(screen()).toMatch(/1\.n3 +n3 +accept "red" +\? +\? +accepted/);
+    expect(screen()).toMatch(/1\.n3 +n3 +accept "red" +in flight +in flight +accepted/);
   });
 
   it('sees the ballots of the key of the last step, and what is chosen for every key', async () => {

@@ -10,8 +10,8 @@ import { listOf, readFields, text } from '../../../../contracts/report/fields.js
 import { type HeldRegister, REGISTER_FIELDS } from '../../../../contracts/report/paxos-report.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
 import type { HeldFact } from '../../../../contracts/trace/ballots/ballot-fact.js';
+import { isLaterBallot } from '../../../../contracts/trace/ballots/ballot-text.js';
 import { describeConfiguration } from '../../../../contracts/trace/describe-event.js';
-import { isLaterBallot } from '../../../../contracts/trace/proposal.js';
 import { shortText } from '../../../../contracts/trace/steps.js';
 import { decodeConfiguration } from '../../../../protocols/consensus/configuration.js';
 import type { EntryPosition, Inspection, RegisterInspection, SoughtWrite } from '../../../api/observation.js';

@@ -1,5 +1,7 @@
 /** Turns the messages that a Paxos core sends and handles into the facts of a table of ballots. Without followers, it is not called. */
 
+import { describedWrite } from '../../../../base/resp/catalog/catalog.js';
+import { scriptTraits } from '../../../../base/resp/catalog/scripts.js';
 import { toPrintable } from '../../../../base/text/printable.js';
 import {
   type BallotAnswer,
@@ -7,6 +9,7 @@ import {
   KEY_LENGTH_MAX,
   type Obstacle,
   type Phase,
+  type Purpose,
   type Vote,
 } from '../../../../contracts/trace/ballots/ballot-fact.js';
 import { votersOf } from '../../../../protocols/consensus/quorum.js';
@@ -21,6 +24,7 @@ import type {
   Rejected,
 } from '../../../../protocols/paxos/messages.js';
 import type { Acceptance, RegisterValue } from '../../../../protocols/paxos/register.js';
+import type { SingleCommand } from '../../../store/command.js';
 import { INTERNAL_DATABASE } from '../../../store/keyspace/keyspace.js';
 import type { BallotFollower, Ballots } from '../../contract/ballots.js';
 import { shownValue } from '../../contract/traced-message.js';
@@ -35,7 +39,11 @@ export class BallotFeed implements Ballots {
   /** A refusal leaves at once, so it answers the request that was handled last. */
   private handled: Phase = 'prepare';
 
-  constructor(private readonly core: PaxosCore<unknown>) {}
+  /** `commandOf` returns undefined for a request by which the engine deletes an expired key. */
+  constructor(
+    private readonly core: PaxosCore<unknown>,
+    private readonly commandOf: (request: number) => SingleCommand | undefined,
+  ) {}
 
   follow(follower: BallotFollower): () => void {
     this.followers.add(follower);
@@ -63,7 +71,14 @@ export class BallotFeed implements Ballots {
       value: vote?.value ?? null,
       isChosen: register?.isChosen ?? false,
       isLastUsed: true,
+      floor: this.floor,
     };
+  }
+
+  /** A change of the members raises the floor too, but to no ballot of a node. */
+  private get floor(): string | undefined {
+    const { floor } = this.core;
+    return floor === null || floor.nodeId === '' ? undefined : ballotText(floor);
   }
 
   private readonly see = (message: PaxosMessage, isSent: boolean): void => {
@@ -89,7 +104,9 @@ export class BallotFeed implements Ballots {
         const obstacle = node === this.core.id ? null : follower.obstacleTo(node);
         return obstacle === null ? [] : [[node, obstacle]];
       });
-      const round = this.core.round(key);
+      const current = this.core.round(key);
+      const round = isSameBallot(current?.ballot ?? null, ballot) ? current : null;
+      const request = this.core.requestOf(message);
       const accept = type === 'accept' ? message : null;
       follower.onFact({
         type: 'request',
@@ -98,11 +115,17 @@ export class BallotFeed implements Ballots {
         ballot: ballotText(ballot),
         phase: type,
         value: accept && printable(accept.value),
-        adopted: accept && isSameBallot(round?.ballot ?? null, ballot) ? voteOf(round?.newest ?? null) : null,
+        adopted: accept && voteOf(round?.newest ?? null),
         next: accept?.next ? ballotText(accept.next) : null,
         electorates: [configuration.voters, configuration.votersOutgoing].filter(({ length }) => length > 0),
         obstacles: Object.fromEntries(obstacles),
-        isBackground: this.core.requestOf(message) === null,
+        isBackground: request === null,
+        floor: this.floor,
+        ...(round && {
+          purpose: request === null ? 'upkeep' : purposeOf(this.commandOf(request)),
+          isUnchanged: accept?.value.state === (round.newest?.value.state ?? null),
+          skipsPrepare: round.skipsPrepare,
+        }),
       });
     }
   }
@@ -122,6 +145,7 @@ export class BallotFeed implements Ballots {
         phase,
         node: from,
         answer: answerOf(message),
+        floor: this.floor,
       });
     }
   }
@@ -130,6 +154,14 @@ export class BallotFeed implements Ballots {
 /** Locks, scripts and the members have registers too, but those are no keys. */
 function isClients(key: string): boolean {
   return key.charCodeAt(0) < INTERNAL_DATABASE;
+}
+
+function purposeOf(command: SingleCommand | undefined): Purpose {
+  if (command === undefined) return 'expiry';
+  const [name = '', , , ...options] = command.arguments;
+  if (name === 'SET' && options.join(' ') === 'NX GET') return 'proposal';
+  const isRead = scriptTraits(name)?.isReadOnly ?? describedWrite(name) === undefined;
+  return isRead ? 'read' : 'write';
 }
 
 function shortKey(key: string): string {

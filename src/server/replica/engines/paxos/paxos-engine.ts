@@ -90,6 +90,8 @@ interface PendingChange {
 interface PendingRequest extends PendingChange {
   /** Whether a client waits for the answer. */
   readonly isBatched: boolean;
+  /** Missing for locks and expiry. */
+  readonly command?: SingleCommand | undefined;
 }
 
 type Change = (state: string | null) => SingleKeyResult;
@@ -130,7 +132,7 @@ export class PaxosEngine implements PaxosNodeEngine {
     this.holds = new AcceptorHolds(parts);
     this.order = new WriteOrder(parts.host.steps);
     this.openWrites = new OpenWrites(parts.host.steps);
-    this.ballots = new BallotFeed(parts.core);
+    this.ballots = new BallotFeed(parts.core, (request) => this.pending.get(request)?.command);
     parts.registers.wallMs = () => parts.host.wallMs();
     this.machine = new SingleKeyMachine(
       parts.host.random,
@@ -380,12 +382,12 @@ export class PaxosEngine implements PaxosNodeEngine {
 
   private decide(register: string, command: SingleCommand, answer: Answer): void {
     const change = (state: string | null): SingleKeyResult => this.change(state, command);
-    if (command.isProbe) this.probe(register, change, answer);
-    else this.propose(register, change, answer, hasSlowScript(command, this.parts.host.interpreter));
+    if (command.isProbe) this.probe(register, change, answer, command);
+    else this.propose(register, change, answer, command);
   }
 
   /** Reads without a round if a majority has accepted what this node has, or nothing. A round would raise the figures that the reader shows. */
-  private probe(register: string, change: Change, answer: Answer): void {
+  private probe(register: string, change: Change, answer: Answer, command?: SingleCommand): void {
     this.parts.surveys.keys.agreement(partsOfRegister(register), answer, (agreed) => {
       const own = this.core.register(register)?.accepted ?? null;
       const isChosen =
@@ -394,15 +396,16 @@ export class PaxosEngine implements PaxosNodeEngine {
       const result = isChosen ? change(state) : null;
       // A read that finds its key expired deletes it, which needs a round.
       if (result !== null && result.state === state) answer(result.reply);
-      else this.propose(register, change, answer);
+      else this.propose(register, change, answer, command);
     });
     this.parts.turns.wake();
   }
 
-  private propose(register: string, change: Change, answer: Answer, isSlow = false): void {
+  private propose(register: string, change: Change, answer: Answer, command?: SingleCommand): void {
     this.requests += 1;
-    this.pending.set(this.requests, { answer, startedMs: this.parts.host.nowMs(), isBatched: true });
-    const { steps } = this.parts.host;
+    const { interpreter, steps } = this.parts.host;
+    this.pending.set(this.requests, { answer, startedMs: this.parts.host.nowMs(), isBatched: true, command });
+    const isSlow = command !== undefined && hasSlowScript(command, interpreter);
     steps.requestStarted(steps.origin, register, this.requests);
     const request = this.requests;
     this.gate.enter(() => this.core.request(request, register, change), isSlow);

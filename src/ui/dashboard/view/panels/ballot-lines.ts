@@ -3,6 +3,7 @@
 import { cut, fitted, type Line, padded, type Span, widthOf } from '../../../../base/text/span.js';
 import { textWidth, wrapWords } from '../../../../base/text/text-width.js';
 import { UNSEEN } from '../../../../contracts/trace/ballots/acceptor.js';
+import { ballotNotes } from '../../../../contracts/trace/ballots/ballot-notes.js';
 import {
   type BallotCell,
   type BallotRow,
@@ -13,11 +14,19 @@ import type { Glyphs } from '../../../terminal/glyphs.js';
 
 /** The title, the names of the columns, and one row. */
 export const BALLOT_ROWS_MIN = 3;
-const GAP = 2;
 const RESULT_COLUMNS = 'majority'.length;
 /** Columns have at least the width of their usual words, so that they stay in place from one ballot to the next. */
 const REQUEST_COLUMNS_MIN = 'accept "ABC"'.length;
-const CELL_COLUMNS_MIN = [22, 8, 4] as const;
+/** The widest first. The ballot names its proposer too, so that column goes before the words of the cells do. */
+const LAYOUTS = [
+  { detail: 0, cell: 22, gap: 2, hasProposer: true },
+  { detail: 1, cell: 9, gap: 2, hasProposer: true },
+  { detail: 1, cell: 8, gap: 1, hasProposer: true },
+  { detail: 1, cell: 8, gap: 1, hasProposer: false },
+  { detail: 2, cell: 4, gap: 2, hasProposer: true },
+  { detail: 2, cell: 4, gap: 1, hasProposer: true },
+  { detail: 2, cell: 4, gap: 1, hasProposer: false },
+] as const;
 const REASON_INDENT = 2;
 
 type Look = Omit<Span, 'text'>;
@@ -32,6 +41,9 @@ const RESULT_LOOKS: Readonly<Record<NonNullable<BallotRow['result']>, Look>> = {
   chosen: { colour: 'green', bold: true },
   majority: {},
   refused: { colour: 'red' },
+  'given up': { colour: 'red' },
+  'too few': { colour: 'red' },
+  waiting: { dim: true },
 };
 
 interface Size {
@@ -48,22 +60,24 @@ export function ballotLines(
 ): readonly Line[] {
   const [table] = tables;
   const shorten = (value: string): string => cut(value, valueColumns(width, nodes.length), glyphs.ellipsis);
-  const rows = table === undefined ? [] : ballotRows(table, nodes, shorten).slice(-Math.max(1, height));
+  const all = table === undefined ? [] : ballotRows(table, nodes, shorten);
+  const rows = all.slice(-Math.max(1, height));
   const layout = layoutOf(rows, nodes, width);
   const blocks = rows.map((row) => [rowLine(row, layout), ...reasonLines(row, glyphs, width)]);
-  const count = fittingCount(blocks, height - 2);
+  const bodyOf = (count: number): readonly Line[] => {
+    const notes = table === undefined ? [] : ballotNotes(table, all, count, layout.detail === 0);
+    const above = notes.flatMap((note) => wrapWords(note, width)).map((text): Line => [{ text, dim: true }]);
+    const below = [headingLine(nodes, layout), ...blocks.slice(-count).flat()];
+    // The newest row matters more than the notes.
+    return count === 1 && above.length + below.length >= height ? below : [...above, ...below];
+  };
+  let count = blocks.length;
+  while (count > 1 && bodyOf(count).length >= height) count -= 1;
   const hasUnknown = rows.slice(-count).some(({ cells }) => cells.some(({ kind }) => kind === 'unknown'));
-  const body =
-    rows.length === 0
-      ? [
-          [
-            {
-              text: table ? 'no ballot seen yet' : 'no key used yet: each read and write holds a ballot',
-              dim: true,
-            },
-          ],
-        ]
-      : [headingLine(nodes, layout), ...blocks.slice(-count).flat()];
+  const empty = table
+    ? 'no ballot seen yet'
+    : 'no key used yet: the ballots of each read and write will appear here';
+  const body = rows.length === 0 ? [[{ text: empty, dim: true }]] : bodyOf(count);
   return [titleLine(tables, hasUnknown, glyphs, width), ...body]
     .slice(0, Math.max(0, height))
     .map((line) => fitted(line, width, glyphs.ellipsis));
@@ -71,13 +85,6 @@ export function ballotLines(
 
 function valueColumns(width: number, nodeCount: number): number {
   return Math.max(4, Math.min(24, Math.floor((width - 38 - 5 * nodeCount) / 2)));
-}
-
-/** How many of the last blocks fit whole; at least one. */
-function fittingCount(blocks: readonly (readonly Line[])[], rows: number): number {
-  let count = 1;
-  while (count < blocks.length && blocks.slice(-count - 1).flat().length <= rows) count += 1;
-  return count;
 }
 
 function titleLine(tables: BallotTables, hasUnknown: boolean, glyphs: Glyphs, width: number): Line {
@@ -132,30 +139,14 @@ function layoutOf(rows: readonly BallotRow[], nodes: readonly string[], width: n
     REQUEST_COLUMNS_MIN,
     rows.map((row) => row.request),
   );
-  const layouts = (
-    [
-      [0, GAP],
-      [1, GAP],
-      [1, 1],
-      [2, GAP],
-      [2, 1],
-    ] as const
-  ).map(([detail, gap]): Layout => {
-    const texts = rows.flatMap(({ cells }) => cells.map((cell) => cell.texts[detail]));
-    return {
-      ballot,
-      proposer,
-      request,
-      detail,
-      gap,
-      cell: widest(CELL_COLUMNS_MIN[detail], [...nodes, ...texts]),
-    };
+  const layouts = LAYOUTS.map(({ cell, hasProposer, ...rest }): Layout => {
+    const texts = rows.flatMap(({ cells }) => cells.map((each) => each.texts[rest.detail]));
+    const least = widest(cell, [...nodes, ...texts]);
+    return { ...rest, ballot, proposer: hasProposer ? proposer : 0, request, cell: least };
   });
-  const columnsOf = ({ cell, gap }: Layout): number =>
-    ballot + proposer + request + 3 * gap + nodes.length * (cell + gap) + RESULT_COLUMNS;
-  const narrowest = layouts.at(-1) as Layout;
-  // The ballot names its proposer too, so that column goes first.
-  return layouts.find((layout) => columnsOf(layout) <= width) ?? { ...narrowest, proposer: 0 };
+  const columnsOf = ({ cell, gap, proposer: from }: Layout): number =>
+    ballot + (from && from + gap) + request + 2 * gap + nodes.length * (cell + gap) + RESULT_COLUMNS;
+  return layouts.find((layout) => columnsOf(layout) <= width) ?? (layouts.at(-1) as Layout);
 }
 
 function columns(

@@ -4,7 +4,7 @@ import { BLANK, cut, type Line, padded, plainText, type Span } from '../../../..
 import type { RegisterInspection } from '../../../../cluster/api/observation.js';
 import type { HeldRegister } from '../../../../contracts/report/paxos-report.js';
 import { acceptorWords, valueWords } from '../../../../contracts/trace/ballots/acceptor.js';
-import { isLaterBallot } from '../../../../contracts/trace/proposal.js';
+import { isLaterBallot } from '../../../../contracts/trace/ballots/ballot-text.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { Theme } from '../theme.js';
 

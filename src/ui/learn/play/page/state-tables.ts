@@ -4,9 +4,10 @@ import { type Html, html } from '../../../../base/text/html.js';
 import { toPrintable } from '../../../../base/text/printable.js';
 import { cut } from '../../../../base/text/span.js';
 import { acceptorWords } from '../../../../contracts/trace/ballots/acceptor.js';
+import { ballotNotes } from '../../../../contracts/trace/ballots/ballot-notes.js';
 import { type BallotRow, ballotRows } from '../../../../contracts/trace/ballots/ballot-rows.js';
 import { type Frame, leaderIn, type NodeView, type RaftView } from '../../../../verify/sim/scenario/frame.js';
-import { acceptorIn, keysIn, latestKey } from '../paxos-lines.js';
+import { acceptorIn, keysIn, latestKey, standingOf } from '../paxos-lines.js';
 
 const ENTRIES_MAX = 16;
 /** Logs up to this length leave room for wide entries. */
@@ -79,22 +80,25 @@ function ballotTable(frame: Frame, before: Frame): Html {
       ids.map((id) => acceptorWords(acceptorIn(each, id, key), shorten)[field]);
     return html`<tr class="held"><th>has ${field}</th>${cells(words(frame), words(before))}<td></td></tr>`;
   };
-  const names = frame.nodes.map(({ id, isUp, membership }) => {
-    const standing = [...(isUp ? [] : ['down']), ...(membership === 'voter' ? [] : [membership])];
-    return html`${id}${standing.length === 0 ? '' : html`<small>${standing.join(', ')}</small>`}`;
+  const names = frame.nodes.map((node) => {
+    const standing = standingOf(node, frame);
+    return html`${node.id}${standing === '' ? '' : html`<small>${standing}</small>`}`;
   });
   const [table] = frame.ballots;
-  const rows = table === undefined ? [] : ballotRows(table, ids, shorten).slice(-BALLOT_ROWS_MAX);
+  const rows = table === undefined ? [] : ballotRows(table, ids, shorten);
+  const notes = table === undefined ? [] : ballotNotes(table, rows, BALLOT_ROWS_MAX);
   const caption = key === null ? '' : html`<caption>Ballots for the key <b>${toPrintable(key)}</b></caption>`;
-  return html`<table class="registers">${caption}${head([...names, ''])}${held('promised')}${held('accepted')}${rows.map(ballotRow)}</table>`;
+  return html`<table class="registers">${caption}${head([...names, ''])}${held('promised')}${held('accepted')}${reasonRows(notes, ids.length)}${rows.slice(-BALLOT_ROWS_MAX).map(ballotRow)}</table>`;
 }
 
 function ballotRow({ ballot, cells: answers, reasons, request, result }: BallotRow): Html {
   const detail = answers.length > FEW_NODES ? 2 : 1;
-  const why = reasons.map(
-    (reason) => html`<tr class="reason"><td colspan="${answers.length + 2}">${reason}</td></tr>`,
-  );
+  const why = reasonRows(reasons, answers.length);
   return html`<tr><th>${ballot} ${request}</th>${answers.map(({ kind, texts }) => html`<td class="${kind}">${texts[detail]}</td>`)}<td class="${result ?? ''}">${result ?? ''}</td></tr>${why}`;
+}
+
+function reasonRows(reasons: readonly string[], nodeCount: number): readonly Html[] {
+  return reasons.map((reason) => html`<tr class="reason"><td colspan="${nodeCount + 2}">${reason}</td></tr>`);
 }
 
 function shorten(value: string): string {

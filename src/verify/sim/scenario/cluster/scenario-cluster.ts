@@ -129,6 +129,7 @@ export class ScenarioCluster extends ScriptedCluster {
     const message = flight.message.type === 'raft' ? flight.message.message : null;
     const sentBefore = this.sent.length;
     this.arriving = message;
+    this.ballots.arriving(flight);
     node.receive(flight.from, copyOf(flight.message));
     await this.rest();
     if (message?.type === 'installSnapshot' && node.raft !== null)
@@ -150,8 +151,10 @@ export class ScenarioCluster extends ScriptedCluster {
       isHeld: this.isCut(flight),
     }));
     const nodes = this.nodeViews();
+    const ids = nodes.filter(({ membership }) => membership !== 'removed').map(({ id }) => id);
     return {
       nodes,
+      cutOff: ids.filter((from) => ids.filter((to) => !this.isCut({ from, to })).length <= ids.length / 2),
       ballots: this.ballots.tablesWith(nodes),
       messages,
       requests: this.clients.views,

@@ -28,7 +28,7 @@ function followed() {
     defer: (action: () => void) => void after(0, action),
     wallMs: () => queue.nowMs,
   };
-  const ballots = new BallotFeed(network.node('n1').core);
+  const ballots = new BallotFeed(network.node('n1').core, () => undefined);
   const pass = (durationMs: number): void => {
     const endMs = queue.nowMs + durationMs;
     queue.at(endMs, () => undefined);

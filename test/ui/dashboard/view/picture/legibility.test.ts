@@ -220,7 +220,9 @@ it.each([
     const acceptors = Object.fromEntries(
       idsOf(count).map((id) => [id, { ...register, timeMs: 0, chosen: null }]),
     );
-    const ballots = [{ key: `\0${register.key}`, acceptors, rounds: [], sampledMs: null }];
+    const ballots = [
+      { key: `\0${register.key}`, acceptors, rounds: [], droppedUpTo: null, floors: [], sampledMs: null },
+    ];
     for (const width of [12, 26, 33, 46, 80, 102])
       for (const height of [1, 5, 9, 13, 15, 27, 40]) {
         const lines = linesOf({ ...plain, ballots }, { width, height }, 250, glyphs);
