@@ -6,7 +6,7 @@ import type { Keys } from '../../src/cluster/api/keys.js';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { connectLocally } from '../../src/cluster/library/connect-locally.js';
 import { LocalClusters } from '../../src/cluster/local/local-clusters.js';
-import { shardOfKey } from '../../src/contracts/shards/slots.js';
+import { keyInShard, shardIds, shardOfKey } from '../../src/contracts/shards/slots.js';
 import { fillSample, SAMPLE_KEY_COUNT, viewSample } from '../cluster/transfer/sample-keys.js';
 import { eventually } from '../eventually.js';
 import { temporaryFolder } from '../temporary-folder.js';
@@ -151,11 +151,33 @@ test('a key needs only the majority of its shard, and a backup that of every sha
   await eventually(() => conclave.output('put', 'a', 'alive', '--timeout', '2s'));
   expect(await conclave.output('get', 'a')).toBe('alive');
 
+  // This is how the dashboard reads what the other shards have.
+  const serving = shardIds(SHARDS).filter((shard) => !isStopped(keyInShard(shard, SHARDS)));
+  const backend = LocalClusters.of({ CONCLAVE_HOME: conclave.home.folder }).open('default');
+  const keysIn = async (chosen: readonly number[]): Promise<Keys> => {
+    const keys = await backend.keys({
+      nodes: null,
+      consistency: 'linearizable',
+      timeoutMs: 20_000,
+      shards: chosen,
+    });
+    onTestFinished(() => keys.close());
+    return keys;
+  };
+  const [some, one] = await Promise.all([keysIn(serving), keysIn([shardOfKey('a', SHARDS)])]);
+  await some.send(['LOCK', 'ACQUIRE', 'a', 'me', '600000']);
+  expect(await some.locks.list()).toContainEqual(expect.objectContaining({ name: 'a' }));
+  expect(await one.scan('a', 1)).toEqual(['a']);
+  const changes = some.watchChanges({ prefix: 'a', initial: true })[Symbol.asyncIterator]();
+  expect((await changes.next()).value).toMatchObject({ key: 'a', value: 'alive' });
+
   const file = join(temporaryFolder(), 'backup');
-  const [put, backup] = await Promise.all([
+  const [put, backup, locks] = await Promise.all([
     conclave.start(['put', lost, 'x', '--timeout', '2s']).outcome,
     conclave.start(['backup', file, '--timeout', '2s']).outcome,
+    conclave.start(['locks', '--timeout', '2s']).outcome,
   ]);
+  expect(locks.stderr).toMatch(/Shard \d+ .* has no quorum/);
   expect(put.stderr).toContain(`Shard ${id} (${replicas.join(', ')}) of "default" has no quorum: `);
   expect(put.stderr).toContain('Nothing was done');
   expect(backup).toMatchObject({ code: 1, stderr: expect.stringMatching(/Shard \d+ /) });

@@ -3,6 +3,7 @@
 import type { UserError } from '../../base/errors/user-error.js';
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import type { Consistency } from '../../contracts/report/engines.js';
+import type { ShardId } from '../../contracts/shards/slots.js';
 import type { ChangesRequest, KeyChange } from './changes.js';
 import type { ClientError } from './client-error.js';
 import type { ConnectionSettings } from './connection-commands.js';
@@ -17,6 +18,11 @@ export interface KeysOptions {
   readonly timeoutMs: number;
   /** The database of all operations; 0 by default. Locks belong to none. */
   readonly database?: number | undefined;
+  /**
+   * Sorted. A watch and the list of locks cover only these shards, so they work while others have no majority. If there is only one, so do
+   * other commands without a key. By default, they cover all.
+   */
+  readonly shards?: readonly ShardId[] | undefined;
   /** No user has typed the commands, so MONITOR, the statistics and CLIENT LIST leave them out. */
   readonly isProbe?: boolean | undefined;
   /** Nodes do not learn that the connection is conclave's own, so they drain it as they do that of an application. */

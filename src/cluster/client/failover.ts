@@ -22,7 +22,10 @@ const OVERLOADED_PAUSE_MS = 50;
 const RETRY_TIME_FACTOR = 1.25;
 
 export interface ClusterClientOptions
-  extends Pick<KeysOptions, 'database' | 'isApplication' | 'isProbe' | 'joinsApplication' | 'settings'> {
+  extends Pick<
+    KeysOptions,
+    'database' | 'isApplication' | 'isProbe' | 'joinsApplication' | 'settings' | 'shards'
+  > {
   readonly host: ClientHost;
   /** The data may be on other machines, whose leases run on while this one sleeps. Nodes on this machine sleep with it. */
   readonly isRemote?: boolean;
@@ -59,6 +62,7 @@ export function handshakeOf(options: ClusterClientOptions): Omit<ConnectOptions,
     cluster: cluster?.(),
     runsRaft,
     sharding,
+    shard: options.shards?.length === 1 ? options.shards[0] : undefined,
     database: databaseOf(options),
     isVisible: options.isProbe !== true,
     isApplication: options.isApplication,

@@ -4,6 +4,7 @@ import { UserError } from '../../../base/errors/user-error.js';
 import type { ClientHost } from '../../../base/host/client-host.js';
 import { SLEEP_CHECK_MS } from '../../../base/host/scheduler.js';
 import { pause } from '../../../base/host/waiting.js';
+import { LOCKS_LISTED_MAX } from '../../../base/resp/lock-limits.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../base/resp/reply.js';
 import { toBinary } from '../../../base/text/binary-text.js';
 import { durationText } from '../../../base/text/duration.js';
@@ -34,9 +35,13 @@ export class ClusterLocks implements Locks {
   private readonly leases = new Set<Lease>();
   private readonly waiting = new Map<AbortController, Promise<unknown>>();
   private isWatchingSleep = false;
+  /** A connection selects one shard or all, so each of several chosen shards has connections of its own. */
+  private readonly parts: readonly ClusterLocks[];
 
   constructor(options: ClusterClientOptions) {
     this.connections = new ConnectionPool(options);
+    const { shards = [] } = options;
+    this.parts = shards.length < 2 ? [] : shards.map((id) => new ClusterLocks({ ...options, shards: [id] }));
   }
 
   async acquire(name: BinaryString, options: AcquireOptions): Promise<HeldLock | null> {
@@ -64,7 +69,13 @@ export class ClusterLocks implements Locks {
   }
 
   async list(): Promise<readonly LockState[]> {
-    return listOf(await this.call(['LIST'])).map(lockStateOf);
+    if (this.parts.length === 0) return listOf(await this.call(['LIST'])).map(lockStateOf);
+    const lists = await Promise.all(this.parts.map((part) => part.list()));
+    // A node of the previous release lists the locks of all shards each time.
+    const byName = new Map(lists.flat().map((lock) => [lock.name, lock]));
+    return [...byName.values()]
+      .sort((one, other) => (one.name < other.name ? -1 : 1))
+      .slice(0, LOCKS_LISTED_MAX);
   }
 
   /** Without the token, a repeated call would take the lock from the next holder too. */
@@ -104,6 +115,7 @@ export class ClusterLocks implements Locks {
   close(): void {
     this.loseAll();
     this.connections.close();
+    for (const part of this.parts) part.close();
   }
 
   private loseAll(): void {

@@ -134,7 +134,9 @@ class RepeatedCall {
 
   private giveUp(): void {
     const { failure } = this;
-    if (failure !== null && failure.code !== 'UNKNOWN_OUTCOME') this.reject(failure);
+    // That one node is down is not the cause while another has the call.
+    const isBeside = failure?.code === 'UNREACHABLE' && this.asked.size > 0;
+    if (failure !== null && failure.code !== 'UNKNOWN_OUTCOME' && !isBeside) this.reject(failure);
     else {
       const message = `the cluster did not answer within ${Math.round(this.times.timeoutMs)} ms`;
       this.reject(new ClientError('TIMEOUT', message, 'see `conclave status`'));

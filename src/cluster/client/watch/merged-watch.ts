@@ -7,8 +7,8 @@ import type { ChangesRequest, KeyChange, WatchState } from '../../api/changes.js
 import { GroupWatch, type WatchOptions } from './group-watch.js';
 
 export class MergedWatch {
-  /** By shard. */
-  private readonly watches: readonly GroupWatch[];
+  /** By shard; null for one that is left out. */
+  private readonly watches: readonly (GroupWatch | null)[];
   /** The latest state of each shard that is live. */
   private readonly live = new Map<ShardId, Extract<WatchState, { readonly kind: 'live' }>>();
   /** The watches that are waiting for changes, also while the consumer is busy. */
@@ -26,6 +26,7 @@ export class MergedWatch {
   ) {
     options.host.allowManyListeners(signal);
     this.watches = from.map((revision, shard) => {
+      if (options.shards?.includes(shard) === false) return null;
       const onState = (state: WatchState): void => this.note(shard, state);
       return new GroupWatch({ ...options, shard }, { ...request, from: revision, onState }, signal);
     });
@@ -34,15 +35,15 @@ export class MergedWatch {
   /** Null once the signal is aborted. */
   async next(): Promise<Iterable<KeyChange> | null> {
     const { signal, watches } = this;
-    if (!this.hasBegun) await Promise.all(watches.map((watch) => watch.begun()));
+    if (!this.hasBegun) await Promise.all(watches.map((watch) => watch?.begun()));
     this.hasBegun = true;
     while (!signal.aborted) {
-      const batches = watches.map((watch) => watch.take());
-      if (this.failure === null) for (const watch of watches) this.run(watch);
+      const batches = watches.map((watch) => watch?.take() ?? []);
+      if (this.failure === null) for (const watch of watches) if (watch !== null) this.run(watch);
       if (batches.some(({ length }) => length > 0)) {
         return merged(
           batches,
-          watches.map(({ revision }) => (revision ?? 0) + 1),
+          watches.map((watch) => (watch?.revision ?? 0) + 1),
         );
       }
       if (this.failure !== null) throw this.failure.error;
@@ -70,14 +71,15 @@ export class MergedWatch {
   /** The watch is live while all shards are. */
   private note(shard: ShardId, state: WatchState): void {
     const { live, request, watches } = this;
-    const wasLive = live.size === watches.length;
+    const count = watches.filter((watch) => watch !== null).length;
+    const wasLive = live.size === count;
     if (state.kind === 'lost') {
       live.delete(shard);
       if (wasLive) request.onState?.(state);
       return;
     }
     live.set(shard, state);
-    if (live.size < watches.length) return;
+    if (live.size < count) return;
     const node = [...new Set([...live.values()].map((each) => each.node))].sort().join(', ');
     const revisions = watches.map((_, id) => live.get(id)?.revision ?? 0);
     request.onState?.({ kind: 'live', node, revision: Math.max(...revisions), revisions });

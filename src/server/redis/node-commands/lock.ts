@@ -5,7 +5,7 @@ import type { NodeBehaviour } from '../context/node-command.js';
 import { NO_REPLY } from '../context/request.js';
 import type { Uses } from '../context/server-context.js';
 
-type Caller = Uses<'awaited' | 'blocked' | 'generation' | 'hasLeft' | 'isProbe', 'engine'>;
+type Caller = Uses<'awaited' | 'blocked' | 'generation' | 'hasLeft' | 'isProbe' | 'shardScope', 'engine'>;
 
 export const lock: NodeBehaviour<Caller> = {
   run: (client, commandArguments, answer) => {

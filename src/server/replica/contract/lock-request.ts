@@ -10,6 +10,7 @@ import {
 } from '../../../base/resp/lock-limits.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { Requester } from '../../store/command.js';
 import { parseInteger } from '../../store/commands/integers.js';
 import { SYNTAX_ERROR } from '../../store/errors.js';
@@ -39,7 +40,8 @@ export type LockRequest =
   | { readonly type: 'renew' | 'release'; readonly name: BinaryString; readonly owner: BinaryString }
   | { readonly type: 'break'; readonly name: BinaryString; readonly token: number | null }
   | { readonly type: 'info'; readonly name: BinaryString }
-  | { readonly type: 'list'; readonly isProbe?: boolean }
+  /** `shard`: the one that the connection has selected, if any. */
+  | { readonly type: 'list'; readonly isProbe?: boolean; readonly shard?: ShardId | undefined }
   | { readonly type: 'fence'; readonly name: BinaryString; readonly token: number }
   /** All later tokens must exceed `token`. The reply is at least that, and at least every token so far. */
   | { readonly type: 'floor'; readonly token: number };

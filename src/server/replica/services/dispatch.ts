@@ -8,6 +8,7 @@ import { isScriptCommand } from '../../../base/resp/catalog/scripts.js';
 import type { CommandSpecification } from '../../../base/resp/catalog/specification.js';
 import { type BinaryString, ErrorReply, type Words } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
+import type { ShardScope } from '../../../contracts/shards/slots.js';
 import type { Requester, SingleCommand, TransactionCommand, WatchedKey } from '../../store/command.js';
 import { commandTable } from '../../store/commands/command-table.js';
 import { databaseNumberOf } from '../../store/commands/databases.js';
@@ -140,7 +141,7 @@ export function runLockCommand(
   locks: Locks,
   words: Words,
   answer: Answer,
-  client?: Requester & { readonly isProbe: boolean },
+  client?: Requester & { readonly isProbe: boolean; readonly shardScope?: ShardScope },
 ): (() => void) | null {
   const request = parseLockRequest(words);
   if (request instanceof ErrorReply) {
@@ -153,6 +154,7 @@ export function runLockCommand(
     answer(reply);
   };
   const isProbe = client?.isProbe === true;
-  const end = locks.run(request.type === 'list' ? { ...request, isProbe } : request, done, client);
+  const shard = typeof client?.shardScope === 'number' ? client.shardScope : undefined;
+  const end = locks.run(request.type === 'list' ? { ...request, isProbe, shard } : request, done, client);
   return !isAnswered && 'waitMs' in request && (request.waitMs ?? 0) > 0 ? end : null;
 }

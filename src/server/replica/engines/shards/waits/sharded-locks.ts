@@ -1,7 +1,7 @@
 /** Locks with shards. A lock lives in the shard that a key of its name would, whose leader measures its leases. */
 
 import type { BinaryString, Reply } from '../../../../../base/resp/reply.js';
-import { shardOfKey } from '../../../../../contracts/shards/slots.js';
+import { type ShardId, shardOfKey } from '../../../../../contracts/shards/slots.js';
 import { invariant } from '../../../../../protocols/consensus/invariant.js';
 import type { Requester } from '../../../../store/command.js';
 import { GroupCommand } from '../../../../store/locks/handlers.js';
@@ -53,7 +53,7 @@ export class ShardedLocks implements Locks {
 
   run(request: LockRequest, answer: Answer, requester?: Requester): () => void {
     if ('name' in request) return this.of(request.name).run(request, answer, requester);
-    if (request.type === 'list') this.list(answer);
+    if (request.type === 'list') this.list(request.shard, answer);
     else {
       const highest = (tokens: readonly Reply[]): void => answer(Math.max(...tokens.map(Number)));
       askAll(this.all, (locks, done) => locks.run(request, done), answer, highest);
@@ -62,9 +62,9 @@ export class ShardedLocks implements Locks {
   }
 
   /** Each shard answers with the names and texts of its first locks, in one read. */
-  private list(answer: Answer): void {
+  private list(shard: ShardId | undefined, answer: Answer): void {
     const ask = ({ records }: ShardLocks, done: Answer): void => records.read([GroupCommand.List], done);
-    askAll(this.all, ask, answer, (lists) =>
+    askAll(shard === undefined ? this.all : this.all.slice(shard, shard + 1), ask, answer, (lists) =>
       answer(firstLocks(lists, (name, lock) => this.of(name).show(name, lock))),
     );
   }
