@@ -103,7 +103,9 @@ function explainUnknownOutcome(
   record: ClusterRecord,
   nodes: readonly ObservedNode[],
 ): ClientError {
-  const groups = groupTroubles(nodes);
+  // Nodes without a replica of the command's shard have nothing to do with it.
+  const shards = error.shard === null || reportsOf(nodes).length === 0 ? [] : shardGroups(record, nodes);
+  const groups = groupTroubles(nodes, shards.find(({ id }) => id === error.shard)?.nodes);
   if (groups.length === 0) return error;
   const { problem, hint } = describeProblem(home, record, groups);
   return new ClientError(error.code, `${error.message}. ${problem}`, `${hint} ; then ${error.hint}`);

@@ -1,8 +1,10 @@
 /** Shows the user when a command waits for a leader, and which one it found. */
 
+import type { Words } from '../../../base/resp/reply.js';
 import { pause } from '../../../base/system/poll.js';
 import { listed } from '../../../base/text/count.js';
 import { seconds } from '../../../base/text/figures.js';
+import { needsShard } from '../../../cluster/api/key-use.js';
 import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import type { ShardId, Sharding } from '../../../contracts/shards/slots.js';
 
@@ -22,6 +24,12 @@ export interface SeenLeader {
 
 export function leaderlessShards({ shards = [] }: SeenLeader): readonly ShardId[] {
   return shards.filter(({ leader }) => leader === null).map(({ id }) => id);
+}
+
+/** Leaves out the shards that the commands do not wait for. */
+export function asSeenBy(commands: readonly Words[], seen: SeenLeader): SeenLeader {
+  const { shards = [] } = seen;
+  return { ...seen, shards: shards.filter(({ id }) => needsShard(commands, id, shards.length)) };
 }
 
 /** Shorter waits are not reported. */
@@ -79,9 +87,15 @@ class LeaderNews {
     const seen = await this.look();
     if (missingText(seen) !== null || !this.isWaiting) return;
     this.isWaiting = false;
-    const { leader, sharding, term } = seen;
+    const { leader, sharding, shards = [], term } = seen;
+    const needed =
+      shards.length === 1
+        ? `shard ${shards[0]?.id}`
+        : shards.length === sharding?.shards
+          ? 'every shard'
+          : 'these shards';
     const named = leader === null ? 'a leader' : `leader ${leader}`;
-    const found = sharding === undefined ? `${named} (term ${term})` : 'a leader for every shard';
+    const found = sharding === undefined ? `${named} (term ${term})` : `a leader for ${needed}`;
     this.report(`Found ${found} after ${seconds(performance.now() - this.startedMs)}.`);
   }
 }

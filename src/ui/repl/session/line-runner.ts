@@ -207,6 +207,7 @@ export class LineRunner {
     const startedMs = performance.now();
     const reply = await run
       .whileQuerying(
+        [words],
         () => this.redis.call(route, words),
         () => this.redis.disconnect(),
       )

@@ -3,7 +3,7 @@
 import { InterruptedError } from '../../../base/errors/interrupted.js';
 import { UserError } from '../../../base/errors/user-error.js';
 import { makePrivate } from '../../../base/output/private-output.js';
-import type { BinaryString } from '../../../base/resp/reply.js';
+import type { BinaryString, Words } from '../../../base/resp/reply.js';
 import { type Interruption, interruptionOf } from '../../../base/system/interruption.js';
 import { type Paint, painter } from '../../../base/text/paint.js';
 import { type FormatValue, formatJson } from '../../../base/text/printable.js';
@@ -17,7 +17,7 @@ import { valueFormat } from '../../cli/value-format.js';
 import type { LendTerminal } from '../../terminal/user-program.js';
 import type { ClusterChange } from './cluster-change.js';
 import { flushQuestion } from './flush-question.js';
-import { type SeenLeader, withLeaderNews } from './leader-news.js';
+import { asSeenBy, type SeenLeader, withLeaderNews } from './leader-news.js';
 import type { OpenKeys } from './open-keys.js';
 import type { Mode } from './settings.js';
 
@@ -228,22 +228,33 @@ export class Run implements CommandContext {
   readonly withKeys: CommandContext['withKeys'] = async (backend, options, work) => {
     const { database, openKeys } = this.scene;
     const keys = await openKeys.of(backend, { ...options, database: options.database ?? database });
-    keys.watcher = watchKeyUses(this.onKeyUse);
+    const watcher = watchKeyUses(this.onKeyUse);
+    const unanswered = new Set<Words>();
+    keys.watcher = (call) => {
+      const onReply = watcher?.(call);
+      unanswered.add(call.command);
+      return (reply) => {
+        unanswered.delete(call.command);
+        onReply?.(reply);
+      };
+    };
     return this.whileQuerying(
+      unanswered,
       () => work(keys),
       () => openKeys.drop(keys),
     );
   };
 
-  /** Runs `work`, which queries the cluster. Calls `cancel` on interruption to make it fail at once. */
-  async whileQuerying<T>(work: () => Promise<T>, cancel: () => void): Promise<T> {
+  /** Runs `work`, which waits for the answers to `commands`. Calls `cancel` on interruption to make it fail at once. */
+  async whileQuerying<T>(commands: Iterable<Words>, work: () => Promise<T>, cancel: () => void): Promise<T> {
     this.signal.throwIfAborted();
     // If the reader of the output has closed it, let a pending write finish, so that its outcome is known.
     const onAbort = (): void => {
       if (this.interruption?.isSilent !== true) cancel();
     };
     this.signal.addEventListener('abort', onAbort, { once: true });
-    const look = async (): Promise<SeenLeader> => (await this.scene.look()) ?? NO_CLUSTER;
+    const look = async (): Promise<SeenLeader> =>
+      asSeenBy([...commands], (await this.scene.look()) ?? NO_CLUSTER);
     try {
       return await withLeaderNews(work(), look, (sentence) => this.remark(sentence));
     } catch (error) {

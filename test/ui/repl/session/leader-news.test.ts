@@ -1,5 +1,11 @@
 import { expect, test } from 'vitest';
-import { type SeenLeader, withLeaderNews } from '../../../../src/ui/repl/session/leader-news.js';
+import { keyInShard } from '../../../../src/contracts/shards/slots.js';
+import {
+  asSeenBy,
+  leaderlessShards,
+  type SeenLeader,
+  withLeaderNews,
+} from '../../../../src/ui/repl/session/leader-news.js';
 
 /** A command that the test ends, and a cluster whose leader the test sets. */
 function scene(): {
@@ -114,4 +120,20 @@ test('with shards, reports their leaders, whether or not the metadata group has 
     'No leader for shard 1; its keys wait for one …',
     expect.stringMatching(/^Found a leader for every shard after /),
   ]);
+});
+
+test.each([
+  [['GET', keyInShard(0, 3)], []],
+  [['SET', keyInShard(1, 3), 'v'], [1]],
+  [['MGET', keyInShard(0, 3), keyInShard(2, 3)], [2]],
+  [['LOCK', 'INFO', keyInShard(0, 3)], []],
+  [['PUBLISH', 'news', 'x'], []],
+  [['PING'], []],
+  [
+    ['SCAN', '0'],
+    [1, 2],
+  ],
+])('%j waits only for the shards %j', (command, waiting) => {
+  const shards = ['n1', null, null].map((leader, id) => ({ id, leader }));
+  expect(leaderlessShards(asSeenBy([command], { ...scene().seen, shards }))).toEqual(waiting);
 });
