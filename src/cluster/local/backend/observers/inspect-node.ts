@@ -140,10 +140,20 @@ export async function inspectRegisters(
   const options = { host: processHost, ...credentialsOf(record), timeoutMs };
   const connection = await connectToAny(record.members, options);
   try {
+    const { acceptors } = await inspectRegister(connection, '', timeoutMs);
+    const answered = acceptors.filter(({ hasAnswered }) => hasAnswered).length;
+    // Without a majority, only this node's own keys can be listed.
+    if (2 * answered <= acceptors.length) await connection.call(['READONLY'], timeoutMs);
     const found = await someKeys(connection, timeoutMs);
     const wanted = key === '' ? found : [toBinary(key), ...found];
     const keys = [...new Set(wanted)].slice(0, KEYS_MAX);
-    return await Promise.all(keys.map((one) => inspectRegister(connection, one, timeoutMs)));
+    const inspect = async (one: string): Promise<RegisterInspection> => {
+      if (answered === acceptors.length) return inspectRegister(connection, one, timeoutMs);
+      // Each request waits for the missing acceptors. On one connection, these waits would add up.
+      const own = await connectToNode(connection.address, options);
+      return inspectRegister(own, one, timeoutMs).finally(() => own.close());
+    };
+    return await Promise.all(keys.map(inspect));
   } finally {
     connection.close();
   }

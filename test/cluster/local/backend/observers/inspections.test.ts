@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { MapReply, OK } from '../../../../../src/base/resp/reply.js';
+import { ErrorReply, MapReply, OK } from '../../../../../src/base/resp/reply.js';
 import {
   findWrite,
   inspectNode,
@@ -117,5 +117,22 @@ it('returns the requested register first, then others, each once', async () => {
     }),
     expect.objectContaining({ node: 'n2', accepted: null, value: null, hasAnswered: false }),
   ]);
+  expect((await inspectRegisters(record, '')).map(({ key }) => key)).toEqual(['a', 'b']);
+});
+
+it('without a majority, lists the keys of one node, and waits for the acceptors of all keys at once', async () => {
+  const missing = ['n2', 'n3'].map((id) =>
+    acceptorReply(id, { accepted: null, value: null, answered: false }),
+  );
+  const allAsked = Promise.withResolvers<void>();
+  let asked = 0;
+  const record = await cluster('paxos', async ([name = '', , key]) => {
+    const isStale = listening?.requests.some(([first]) => first === 'READONLY');
+    if (name === 'SCAN') return isStale ? ['0', ['a', 'b']] : new ErrorReply('CLUSTERDOWN no majority');
+    asked += 1;
+    if (asked === 3) allAsked.resolve();
+    if (key !== '') await allAsked.promise;
+    return [acceptorReply('n1'), ...missing];
+  });
   expect((await inspectRegisters(record, '')).map(({ key }) => key)).toEqual(['a', 'b']);
 });
