@@ -19,3 +19,6 @@ export function roleName({ isPreCandidate, role }: ReportedRole): RoleName {
 export function newRoleName({ reason, to }: Extract<RaftEvent, { type: 'roleChanged' }>): RoleName {
   return roleName({ role: to, isPreCandidate: reason !== 'leadership transfer' });
 }
+
+/** Text says this of a node that still acts as leader although a later term has begun. It can commit nothing. */
+export const OLD_LEADER = 'old leader';

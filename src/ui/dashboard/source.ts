@@ -30,8 +30,8 @@ export interface DashboardSource {
   readonly coordination?: CoordinationFeed;
   /** Reports commands and clients until the returned function is called. Left out if the source has no application. */
   readonly followCommands?: (listener: CommandListener) => () => void;
-  /** Sends a command that only reads to a database. Left out if the source has no keys. */
-  readonly readKeys?: (database: number, command: readonly BinaryString[]) => Promise<Reply>;
+  /** Sends a command that only reads to a database, or to its part in one shard. Left out if the source has no keys. */
+  readonly readKeys?: (database: number, command: readonly BinaryString[], shard?: ShardId) => Promise<Reply>;
   /** The memory that each of many keys takes, in bytes; 0 for one that is gone. Left out if the source has no keys. */
   readonly readSizes?: (database: number, keys: readonly BinaryString[]) => Promise<readonly number[]>;
   /** For the view of keys. Left out if the source has no keys. */
@@ -54,8 +54,8 @@ export interface PastSource {
 }
 
 export interface CoordinationFeed {
-  /** Keeps `current` up to date, until the returned function is called. For one caller at a time. */
-  follow(): () => void;
+  /** Keeps `current` up to date, until the returned function is called. For one caller at a time. `shards`: only these; null: all. */
+  follow(shards: readonly ShardId[] | null): () => void;
   /** Returns the same object until it has changed. */
   readonly current: () => Coordination;
   /** Returns a function that unsubscribes. */

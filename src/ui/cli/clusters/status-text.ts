@@ -33,12 +33,12 @@ import type { EngineName } from '../../../contracts/report/engines.js';
 import { describeLongScript } from '../../../contracts/report/long-script.js';
 import { roundsPerOperation } from '../../../contracts/report/paxos-report.js';
 import { isLongPause } from '../../../contracts/report/process-report.js';
-import { roleName } from '../../../contracts/report/role-name.js';
+import { OLD_LEADER, roleName } from '../../../contracts/report/role-name.js';
 import { describeServing, formatShards, shardProblems } from './shards-text.js';
 
 /** A column with a value that only one engine has. */
 interface EngineColumn extends Column {
-  readonly text: (node: NodeStatus, paint: Paint) => string;
+  readonly text: (node: NodeStatus, paint: Paint, status: ClusterStatus) => string;
 }
 
 interface EngineText {
@@ -50,8 +50,8 @@ interface EngineText {
 const LED_COLUMNS: readonly EngineColumn[] = [
   {
     title: 'ROLE',
-    text: ({ isPreCandidate, membership, role }, paint) => {
-      if (role === 'leader') return paint('bold', 'leader');
+    text: ({ id, isPreCandidate, membership, role }, paint, { leader }) => {
+      if (role === 'leader') return id === leader ? paint('bold', role) : paint('yellow', OLD_LEADER);
       return membership === 'none' || role === null ? '-' : roleName({ role, isPreCandidate });
     },
   },
@@ -227,11 +227,12 @@ function longScriptNotes({ longScripts = [] }: ClusterStatus, option: string): r
 }
 
 function notesOn(
-  { faults, id, longestPauseMs }: NodeStatus,
-  { electionTimeoutMs, longScripts = [] }: ClusterStatus,
+  { faults, id, longestPauseMs, role }: NodeStatus,
+  { electionTimeoutMs, leader, longScripts = [] }: ClusterStatus,
 ): readonly string[] {
   const isBusy = longScripts.some(({ node }) => node === id);
   return [
+    ...(role === 'leader' && id !== leader ? [`${id} cannot commit, because a later term has begun.`] : []),
     ...(faults.length > 1 ? faults.map((fault) => `${id}: ${fault}`) : []),
     ...(!isBusy && isLongPause(longestPauseMs, electionTimeoutMs)
       ? [`${id} did not respond for ${durationText(longestPauseMs)} within the last minute.`]
@@ -330,7 +331,7 @@ function formatNode(
   return [
     node.id,
     [describeProcess(node, paint), ...conditionsOf(node).map((text) => paint('yellow', text))].join(', '),
-    ...columns.map((column) => column.text(shown, paint)),
+    ...columns.map((column) => column.text(shown, paint, status)),
     String(node.port),
     ...(hasPeerPorts(status) ? [String(node.peerPort ?? '-')] : []),
     String(node.pid ?? '-'),

@@ -7,7 +7,7 @@ import type { EngineName } from '../../../contracts/report/engines.js';
 import { UNCHANGED, whatIfAfter } from '../../ring/what-if.js';
 import type { DashboardActions } from '../actions.js';
 import type { AnsweredLine, CommandLine } from '../command-line.js';
-import { type ClusterState, focusOf, raftReport, ringMembersOf } from '../model/cluster-state.js';
+import { type ClusterState, focusOf, logNodeOf, raftReport, ringMembersOf } from '../model/cluster-state.js';
 import { Observable } from '../observable.js';
 import type { Replay } from '../replay/replay.js';
 import type { DashboardStore } from '../store.js';
@@ -308,9 +308,9 @@ export class Controller extends Observable {
     this.change({ selected: names[(position + names.length) % names.length] ?? '' });
   }
 
-  /** Selects an older or newer entry of the selected node's log. Beyond the end, the selection follows the newest one. */
+  /** Selects an older or newer entry of the listed log. Beyond the end, the selection follows the newest one. */
   selectEntry(step: number): void {
-    const node = focusOf(this.shown()).nodes.find(({ id }) => id === this.state.selected);
+    const node = logNodeOf(focusOf(this.shown()), this.state.selected);
     const report = node === undefined ? null : raftReport(node);
     if (report === null) return;
     const { firstLogIndex, lastLogIndex } = report;

@@ -6,6 +6,7 @@ import type { WatchState } from '../../../cluster/api/changes.js';
 import type { Keys } from '../../../cluster/api/keys.js';
 import type { Past } from '../../../cluster/api/past.js';
 import { hasPast } from '../../../contracts/report/engines.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import { CHANGES_KEPT, type Coordination, NOTHING_KNOWN, RecentChanges } from '../model/coordination.js';
 import { Observable } from '../observable.js';
 import type { CoordinationFeed } from '../source.js';
@@ -27,6 +28,7 @@ export class LiveCoordination extends Observable implements CoordinationFeed {
   private shown = NOTHING_KNOWN;
   private readonly changes = new RecentChanges();
   private following: AbortController | null = null;
+  private shards: readonly ShardId[] | null = null;
   private lingering: NodeJS.Timeout | undefined;
 
   /** `open` finds the cluster that has the name at the moment. It throws if there is none. */
@@ -36,7 +38,9 @@ export class LiveCoordination extends Observable implements CoordinationFeed {
 
   readonly current = (): Coordination => this.shown;
 
-  follow(): () => void {
+  follow(shards: readonly ShardId[] | null = null): () => void {
+    if (shards?.join() !== this.shards?.join()) this.close('shards stopped or resumed serving');
+    this.shards = shards;
     clearTimeout(this.lingering);
     if (this.following === null) {
       this.following = new AbortController();
@@ -50,12 +54,12 @@ export class LiveCoordination extends Observable implements CoordinationFeed {
     };
   }
 
-  close(): void {
+  close(reason = 'not watched while the view was closed'): void {
     clearTimeout(this.lingering);
     this.following?.abort();
     this.following = null;
     this.known = NOTHING_KNOWN;
-    this.changes.addGap('not watched while the view was closed', Date.now());
+    this.changes.addGap(reason, Date.now());
   }
 
   private show(): void {
@@ -86,6 +90,7 @@ export class LiveCoordination extends Observable implements CoordinationFeed {
     const keys = await cluster.keys({
       nodes: null,
       isProbe: true,
+      shards: this.shards ?? undefined,
       consistency: 'linearizable',
       timeoutMs: cluster.answerTimeoutMs,
     });

@@ -3,6 +3,7 @@ import { UserError } from '../../../base/errors/user-error.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import type { Keys } from '../../../cluster/api/keys.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 
 /** How long a key of Paxos is read from one node's copy after a majority was asked for it. */
 const CONFIRMED_MS = 30_000;
@@ -15,8 +16,8 @@ export class LiveKeys {
   private found: { readonly cluster: Cluster; readonly timeMs: number } | null = null;
   /** The cluster and database of the clients. */
   private scope = '';
-  /** By the node whose copy they read; null: through a majority. */
-  private readonly clients = new Map<string | null, Promise<Keys>>();
+  /** By the node whose copy they read, or by the only shard that they cover; null: through a majority. */
+  private readonly clients = new Map<string | ShardId | null, Promise<Keys>>();
   private readonly confirmed = new Set<BinaryString>();
   private confirmedSinceMs = 0;
   private isClosed = false;
@@ -24,10 +25,10 @@ export class LiveKeys {
   /** `open` finds the cluster that has the name at the moment. It throws if there is none. */
   constructor(private readonly open: () => Cluster) {}
 
-  async read(database: number, command: readonly BinaryString[]): Promise<Reply> {
+  async read(database: number, command: readonly BinaryString[], shard?: ShardId): Promise<Reply> {
     const cluster = this.enter(database);
     const { scope } = this;
-    const keys = await this.client(cluster, database, null);
+    const keys = await this.client(cluster, database, null, shard);
     const [name, key] = command;
     if (cluster.traits.hasSharedLog || name === 'SCAN' || key === undefined) return keys.send(command);
     // A read of Paxos asks a majority. While the key is being written, it takes a round, which competes with the application's writes.
@@ -78,20 +79,21 @@ export class LiveKeys {
     return this.found.cluster;
   }
 
-  private client(cluster: Cluster, database: number, node: string | null): Promise<Keys> {
+  private client(cluster: Cluster, database: number, node: string | null, shard?: ShardId): Promise<Keys> {
     if (this.isClosed) throw new UserError('CLOSED', 'The dashboard is closed.');
     const client =
-      this.clients.get(node) ??
+      this.clients.get(shard ?? node) ??
       cluster.keys({
         nodes: node === null ? null : [node],
         consistency: node === null ? 'linearizable' : 'stale',
         // Long enough for a node to say that it has no quorum.
         timeoutMs: cluster.patienceMs + cluster.answerTimeoutMs,
         database,
+        shards: shard === undefined ? undefined : [shard],
         isProbe: true,
       });
-    this.clients.set(node, client);
-    client.catch(() => this.clients.delete(node));
+    this.clients.set(shard ?? node, client);
+    client.catch(() => this.clients.delete(shard ?? node));
     return client;
   }
 

@@ -1,6 +1,6 @@
 /** Observes a running cluster, even if it is stopped, deleted or replaced in the meantime. */
 
-import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import type {
   Inspection,
@@ -78,8 +78,7 @@ export class LiveSource implements DashboardSource {
 
   readonly findWrite: Observer['findWrite'] = (node, write) => this.backend.observer.findWrite(node, write);
 
-  readonly readKeys = (database: number, command: readonly BinaryString[]): Promise<Reply> =>
-    this.keys.read(database, command);
+  readonly readKeys: LiveKeys['read'] = (...request) => this.keys.read(...request);
 
   readonly readSizes = (database: number, keys: readonly BinaryString[]): Promise<readonly number[]> =>
     this.keys.sizes(database, keys);

@@ -123,6 +123,8 @@ export interface ClusterState {
   readonly placement: KnownPlacement | null;
   /** Null if the cluster has none. */
   readonly endpoint: EndpointStatus | null;
+  /** The shards that have lost their majority and do not serve yet; 0 stands for a cluster without shards. Null until that is known. */
+  readonly stopped: readonly ShardId[] | null;
   readonly longScripts?: readonly LongScript[];
   readonly application: Application;
   readonly timeline: Timeline;
@@ -150,6 +152,7 @@ export function emptyState(membership: Membership): ClusterState {
     formerNodes: null,
     placement: null,
     endpoint: null,
+    stopped: null,
     application: NO_APPLICATION,
     timeline: { entries: [] },
     decisions: NO_DECISIONS,
@@ -310,6 +313,17 @@ export function newestTerm(state: ClusterState): number | null {
 export function leaderOf(state: ClusterState): NodeState | null {
   const { leader } = leadershipOf(claimantsIn(state));
   return state.nodes.find(({ id }) => id === leader) ?? null;
+}
+
+/** Whether it still acts as leader although a later term has begun, so that it can commit nothing. */
+export function isOldLeader(node: NodeState, state: ClusterState): boolean {
+  return isPresent(node) && roleOf(node) === 'leader' && leaderOf(state) !== node;
+}
+
+/** The node whose entries are listed: the selected one, or else one that answers. The selection stays, since keys act on it. */
+export function logNodeOf(state: ClusterState, selected: string): NodeState | undefined {
+  const own = state.nodes.find(({ id }) => id === selected);
+  return [own, leaderOf(state), ...state.nodes].find((node) => node && isPresent(node)) ?? own;
 }
 
 /** Whether there may be a leader although the reports name none. */

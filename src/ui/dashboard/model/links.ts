@@ -5,7 +5,7 @@ import { type ClusterState, isDown, isPresent, type NodeState, raftReport } from
 
 /**
  * `ok`: connected. `slow`, `lossy`, `cut`: an injected fault delays messages, or drops some or all of them.
- * `silent`: connected, but the receiver does not answer. `lost`: not connected, though both nodes run.
+ * `silent`: connected, but one of the nodes does not answer. `lost`: not connected, though both nodes run.
  * `down`: one of the nodes is down. `unknown`: no report from the sender.
  */
 export type LinkState = 'self' | 'ok' | 'slow' | 'lossy' | 'silent' | 'cut' | 'lost' | 'down' | 'unknown';

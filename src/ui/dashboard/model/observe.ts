@@ -13,6 +13,7 @@ import { type ClusterState, highestCommit, type NodeState, nodesAndProxy } from 
 import { recordDecisions } from './decision-history.js';
 import { withKnownLogs } from './lag.js';
 import type { NodeReport, Observation, PaxosReport } from './observation.js';
+import { withOutages } from './outage.js';
 import { recordProposals } from './proposal-history.js';
 import { reportAfter } from './report-after-event.js';
 import { isAnotherRun, restarted, restartNews } from './restart.js';
@@ -37,8 +38,9 @@ export function observe(state: ClusterState, observation: Observation): ClusterS
   const taken = take(state, observation);
   const nodes = taken.nodes === state.nodes ? taken.nodes : withKnownLogs(taken.nodes);
   const opened = taken.opened && withReplicas(taken.opened, { ...taken, nodes });
-  const seen = { ...taken, nodes, opened };
   const nowMs = Math.max(state.nowMs, timeOf(observation));
+  const merged = { ...taken, nodes, opened, nowMs };
+  const seen = observation.type === 'report' ? withOutages(merged) : merged;
   const decisions = recordDecisions(seen.decisions, nowMs, decidedIn(seen));
   const isNews = observation.type === 'message' && !isRepetition(state.traffic, observation);
   const isChange =
@@ -48,7 +50,7 @@ export function observe(state: ClusterState, observation: Observation): ClusterS
     hasShardChanged(state.opened, opened) ||
     seen.timeline !== state.timeline ||
     isWorthAStep(state.nodes, seen.nodes);
-  return { ...seen, nowMs, decisions, revision: state.revision + (isChange ? 1 : 0) };
+  return { ...seen, decisions, revision: state.revision + (isChange ? 1 : 0) };
 }
 
 function hasShardChanged(before: ClusterState | null, after: ClusterState | null): boolean {

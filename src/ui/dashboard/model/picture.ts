@@ -1,4 +1,5 @@
 /** What a picture of the cluster shows at one moment, without places or signs. The terminal and the page of `play` both draw it. */
+import { OLD_LEADER } from '../../../contracts/report/role-name.js';
 import type { Acceptor } from '../../../contracts/trace/ballots/acceptor.js';
 import { type PeerMessage, peerMessageLabel } from '../../../contracts/trace/peer-message.js';
 import { acceptorOf } from './ballots.js';
@@ -6,6 +7,7 @@ import {
   type ClusterState,
   faultSubjects,
   isIsolated,
+  isOldLeader,
   isPresent,
   isUnknown,
   ledReport,
@@ -167,7 +169,7 @@ function nodeOf(node: NodeState, state: ClusterState, arrows: readonly Arrow[], 
     isAlive,
     problem: problemOf(node, state),
     faults: faultSubjects(node),
-    role: isAlive ? wordOfRole(node, arrows) : null,
+    role: isOldLeader(node, state) ? OLD_LEADER : isAlive ? wordOfRole(node, arrows) : null,
     term: report?.term ?? null,
     timer: left === 1 && moment.isStill ? null : left,
     votes: isCounting

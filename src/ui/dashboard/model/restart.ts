@@ -1,4 +1,5 @@
 /** Updates the state of a node after a restart, and explains the effects in the timeline. */
+import { formatCount } from '../../../base/text/count.js';
 import { type NodeRun, type NodeState, paxosReport } from './cluster-state.js';
 import { withEarlierRun } from './paxos-totals.js';
 import { restartProposals } from './proposal-history.js';
@@ -24,7 +25,7 @@ export function restartNews(node: NodeState, timeMs: number): readonly Account[]
   if (report === null || earlier === null || skippedFrom === null) return [];
   const note = (text: string): Account => noted('restarted', id, timeMs, 'quiet', text);
   const counted = note(
-    `${id} restarted its counters at 0; totals keep the ${earlier.chosen} operations chosen before`,
+    `${id} restarted its counters at 0; totals keep the ${formatCount(earlier.chosen, 'operation')} chosen before`,
   );
   const { ballotCounter } = report;
   if (ballotCounter <= skippedFrom) return [counted];

@@ -5,6 +5,7 @@ import { BACKGROUND_SYNC, describeProxy, endpointState } from '../../../cluster/
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { nameScript } from '../../../contracts/report/long-script.js';
 import { roundsPerOperation } from '../../../contracts/report/paxos-report.js';
+import { OLD_LEADER } from '../../../contracts/report/role-name.js';
 import {
   type ClusterState,
   faultsOf,
@@ -13,6 +14,7 @@ import {
   hidesVoters,
   highestCommit,
   isIsolated,
+  isOldLeader,
   isPresent,
   isUnknownMember,
   leaderOf,
@@ -144,7 +146,8 @@ function nodeToJson(node: NodeState, hasSharedLog: boolean): Readonly<Record<str
   };
 }
 
-function nodeText(node: NodeState, cluster: ClusterState, part: string | undefined = roleOf(node)): string {
+function nodeText(node: NodeState, cluster: ClusterState, given?: string): string {
+  const part = given ?? (isOldLeader(node, cluster) ? OLD_LEADER : roleOf(node));
   if (isUnknownMember(node, cluster)) return `${node.id} unknown`;
   const state = node.process === 'running' && !isPresent(node) ? 'does not answer' : node.process;
   const role = isPresent(node) && !(part === 'follower' && hidesLeader(cluster)) ? part : undefined;

@@ -70,8 +70,9 @@ function ClusterScreen({ store, controller, caption }: DashboardProps): ReactEle
   const cluster = controller.shown();
   const state = focusOf(cluster);
   const names = viewNamesLine(viewTitles(controller.can), VIEW_NAMES.indexOf(ui.view), columns);
-  const banner = bannerLines(state, captionText, theme, columns, noteOf(cluster, controller), names);
-  const isCrowded = rows < SPACIOUS_ROWS_MIN && banner.length > 1;
+  const note = noteOf(cluster, controller);
+  const banner = bannerLines(state, captionText, theme, columns, note, names);
+  const isCrowded = rows < SPACIOUS_ROWS_MIN && (captionText.length > 0 || note !== null);
   // One row less than the terminal: at full height, Ink clears the terminal for every frame.
   const { body, explanation, scrubber, top } = shareRows(rows - 2, {
     top: [...headerOf(cluster), ...banner.filter((line) => !isCrowded || (line !== BLANK && line !== names))],

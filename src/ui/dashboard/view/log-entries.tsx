@@ -1,9 +1,10 @@
-/** Below the lanes: some entries of the selected node's log, and the whole command of the selected entry. */
+/** Below the lanes: some entries of one node's log, and the whole command of the selected entry. */
 import { Box } from 'ink';
 import { type ReactElement, useMemo } from 'react';
 import { formatNumber } from '../../../base/text/count.js';
 import { plainText } from '../../../base/text/span.js';
 import { wrapText } from '../../../base/text/text-width.js';
+import { logNodeOf } from '../model/cluster-state.js';
 import type { Inspection } from '../model/observation.js';
 import { Cell, Row } from './coordination/cell.js';
 import { Lines } from './lines.js';
@@ -18,10 +19,11 @@ const TERM_COLUMNS = 6;
 
 type Entries = Inspection['entries'];
 
-export function LogEntries({ height, source, ui, width }: ViewProps): ReactElement | null {
+export function LogEntries({ height, source, state, ui, width }: ViewProps): ReactElement | null {
   const { glyphs } = useTheme();
   const { inspectLog } = source;
-  const { entry, selected: node } = ui;
+  const { entry, selected } = ui;
+  const node = logNodeOf(state, selected)?.id ?? selected;
   const from = entry === null ? null : entry - ((entry - 1) % ENTRIES);
   const ask = useMemo(
     () =>
@@ -52,7 +54,11 @@ export function LogEntries({ height, source, ui, width }: ViewProps): ReactEleme
       <Row>
         <Cell text={`  ENTRY of ${node}`} dim width={INDEX_COLUMNS} />
         <Cell text="TERM" dim width={TERM_COLUMNS} />
-        <Cell text="COMMAND" dim width={columns} />
+        <Cell
+          text={`COMMAND${node === selected ? '' : `  (${selected} does not answer)`}`}
+          dim
+          width={columns}
+        />
       </Row>
       {position < 0 && answer !== null && (
         <Cell text={answer === 'silent' ? `  ${node} does not answer.` : `  ${missing}`} dim width={width} />

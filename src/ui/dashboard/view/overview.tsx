@@ -126,13 +126,16 @@ function TimelinePanel({ state, ui, width, height }: Omit<ViewProps, 'source'>):
 const TIMELINE_SHARE = 0.2;
 /** With fewer rows, as beside an answer, the timeline gives way if that shows all shards. */
 const SHARED_ROWS_MIN = 15;
+/** Otherwise, it gives way down to so many rows. */
+const TIMELINE_ROWS_MIN = 2;
 /** With fewer rows, the timeline has no title. */
 const TITLED_ROWS_MIN = 7;
 
 /** A cluster with shards shows this instead. */
 export function GridView({ state, ui, width, height }: ViewProps): ReactElement {
   const theme = useTheme();
-  const fitsWhole = (state.shards ?? 0) + GRID_FRAME_ROWS <= height && height < SHARED_ROWS_MIN;
+  const spare = height - (state.shards ?? 0) - GRID_FRAME_ROWS;
+  const fitsWhole = spare >= (height < SHARED_ROWS_MIN ? 0 : TIMELINE_ROWS_MIN);
   const grid = gridLines(state, ui, theme, {
     width,
     height: fitsWhole ? height : height - Math.floor(height * TIMELINE_SHARE),

@@ -35,6 +35,16 @@ describe('status', () => {
     expect(text).toMatch(/^n3 +crashed +- +- +- +- +- .* - +-$/m);
   });
 
+  test('says which of two leaders cannot commit', async () => {
+    const status = await (await ClusterInProcess.start()).describe();
+    const nodes = status.nodes.map((node) =>
+      node.id === 'n2' ? { ...node, role: 'leader' as const } : node,
+    );
+    expect(formatStatus({ ...status, nodes, leader: 'n2' }, paint)).toMatch(
+      /n1 +running +old leader .*n2 +running +leader .*\nn1 cannot commit, because a later term has begun\.\n$/s,
+    );
+  });
+
   test('of an attached etcd fits 80 columns, and passes the check unless it has an alarm', async () => {
     const local = await (await ClusterInProcess.start()).describe();
     const attached = (alarms: string[]) => ({

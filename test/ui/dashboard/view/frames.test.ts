@@ -67,13 +67,13 @@ describe('the overview', () => {
       reported('n3', null, 'stopped'),
     );
     const { lines, text } = await Shown.open(desk);
-    expect(lines[3]).toMatch(/^▸ n1 +‖ paused +was leader +3 +17 .* -/);
-    expect(lines[4]).toMatch(/n2 +✗ crashed +was follower /);
-    expect(lines[5]).toMatch(/n3 +○ stopped/);
+    expect(lines[4]).toMatch(/^▸ n1 +‖ paused +was leader +3 +17 .* -/);
+    expect(lines[5]).toMatch(/n2 +✗ crashed +was follower /);
+    expect(lines[6]).toMatch(/n3 +○ stopped/);
     expect(lines[1]).toBe(' The cluster is down. This is its last known state.');
     expect(text).toContain('no leader');
     await desk.feed(reported('n3', null));
-    expect((await Shown.open(desk)).lines[5]).toMatch(/n3 +\? no answer/);
+    expect((await Shown.open(desk)).lines[6]).toMatch(/n3 +\? no answer/);
   });
 
   it('warns about a missing leader and a missing quorum', async () => {
@@ -92,7 +92,7 @@ describe('the overview', () => {
     );
     const shown = await Shown.open(desk);
     expect(shown.lines[0]).toContain('no quorum 1/3');
-    expect(shown.lines[5]).toMatch(/n3 +\? recovering +follower/);
+    expect(shown.lines[6]).toMatch(/n3 +\? recovering +follower/);
   });
 
   it('marks an isolated node, and does not count it towards the quorum', async () => {
@@ -104,11 +104,11 @@ describe('the overview', () => {
     const shown = await Shown.open(desk);
     expect(shown.lines[0]).toContain('no quorum 1/3');
     expect(shown.lines[1]).toBe(' Partition: n1,n2 | n3. No quorum: no group has a majority.');
-    expect(shown.lines[5]).toMatch(/n3 +≠ isolated +follower/);
-    expect(shown.lines.slice(13, 16)).toEqual([
+    expect(shown.lines[6]).toMatch(/n3 +≠ isolated +follower/);
+    expect(shown.lines.slice(14, 17)).toEqual([
       '  n1   ─  ○  ≠    12:00:00.000  ✗ n2 crashed: its process is gone',
       '  n2   ○  ─  ○    12:00:00.001  ✗ n3 has an injected fault: isolated',
-      '  n3   ≠  ○  ─',
+      '  n3   ≠  ○  ─    12:00:00.001  ✗ the cluster stopped serving: no majority',
     ]);
     await shown.type('3');
     expect(shown.text).toMatch(/n1 +─ +○ down +≠ cut/);

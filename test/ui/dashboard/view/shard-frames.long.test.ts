@@ -106,7 +106,7 @@ test('events of a shard do not change what is known of the metadata group', asyn
   await desk.feed(event({ ...elected, node: 'n2' }, 1));
   await expect.poll(() => shown.text).toContain('shard 4: n2 leads in term 7');
   for (const key of '2m') await shown.type(key);
-  expect(shown.lines[0]).toMatch(/^default +all nodes +★ n1 leads +term 3/);
+  expect(shown.lines[0]).toMatch(/^default +metadata group +★ n1 leads +term 3/);
 });
 
 test('a new cluster of the same name closes the shard', async () => {

@@ -14,6 +14,7 @@ import { groupRows } from '../../model/keys/stream-pages.js';
 import { elementPages } from '../../model/keys/text-pages.js';
 import { rowName } from '../../model/keys/tree-rows.js';
 import { elementValue, matchingPages, valuePages } from '../../model/keys/value-pages.js';
+import type { Outage } from '../../model/outage.js';
 import type { DashboardSource } from '../../source.js';
 import { KeyActions, type KeyContext } from './key-actions.js';
 import { KeyRevisions, revisionRows } from './key-revisions.js';
@@ -48,6 +49,7 @@ interface Place {
   /** Changes when another cluster takes the name. */
   readonly identity: string | null;
   readonly hasPast: boolean;
+  readonly serving: Outage['serving'];
 }
 
 interface BrowserContext extends KeyContext {
@@ -75,6 +77,7 @@ export class KeyBrowser {
   /** Each change of the database starts from where the one before has led. */
   private switching = Promise.resolve();
   private identity: string | null | undefined;
+  private serving: Outage['serving'] = null;
 
   constructor(
     private readonly readKeys: NonNullable<DashboardSource['readKeys']>,
@@ -119,6 +122,9 @@ export class KeyBrowser {
     this.place = place;
     const isReplaced = this.identity !== undefined && this.identity !== place.identity;
     this.identity = place.identity;
+    const hasOtherShards = place.serving?.join() !== this.serving?.join();
+    this.serving = place.serving;
+    if (hasOtherShards) this.tree.scan.refresh();
     if (isReplaced) this.startOver();
     else this.resume();
     return () => {
@@ -343,6 +349,7 @@ export class KeyBrowser {
     const { readSizes, separator = DEFAULT_SEPARATOR } = this.context;
     const space: KeySpace = {
       send: this.sender(),
+      shards: () => this.serving,
       readSizes: async (keys) =>
         (database === this.database ? await readSizes?.(database, keys) : null) ?? [],
       separator: toBinary(separator),
@@ -350,12 +357,12 @@ export class KeyBrowser {
     return new KeyTree(space, keyFilter(this.filter), this.changed);
   }
 
-  private sender(): Send {
+  private sender(): KeySpace['send'] {
     const { database } = this;
     // The source has connections to one database, which an abandoned reading must not take back.
-    return (command) =>
+    return (command, shard) =>
       database === this.database
-        ? this.readKeys(database, command)
+        ? this.readKeys(database, command, shard)
         : Promise.reject(new Error('Another database was chosen.'));
   }
 

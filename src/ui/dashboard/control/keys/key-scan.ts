@@ -1,8 +1,8 @@
 /** Fills an index with the keys that pass a filter, and renews it from time to time. A scan that was stopped goes on where it was. */
 import { errorMessage } from '../../../../base/errors/user-error.js';
-import type { BinaryString } from '../../../../base/resp/reply.js';
-import type { Send } from '../../../../cluster/api/collection-pages.js';
+import type { BinaryString, Reply } from '../../../../base/resp/reply.js';
 import { KeyIndex } from '../../../../cluster/api/key-index.js';
+import type { ShardId } from '../../../../contracts/shards/slots.js';
 import type { KeyFilter } from '../../model/keys/key-filter.js';
 import { PAUSE_FACTOR, repeat } from './repeat.js';
 import { type ReadSizes, SizeScan } from './size-scan.js';
@@ -24,7 +24,9 @@ interface Pass {
 
 /** One database, and what divides its keys. */
 export interface KeySpace {
-  readonly send: Send;
+  readonly send: (command: readonly BinaryString[], shard?: ShardId) => Promise<Reply>;
+  /** The shards to scan one after the other; null: the whole database. A change needs a `refresh`. */
+  readonly shards: () => readonly ShardId[] | null;
   readonly readSizes: ReadSizes;
   readonly separator: BinaryString;
 }
@@ -143,9 +145,15 @@ export class KeyScan {
   private async readPage(cursor: string, count: number): Promise<readonly [string, readonly BinaryString[]]> {
     const { exact, passes, pattern } = this.filter;
     const { send } = this.space;
-    const reply = await send(['SCAN', cursor, 'MATCH', pattern, 'COUNT', String(count)]);
+    const shards = this.space.shards();
+    // With `shards`, a cursor also has its place among them.
+    const [own = '0', place = '0'] = cursor.split(' ');
+    const at = Number(place);
+    const reply = await send(['SCAN', own, 'MATCH', pattern, 'COUNT', String(count)], shards?.[at]);
     const [next, found] = reply as readonly [string, readonly BinaryString[]];
     const keys = found.filter((key) => passes(key));
+    if (shards !== null && next !== '0') return [`${next} ${at}`, keys];
+    if (shards !== null) return [at + 1 < shards.length ? `0 ${at + 1}` : '0', keys];
     if (cursor !== '0' || next === '0' || exact === null) return [next, keys];
     return [next, Number(await send(['EXISTS', exact])) > 0 ? [exact, ...keys] : keys];
   }

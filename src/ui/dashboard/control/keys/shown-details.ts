@@ -49,7 +49,8 @@ export class ShownDetails {
     };
     await Promise.all(keys.filter((key) => !(this.isFrozen && this.known.has(key))).map(readOne));
     this.isReading = false;
-    this.failure = failure;
+    // The failure may be that of a key that is no longer shown.
+    this.failure = keys === this.keys ? failure : null;
     if (keys !== this.keys) this.restart();
     this.onChange();
     return failure === null;

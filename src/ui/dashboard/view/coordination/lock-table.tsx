@@ -26,6 +26,8 @@ interface LockTableProps {
   readonly known: Coordination;
   /** Those that pass the filter. */
   readonly locks: readonly LockState[];
+  /** Some shards could not be asked. */
+  readonly isPartial: boolean;
   readonly width: number;
   readonly height: number;
 }
@@ -35,7 +37,7 @@ export function lockRowsOf(locks: readonly LockState[]): number {
   return locks.reduce((rows, { waiters }) => rows + 1 + waiters.length, HEADING_ROWS);
 }
 
-export function LockTable({ height, known, locks, width }: LockTableProps): ReactElement {
+export function LockTable({ height, isPartial, known, locks, width }: LockTableProps): ReactElement {
   const room = Math.max(0, height - HEADING_ROWS);
   const shown = locks.slice(0, locks.length > room ? Math.max(0, room - 1) : room);
   const depth = queueDepth(shown, room - locks.length);
@@ -46,7 +48,7 @@ export function LockTable({ height, known, locks, width }: LockTableProps): Reac
     <Box flexDirection="column" width={width} height={height} flexShrink={0} overflow="hidden">
       <Row>
         <Cell text="LOCKS" dim width={7} />
-        <Cell {...summaryOf(known, locks)} width={width - 7} />
+        <Cell {...summaryOf(known, locks, isPartial)} width={width - 7} />
       </Row>
       {locks.length > 0 && (
         <Row>
@@ -82,18 +84,18 @@ function queueDepth(locks: readonly LockState[], rows: number): number {
   }
 }
 
-function summaryOf(known: Coordination, shown: readonly LockState[]): Span {
+function summaryOf(known: Coordination, shown: readonly LockState[], isPartial: boolean): Span {
   const { failure, locks, readMs } = known;
   if (locks === null)
     return failure === null ? { text: 'asking the cluster', dim: true } : { text: failure, colour: 'yellow' };
   if (isOutdated(known))
     return { text: `as of ${timeOfDay(readMs)}: ${failure ?? 'no answer since'}`, colour: 'yellow' };
-  if (locks.length === 0)
+  if (locks.length === 0 && !isPartial)
     return { text: 'none is held. In a shell, try: conclave lock demo -- sleep 60', dim: true };
   const held = locks.filter(({ holder }) => holder !== null).length;
   const waiters = locks.reduce((total, lock) => total + lock.waiters.length, 0);
   const parts = [
-    `${held} held, ${formatCount(waiters, 'waiter')}`,
+    `${held} held, ${formatCount(waiters, 'waiter')}${isPartial ? ' in the shards that serve' : ''}`,
     ...(locks.length < LOCKS_LISTED_MAX ? [] : [`only the first ${locks.length} are listed`]),
     ...(shown.length === locks.length ? [] : [`${shown.length} shown by the filter`]),
   ];

@@ -1,12 +1,14 @@
 /** The seventh view: locks with their holders, leases and queues, and the latest changes of keys. */
 import { Box, Text } from 'ink';
-import { type ReactElement, useEffect, useState, useSyncExternalStore } from 'react';
+import { type ReactElement, useEffect, useMemo, useState, useSyncExternalStore } from 'react';
 import { timeOfDay } from '../../../../base/system/date-time.js';
 import { toPrintable } from '../../../../base/text/printable.js';
+import { wrapWords } from '../../../../base/text/text-width.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import type { ChangeChoice } from '../../control/change-choice.js';
 import type { Coordination } from '../../model/coordination.js';
 import { passesFilter } from '../../model/filter.js';
+import { type Outage, outageOf } from '../../model/outage.js';
 import type { CoordinationFeed } from '../../source.js';
 import { Lines } from '../lines.js';
 import { useTheme } from '../theme.js';
@@ -38,7 +40,10 @@ function LiveLocks({
   const isFrozen = ui.frozen !== null;
   const { glyphs } = useTheme();
   const hasWatch = ENGINES[state.engine].hasSharedLog;
-  const known = useCoordination(feed, isFrozen, hasWatch);
+  const outage = useMemo(() => outageOf(state.stopped, state.shards), [state.stopped, state.shards]);
+  const read = useCoordination(feed, isFrozen, hasWatch, outage.serving);
+  const { failure, note } = outage;
+  const known = failure === null ? read : { ...read, failure, watch: { failure } };
   const passes = (name: string): boolean => ui.filter === '' || passesFilter(toPrintable(name), ui.filter);
   const locks = (known.locks ?? []).filter(({ name }) => passes(name));
   const changes = known.changes.filter((one) => one.type === 'gap' || one.key === null || passes(one.key));
@@ -47,6 +52,7 @@ function LiveLocks({
   useEffect(() => choice.release(), [choice, ui.filter, state.identity]);
   const listed = choice.held ?? { changes, position: null };
   const notes = [
+    ...(note === null ? [] : wrapWords(note, width)),
     ...(hasWatch ? [] : ['No changes to show: Paxos orders each key separately, so it has no watch.']),
     ...(isFrozen ? [`This view has no history: it stays at ${timeOfDay(known.nowMs)}.`] : []),
   ];
@@ -57,7 +63,7 @@ function LiveLocks({
   return (
     <Box flexDirection="column">
       <Box flexDirection="column" gap={1}>
-        <LockTable known={known} locks={locks} width={width} height={lockRows} />
+        <LockTable known={known} locks={locks} isPartial={note !== null} width={width} height={lockRows} />
         {hasWatch && <Lines lines={changeLines(known.watch, listed, room, glyphs.ellipsis)} {...room} />}
       </Box>
       {notes.map((text) => (
@@ -68,8 +74,13 @@ function LiveLocks({
 }
 
 /** While the dashboard is frozen, it keeps what it knew, or else the first answers. */
-function useCoordination(feed: CoordinationFeed, isFrozen: boolean, hasWatch: boolean): Coordination {
-  useEffect(() => feed.follow(), [feed]);
+function useCoordination(
+  feed: CoordinationFeed,
+  isFrozen: boolean,
+  hasWatch: boolean,
+  shards: Outage['serving'],
+): Coordination {
+  useEffect(() => feed.follow(shards), [feed, shards]);
   const newest = useSyncExternalStore(feed.subscribe, feed.current);
   const [held, hold] = useState<Coordination | null>(null);
   const hasChanges = newest.watch !== null && !('progress' in newest.watch);

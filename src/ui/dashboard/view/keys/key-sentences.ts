@@ -11,29 +11,28 @@ import type { Pager } from '../../control/keys/pager.js';
 import { sizeOf, ttlOf } from '../../model/keys/key-details.js';
 import { shortName } from '../../model/keys/key-name.js';
 import { JSON_BYTES_MAX } from '../../model/keys/text-pages.js';
+import type { Outage } from '../../model/outage.js';
 
 /** A tree that is renewed less often says how old it is. */
 const CURRENT_MS = 5000;
 
 /** `isInShard`: the header above is that of one shard, but the tree is not. */
-export function treeTitle({ database, filter, tree }: KeyBrowser, isInShard: boolean, width: number): Line {
+export function treeTitle(
+  { database, filter, tree }: KeyBrowser,
+  isInShard: boolean,
+  { serving }: Outage,
+  width: number,
+): Line {
   const { count, isComplete } = tree.scan.index;
   const title: Line = [
-    { text: isInShard ? 'KEYS of all shards  ' : 'KEYS  ', dim: true },
+    { text: isInShard && serving === null ? 'KEYS of all shards  ' : 'KEYS  ', dim: true },
     { text: `database ${database}  `, bold: true },
     { text: filter === '' ? '' : `/${filter}  `, bold: true, colour: 'yellow' },
     { text: tree.isBySize ? 'largest first  ' : '' },
   ];
-  return spread(
-    title,
-    [
-      {
-        text: `${formatCount(count, 'key')} ${isComplete ? (filter === '' ? 'in all' : 'found') : 'so far'}`,
-        dim: true,
-      },
-    ],
-    width,
-  );
+  const whole = serving === null ? 'in all' : `in ${formatCount(serving.length, 'shard')}`;
+  const extent = isComplete ? (filter === '' ? whole : 'found') : 'so far';
+  return spread(title, [{ text: `${formatCount(count, 'key')} ${extent}`, dim: true }], width);
 }
 
 export function valueTitle(opened: Opened, width: number): Line {
@@ -73,17 +72,20 @@ function pageText({ number, page }: Pager): string {
 }
 
 /** The most urgent thing to say; empty if there is none. */
-export function statusOf(browser: KeyBrowser, isFrozen: boolean): Span {
+export function statusOf(browser: KeyBrowser, isFrozen: boolean, outage: Outage): Span {
   const { actions, details, opened, preview, tree } = browser;
   const { notice } = actions;
   const reader = opened?.pager ?? tree.scan;
   if (notice?.colour === 'red') return notice;
-  const failure = reader.failure ?? preview?.pager.failure ?? (opened === undefined ? details.failure : null);
+  const readFailure = outage.failure ?? reader.failure;
+  const failure = readFailure ?? preview?.pager.failure ?? (opened === undefined ? details.failure : null);
   if (failure !== null) {
     const age =
-      reader.failure === null || reader.readMs === null ? 'Cannot read' : `As of ${timeOfDay(reader.readMs)}`;
+      readFailure === null || reader.readMs === null ? 'Cannot read' : `As of ${timeOfDay(reader.readMs)}`;
     return { text: `${age}: ${failure}`, colour: 'yellow' };
   }
+  if (notice === null && opened === undefined && outage.note !== null)
+    return { text: outage.note, colour: 'yellow' };
   const status = notice ?? (opened === undefined ? treeStatus(browser) : openedStatus(opened, browser));
   const hint = opened === undefined ? `o orders by ${tree.isBySize ? 'name' : 'memory'}.` : '';
   return (

@@ -1,12 +1,13 @@
 /** The eighth view: the keys of a database as a tree, and the value of one. */
 import { Text } from 'ink';
-import { type ReactElement, useEffect } from 'react';
+import { type ReactElement, useEffect, useMemo } from 'react';
 import { BLANK, beside, fitted, type Line } from '../../../../base/text/span.js';
 import { wrapWords } from '../../../../base/text/text-width.js';
 import { ENGINES, hasPast } from '../../../../contracts/report/engines.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { KeyBrowser, Opened } from '../../control/keys/key-browser.js';
 import { revisionRows } from '../../control/keys/key-revisions.js';
+import { outageOf } from '../../model/outage.js';
 import { Lines } from '../lines.js';
 import { useTheme } from '../theme.js';
 import type { ViewProps } from '../view-props.js';
@@ -42,14 +43,16 @@ export function KeysView({
   const treeWidth = width - half < PREVIEW_COLUMNS_MIN ? width : half;
   const previewColumns = Math.max(0, columns - treeWidth - DIVIDER_COLUMNS);
   const isFrozen = ui.frozen !== null;
-  const { identity } = state;
+  const { identity, shards, stopped } = state;
+  const outage = useMemo(() => outageOf(stopped, shards), [stopped, shards]);
+  const { serving } = outage;
   const showsPast = hasPast({ traits: ENGINES[state.engine], sharding: state.shards });
   useEffect(
-    () => browser?.follow({ columns, previewColumns, rows, isFrozen, identity, hasPast: showsPast }),
-    [browser, columns, previewColumns, rows, isFrozen, identity, showsPast],
+    () => browser?.follow({ columns, previewColumns, rows, isFrozen, identity, hasPast: showsPast, serving }),
+    [browser, columns, previewColumns, rows, isFrozen, identity, showsPast, serving],
   );
   if (browser === null) return <Text dimColor>A replay has no record of keys and values.</Text>;
-  const status = statusOf(browser, isFrozen);
+  const status = statusOf(browser, isFrozen, outage);
   // A long error covers the last rows, since its end says whether anything was done.
   const statusLines = wrapWords(status.text, width)
     .slice(0, STATUS_ROWS_MAX)
@@ -58,7 +61,7 @@ export function KeysView({
   const main =
     opened === undefined
       ? [
-          treeTitle(browser, state.opened !== null, treeWidth),
+          treeTitle(browser, state.opened !== null, outage, treeWidth),
           ...treeLines(browser, state, { rows, width: treeWidth }, glyphs),
         ]
       : [valueTitle(opened, width), ...openedLines(opened, browser, rows, width, glyphs)];

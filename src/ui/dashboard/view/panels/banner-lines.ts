@@ -9,7 +9,9 @@ import {
   type ClusterState,
   hidesLeader,
   hidesVoters,
+  isDown,
   isIsolated,
+  isOldLeader,
   isPresent,
   leaderOf,
   votesMissing,
@@ -19,8 +21,7 @@ import type { Theme } from '../theme.js';
 import { faultSentences } from './fault-sentences.js';
 import { storageSentences } from './member-lines.js';
 
-/** Always at least one line, so that the panels below stay in place when a warning appears. While there is none, that line has `note`, or else `names`.
- * Below a note or a caption, `names` has a line of its own. */
+/** A line with the warning or else `note`, then the caption, and then `names`. Above a caption, the first line keeps its place while it is empty. */
 export function bannerLines(
   state: ClusterState,
   caption: readonly string[],
@@ -33,15 +34,14 @@ export function bannerLines(
   const banner: Line =
     trouble === null
       ? note === null
-        ? caption.length === 0
-          ? names
-          : BLANK
+        ? BLANK
         : [{ text: note, dim: true }]
       : [{ text: cut(` ${trouble} `, width, glyphs.ellipsis), inverse: true, bold: true, colour: 'red' }];
   const captionLines = caption
     .flatMap((text) => wrapWords(text, width))
     .map((text): Line => [{ text: cut(text, width, glyphs.ellipsis), bold: true, colour: 'cyan' }]);
-  return captionLines.length === 0 && note === null ? [banner] : [banner, ...captionLines, names];
+  if (captionLines.length > 0) return [banner, ...captionLines, names];
+  return banner === BLANK ? [names] : names === BLANK ? [banner] : [banner, names];
 }
 
 function troubleOf(state: ClusterState): string | null {
@@ -54,9 +54,9 @@ function troubleOf(state: ClusterState): string | null {
   if (script !== undefined) return `SCRIPT KILL ends this: ${script.node} ${describeLongScript(script)}.`;
   if (nodes[0]?.obstacle) return `The gateway ${nodes[0].obstacle}.`;
   if (!nodes.some(isPresent)) {
-    return nodes.every(({ report }) => report === null)
-      ? 'No node has answered yet.'
-      : `${state.shard === null ? 'The cluster is' : 'All replicas of this shard are'} down. This is its last known state.`;
+    const down = `${state.shard === null ? 'The cluster is' : 'All replicas of this shard are'} down.`;
+    if (nodes.some(({ report }) => report !== null)) return `${down} This is its last known state.`;
+    return nodes.every(isDown) ? down : 'No node has answered yet.';
   }
   // A narrow screen may cut off the lost quorum, but the header shows it as well.
   const missing = state.shards === null ? missingText(state) : shardTrouble(state);
@@ -79,7 +79,12 @@ function missingText(state: ClusterState): string | null {
   if (missing > 0) {
     return `No quorum: ${missing === 1 ? 'one more node is' : `${missing} more nodes are`} needed to serve ${state.shard === null ? 'requests' : 'this shard'}.`;
   }
-  return ENGINES[state.engine].hasLeader && leaderOf(state) === null && !hidesLeader(state)
+  const leader = leaderOf(state);
+  if (leader !== null && isolated.includes(leader)) return `${leader.id} is cut off, and cannot commit.`;
+  const old = state.nodes.find((node) => isOldLeader(node, state));
+  if (leader !== null && old !== undefined)
+    return `${leader.id} can commit; the old leader ${old.id} cannot.`;
+  return ENGINES[state.engine].hasLeader && leader === null && !hidesLeader(state)
     ? 'No leader: waiting for an election.'
     : null;
 }

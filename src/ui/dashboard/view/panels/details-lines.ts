@@ -59,11 +59,13 @@ export function detailsLines(
 ): readonly Line[] {
   const node = state.nodes.find(({ id }) => id === selected);
   if (node === undefined) return [];
-  const facts = [headline(node), ...faultLines(node), BLANK, ...reportLines(node, theme)];
+  const age: Line = isPresent(node) || node.asked === null ? BLANK : [{ text: 'Its last known state:' }];
+  const facts = [headline(node), ...faultLines(node), age, ...reportLines(node, theme)];
   const room = Math.max(2, rows - facts.length - 3);
   // A replay cannot ask the node for more.
   if (!canInspect) return facts;
-  if (!ENGINES[state.engine].hasSharedLog) return [...facts, BLANK, ...logFileLines(inspection, room)];
+  if (!ENGINES[state.engine].hasSharedLog || !isPresent(node))
+    return [...facts, BLANK, ...logFileLines(inspection, room)];
   const lines = logFileLines(inspection, Math.ceil(room / 2));
   const entries = entryLines(inspection, Math.max(1, room - lines.length));
   return [...facts, BLANK, ...entries, BLANK, ...lines];

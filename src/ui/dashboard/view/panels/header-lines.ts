@@ -108,7 +108,7 @@ function applicationLine(cluster: ClusterState, glyphs: Glyphs, width: number): 
 }
 
 function clusterLine(state: ClusterState, glyphs: Glyphs, width: number, showsGroup: boolean): Line {
-  const group = showsGroup ? 'all nodes' : state.shard && `shard ${state.shard.id}`;
+  const group = showsGroup ? 'metadata group' : state.shard && `shard ${state.shard.id}`;
   const kind: Line =
     group === null
       ? [{ text: ` ${state.engine}`, dim: true }]
@@ -169,10 +169,11 @@ function leaderFacts(state: ClusterState, glyphs: Glyphs): Facts {
           { text: `${glyphs.leader} ${leader.id}`, bold: true, colour: ROLE_COLOURS.leader },
           { text: ' leads' },
         ];
+  const commit = newestTerm(state) === null ? '-' : formatNumber(highestCommit(state));
   const essential = [
     hidesLeader(state) ? figure('leader', UNKNOWN) : who,
     figure('term', isUnknownToAll(state, 'term') ? UNKNOWN : String(newestTerm(state) ?? '-')),
-    figure('commit', isUnknownToAll(state, 'commitIndex') ? UNKNOWN : formatNumber(highestCommit(state))),
+    figure('commit', isUnknownToAll(state, 'commitIndex') ? UNKNOWN : commit),
   ];
   return { all: essential.toSpliced(2, 0, [quorumOf(state)]), essential };
 }

@@ -5,6 +5,7 @@ import { formatUptime } from '../../../../base/text/duration.js';
 import { cut, type Line, type Span } from '../../../../base/text/span.js';
 import { type FixedColumn, rowLine, tableWidth, titleLine } from '../../../../base/text/table.js';
 import { type PaxosFigures, roundsPerOperation } from '../../../../contracts/report/paxos-report.js';
+import { OLD_LEADER } from '../../../../contracts/report/role-name.js';
 import { acceptorWords } from '../../../../contracts/trace/ballots/acceptor.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { Selection } from '../../control/view-state.js';
@@ -16,6 +17,7 @@ import {
   hidesLeader,
   isIsolated,
   isMember,
+  isOldLeader,
   isPresent,
   isRecovering,
   isUnknown,
@@ -220,6 +222,7 @@ function roleCell({ node, state, glyphs }: Row): Span {
     return { text: `  ${UNKNOWN}`, dim: true };
   if (report === null || !isPresent(node)) return ofReport(node, report, () => `was ${roleOf(node)}`);
   if (roleOf(node) === 'pre-candidate') return { text: 'pre-candidate', colour: ROLE_COLOURS.candidate };
+  if (isOldLeader(node, state)) return { text: `  ${OLD_LEADER}`, colour: 'yellow' };
   if (report.role === 'leader')
     return { text: `${glyphs.leader} leader`, bold: true, colour: ROLE_COLOURS.leader };
   if (report.role === 'candidate')

@@ -1,6 +1,6 @@
 /** What the line under the header says about shards. */
-import { listed } from '../../../../base/text/count.js';
 import { type ClusterState, votesMissing } from '../../model/cluster-state.js';
+import { shardsText } from '../../model/outage.js';
 import { isServing, type ShardCondition, shardRows } from '../../model/shards/shard-rows.js';
 
 const LISTED_MAX = 5;
@@ -8,18 +8,13 @@ const LISTED_MAX = 5;
 export const GROUP_NOTE = 'The metadata group places the shards and has no keys. 1 shows the shards.';
 export const REPLAY_NOTE = 'A replay cannot open a shard; --text prints the steps of all shards.';
 
-/** As in `shard 3`, `shards 3 and 7` or `12 shards`. */
-function shardsText(rows: readonly { readonly id: number }[]): string {
-  if (rows.length > LISTED_MAX) return `${rows.length} shards`;
-  return `${rows.length === 1 ? 'shard' : 'shards'} ${listed(rows.map(({ id }) => String(id)))}`;
-}
-
 /** Which shards do not serve, and what else does not work; null if everything does. */
 export function shardTrouble(state: ClusterState): string | null {
   const rows = shardRows(state);
   const sentence = (condition: ShardCondition, words: string): readonly string[] => {
-    const concerned = rows.filter((row) => row.condition === condition);
-    return concerned.length === 0 ? [] : [`${words} ${shardsText(concerned)}.`];
+    const ids = rows.filter((row) => row.condition === condition).map(({ id }) => id);
+    if (ids.length === 0) return [];
+    return [`${words} ${ids.length > LISTED_MAX ? `${ids.length} shards` : shardsText(ids)}.`];
   };
   const failing = [...sentence('no majority', 'No majority for'), ...sentence('no leader', 'No leader for')];
   const hasMajority = votesMissing(state) === 0;

@@ -111,6 +111,7 @@ it('includes process changes and actions of the user', () => {
     'n2 is paused: its process is frozen',
     'n2 resumed',
     'n3 crashed: its process is gone',
+    'the cluster stopped serving: no majority',
     'n3 killed',
   ]);
 });
