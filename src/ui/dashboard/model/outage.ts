@@ -2,7 +2,14 @@
 import { listed } from '../../../base/text/count.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { type ShardId, shardIds } from '../../../contracts/shards/slots.js';
-import { type ClusterState, faultsOf, hidesLeader, leaderOf, votesMissing } from './cluster-state.js';
+import {
+  type ClusterState,
+  faultsOf,
+  hidesLeader,
+  isPresent,
+  leaderOf,
+  votesMissing,
+} from './cluster-state.js';
 import { shardRows } from './shards/shard-rows.js';
 import { noted } from './timeline/notes.js';
 import { addAccount } from './timeline/timeline.js';
@@ -11,6 +18,8 @@ import { addAccount } from './timeline/timeline.js';
 export function withOutages(state: ClusterState): ClusterState {
   const { nodes, nowMs, shard, shards } = state;
   if (nodes.some(({ obstacle, process }) => obstacle || process === 'unknown')) return state;
+  // Nodes that run but all keep silent may be busy with a script, or refuse clients.
+  if (!nodes.some(isPresent) && nodes.some(({ process }) => process === 'running')) return state;
   const before = state.stopped ?? [];
   const isLed = !ENGINES[state.engine].hasLeader || leaderOf(state) !== null || hidesLeader(state);
   const stopped = (

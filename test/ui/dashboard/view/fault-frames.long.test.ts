@@ -23,14 +23,18 @@ const banner = async (...options: Parameters<typeof shown>): Promise<string> =>
 
 describe('the banner', () => {
   it('names a partition with its groups', async () => {
-    expect(await banner(5, split('n1,n2', 'n3,n4,n5'))).toBe('Partition: n1,n2 | n3,n4,n5.');
+    expect(await banner(5, split('n1,n2', 'n3,n4,n5'))).toBe(
+      'Partition: n1,n2 | n3,n4,n5. n1 is cut off, and cannot commit.',
+    );
     expect(await banner(4, split('n1,n2', 'n3,n4'))).toBe(
       'Partition: n1,n2 | n3,n4. No quorum: no group has a majority.',
     );
   });
 
   it('names cut, slow and lossy links by direction', async () => {
-    expect(await banner(3, { 'n1>n2': 'cut', 'n1>n3': 'cut' })).toBe('Cut: n1 to n2,n3.');
+    expect(await banner(3, { 'n1>n2': 'cut', 'n1>n3': 'cut' })).toBe(
+      'Cut: n1 to n2,n3. n1 is cut off, and cannot commit.',
+    );
     const bad = { 'n1>n3': 'slow', 'n2>n3': 'slow', 'n1>n2': 'lossy', 'n2>n1': 'lossy' } as const;
     expect(await banner(3, bad)).toBe('Slow: n1,n2 to n3. Lossy: n1 with n2.');
     const all = ['n1>n2', 'n2>n1', 'n1>n3', 'n3>n1', 'n2>n3', 'n3>n2'];
@@ -59,7 +63,7 @@ describe('a node with a fault of its own', () => {
 
   it('shows what is faulty in the table, and everything in its details', async () => {
     const screen = await shown(3, {}, faults);
-    expect(screen.lines[4]).toMatch(/n2 +! disk,clock +follower/);
+    expect(screen.lines[5]).toMatch(/n2 +! disk,clock +follower/);
     await screen.type('j\r');
     expect(screen.text).toMatch(/injected fault: disk is full\ninjected fault: clock is 5 s ahead/);
   });
@@ -70,7 +74,7 @@ describe('a node with a fault of its own', () => {
     await desk.feed(...HEALTHY, silent as Observation);
     const screen = await Shown.open(desk);
     expect(screen.lines[1]).toBe(' n3: clients cannot connect.');
-    expect(screen.lines[5]).toMatch(/n3 +\? no answer/);
+    expect(screen.lines[6]).toMatch(/n3 +\? no answer/);
     await desk.feed(reported('n3', report()));
     expect(screen.lines[1]).toMatch(/^\[1 overview\]/);
   });
@@ -112,7 +116,7 @@ describe('the links view', () => {
   it('shows signs instead of words that do not fit', async () => {
     const screen = await shown(9, split('n1', 'n2,n3,n4,n5,n6,n7,n8,n9'), {}, { columns: 60, rows: 30 });
     await screen.type('3');
-    expect(screen.lines[3]).toMatch(/^ {2}n1 +─( +≠){8}$/);
+    expect(screen.lines[4]).toMatch(/^ {2}n1 +─( +≠){8}$/);
   });
 });
 

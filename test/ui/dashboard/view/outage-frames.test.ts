@@ -84,6 +84,15 @@ test('an outage from before the dashboard is reported as such, and the start of 
   expect(outageNews(early)).toEqual([]);
 });
 
+test('if no running node answers, the timeline does not guess that the majority is lost', async () => {
+  const desk = await deskAfter(
+    { nodes: 1 },
+    reported('n1', leaderReport({ voters: ['n1'] })),
+    reported('n1', null),
+  );
+  expect(outageNews(desk)).toEqual([]);
+});
+
 test('the view of keys lists and measures the keys of the shards that serve, and later all', async () => {
   const names = [0, 3, 11].map((shard) => keyInShard(shard, 12, `of${shard}-`));
   const data = new Data().run(...names.map((name) => `SET ${name} v`));

@@ -97,7 +97,7 @@ it('marks the shard of the key, and the entry only in the logs of that shard', a
   desk.source.opened!.feed(HEALTHY[0]!);
   await sees(/your write \(11\)/);
   desk.press('escape', '2', 'm');
-  await sees(/all nodes/);
+  await sees(/metadata group +★/);
   expect(shown.text).not.toContain('your write');
 });
 
