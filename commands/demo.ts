@@ -111,7 +111,7 @@ In a pipe or with --text, prints the same story with real events and measured ti
     const { lessonOf } = await import('../src/ui/learn/demo/stories/lesson-of.js');
     const { openLesson } = await import('../src/ui/learn/demo/lesson-screen.js');
     const lesson = await lessonOf(plan);
-    const end = lesson === null ? 'next' : await openLesson(lesson, signal);
+    const end = await openLesson(lesson, signal);
     if (plan === null || end !== 'next') return end;
     this.print('Starting the real processes.\n');
     const { runTour } = await import('../src/ui/learn/demo/run-tour.js');

@@ -13,7 +13,13 @@ import { givenFlags } from '../../src/ui/cli/flags/given-flags.js';
 import { clusterOf, type Invocation, ignored, without } from '../../src/ui/cli/flags/ignored-flags.js';
 import { wholeFlag } from '../../src/ui/cli/flags/value-flags.js';
 import { LineFormatter } from '../../src/ui/cli/ring/lookup-stream.js';
-import { formatPlaced, place, placedToJson, standInText } from '../../src/ui/cli/ring/lookup-text.js';
+import {
+  formatPlaced,
+  place,
+  placedToJson,
+  standInText,
+  wrapText,
+} from '../../src/ui/cli/ring/lookup-text.js';
 import { RingCommand, ringFlags, ringGlobalFlags } from '../../src/ui/cli/ring/ring-command.js';
 import { ShardLookup } from '../../src/ui/cli/ring/shard-lookup.js';
 
@@ -139,6 +145,6 @@ With -, reads keys from standard input, one per line, and prints one line for ea
     else this.print(formatPlaced(placed, this.paint, tableColumnsOf(this.context)));
     if (!this.context.showsTables) return;
     const tokens = formatCount(source.virtualNodes, 'virtual node');
-    this.remark(`The hash is ${source.hash}, with ${tokens} for a node of weight 1.\n`);
+    this.remark(`${wrapText(placed)}The hash is ${source.hash}, with ${tokens} for a node of weight 1.\n`);
   }
 }

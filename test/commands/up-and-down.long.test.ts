@@ -69,7 +69,7 @@ test('the demo prints its story and leaves nothing behind', async () => {
 
 test('the demo of shards survives a kill and moves replicas; other engines refuse it', async () => {
   const result: Record<string, unknown> = await conclave.json('demo', '--shards', '8');
-  expect(result).toMatchObject({ key: 'user:1001', slot: 5712, shard: 2, addedNode: 'n6', movedReplicas: 6 });
+  expect(result).toMatchObject({ key: 'user:1022', slot: 81, shard: 0, addedNode: 'n6', movedReplicas: 6 });
   expect(result.newLeader).not.toBe(result.leader);
   expect(readdirSync(conclave.home.folder)).toEqual([]);
   expect((await conclave.run(['demo', '--shards', '8', '--engine', 'paxos'])).code).toBe(2);
@@ -82,15 +82,19 @@ test('the read-only tour of shards notices real writes, and an opened shard show
     env,
   });
   try {
-    await terminal.waitFor('conclave put user:1001 kim -c demo');
-    await conclave.output('put', 'user:1001', 'kim', '-c', 'demo');
-    await terminal.waitFor('3 of 8: Shard 1 has committed the write');
+    await terminal.waitFor('SHARDS 1/');
+    terminal.send('s');
+    await terminal.waitFor('conclave put user:1022 kim -c demo');
+    await conclave.output('put', 'user:1022', 'kim', '-c', 'demo');
+    await terminal.waitFor('3 of 8: Shard 0 has committed the write');
     terminal.press('down');
     await terminal.waitFor(/^▸ +1 /m);
+    terminal.press('up');
+    await terminal.waitFor(/^▸ +0 /m);
     terminal.send('\r');
-    await terminal.waitFor(/shard 1 +★ n\d leads +term \d+ +quorum 3\/3/);
+    await terminal.waitFor(/shard 0 +★ n\d leads +term \d+ +quorum 3\/3/);
     terminal.send('\r');
-    await terminal.waitFor('SET user:1001 kim');
+    await terminal.waitFor('SET user:1022 kim');
     terminal.send('q');
     await terminal.waitFor('The demo cluster was deleted');
   } finally {

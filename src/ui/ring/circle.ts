@@ -41,6 +41,11 @@ export function distance(from: number, to: number): number {
   return (to - from + RING_SIZE) % RING_SIZE;
 }
 
+/** The arrow that points clockwise at a hash. */
+export function arrowAt(hash: number, { arrows }: Glyphs): string {
+  return arrows[Math.round((8 * hash) / RING_SIZE) % 8] ?? '';
+}
+
 /** A character on the line, and a hash that is drawn there. */
 interface Cell {
   readonly hash: number;
@@ -82,17 +87,18 @@ export class Circle {
     return Math.floor((2 * this.track.length) / 3);
   }
 
-  /** With more signs, it is no longer clear which name is whose. */
-  get namesMax(): number {
-    return Math.floor(this.track.length / 2);
-  }
-
   /** Draws the line, except where `lookOf` returns null. */
   outline(lookOf: (hash: number) => Omit<Span, 'text'> | null): void {
     for (const hash of HASHES) {
       const [{ x, y }, look] = [this.pointOf(hash), lookOf(hash)];
       if (look !== null) this.canvas.dot(x * DOTS_WIDE, y * DOTS_HIGH, look, true);
     }
+  }
+
+  /** Shows where the hashes begin. Call it after `shade`, and before `put`, whose signs may cover it. */
+  markZero(): void {
+    const { column, row } = this.cellOf(0);
+    this.canvas.write(column, row, { text: '0' });
   }
 
   /** Covers the line wherever `signOf` has a sign. */

@@ -3,9 +3,9 @@ import type { Colour } from '../../base/text/paint.js';
 import { toPrintableText } from '../../base/text/printable.js';
 import { cut, type Line, padded, type Span } from '../../base/text/span.js';
 import { textWidth } from '../../base/text/text-width.js';
-import { RING_SIZE, type Ring } from '../../protocols/ring/ring.js';
+import type { Ring } from '../../protocols/ring/ring.js';
 import type { Glyphs } from '../terminal/glyphs.js';
-import { Circle, type CircleSize, distance } from './circle.js';
+import { arrowAt, Circle, type CircleSize, distance } from './circle.js';
 
 /** Marked until the viewer chooses a key. */
 export const EXAMPLE_KEY = 'user:23';
@@ -19,6 +19,8 @@ export interface RingDrawing {
   readonly names: readonly string[];
   /** The key whose way is shown. */
   readonly mark: { readonly label: string; readonly hash: number };
+  /** The number of ring tokens that the way leads to; one if left out. */
+  readonly reach?: number | undefined;
   readonly glyphs: Glyphs;
 }
 
@@ -48,11 +50,12 @@ export function isCrowded(ring: Ring): boolean {
   return ring.table.length > NAMED_TOKENS_MAX;
 }
 
-/** Each arc has the colour of its owner. */
+/** Each arc has the colour of its owner. If there is no room for each ring token, they fill the whole line. */
 export function circleLines(drawing: RingDrawing, size: CircleSize): readonly Line[] {
-  const { glyphs, mark, names, ring } = drawing;
+  const { glyphs, mark, names, reach = 1, ring } = drawing;
   const circle = new Circle(size);
-  const drawn = isCrowded(ring) && ring.table.length > circle.signsMax ? 1 : ring.table.length;
+  const isFull = isCrowded(ring) && ring.table.length > circle.signsMax;
+  const drawn = isFull ? 1 : ring.table.length;
   const [key = mark, ...tokens] = circle.apart([
     { hash: mark.hash, owner: '' },
     ...Array.from({ length: drawn }, (_, offset) => tokenAfter(ring, mark.hash, offset)),
@@ -60,15 +63,15 @@ export function circleLines(drawing: RingDrawing, size: CircleSize): readonly Li
   const before = isCrowded(ring) ? null : drawing.before;
   const colourAt = (hash: number): Colour | undefined => colourOfNode(names, tokenAfter(ring, hash).owner);
   const signAt = (hash: number): Span | null => {
-    if (distance(key.hash, hash) < distance(key.hash, tokens[0]?.hash ?? 0)) {
-      const text = glyphs.arrows[Math.round((8 * hash) / RING_SIZE) % 8] ?? '';
-      return { text, colour: colourAt(mark.hash), bold: true };
-    }
+    if (distance(key.hash, hash) < distance(key.hash, tokens[reach - 1]?.hash ?? 0))
+      return { text: arrowAt(hash, glyphs), colour: colourAt(mark.hash), bold: true };
+    if (isFull) return { text: glyphs.point, colour: colourAt(hash) };
     const moves = before !== null && tokenAfter(before, hash).owner !== tokenAfter(ring, hash).owner;
     return moves ? { text: glyphs.compacted, colour: colourAt(hash) } : null;
   };
   circle.outline((hash) => (signAt(hash) === null ? { colour: colourAt(hash) } : null));
   circle.shade(signAt);
+  circle.markZero();
   circle.caption(
     [
       { text: `${glyphs.key} ${mark.label}`, bold: true },
@@ -77,11 +80,16 @@ export function circleLines(drawing: RingDrawing, size: CircleSize): readonly Li
     ],
     glyphs.ellipsis,
   );
+  const gone = Array.from({ length: before?.table.length ?? 0 }, (_, offset) =>
+    tokenAfter(before ?? ring, 0, offset),
+  ).filter(({ owner }) => ring.nodes.every(({ name }) => name !== owner));
+  for (const { hash } of gone) circle.put(hash, { text: glyphs.crashed, colour: 'red' });
   circle.put(key.hash, { text: glyphs.key, bold: true });
   for (const [at, { hash, owner }] of tokens.entries())
     circle.put(hash, { text: glyphs.point, colour: colourOfNode(names, owner), bold: at === 0 });
   for (const [at, { hash, owner }] of tokens.slice(0, isCrowded(ring) ? 1 : undefined).entries())
     circle.name(hash, { ...nameOf(drawing, owner), bold: at === 0 });
+  for (const { hash, owner } of gone) circle.name(hash, nameOf(drawing, owner));
   return circle.lines(glyphs);
 }
 

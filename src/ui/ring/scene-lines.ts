@@ -4,9 +4,8 @@ import { formatNumber } from '../../base/text/count.js';
 import { percent } from '../../base/text/figures.js';
 import { toPrintable, toPrintableText } from '../../base/text/printable.js';
 import { BLANK, beside, cut, cutStart, type Line, padded, type Span } from '../../base/text/span.js';
-import { balanceOf, movementBetween, type Ring } from '../../protocols/ring/index.js';
+import { balanceOf, movementBetween, Ring } from '../../protocols/ring/index.js';
 import type { Glyphs } from '../terminal/glyphs.js';
-import { chanceLines } from './chance.js';
 import { type CircleSize, circleColumns, circleWithin, RADIUS_MIN } from './circle.js';
 import { moduloOwner, movedByModulo, numberingOf } from './modulo.js';
 import {
@@ -26,6 +25,10 @@ export interface SceneView {
   readonly selected: string;
   /** The keys from which the samples are taken. Made-up ones are used if there are none. */
   readonly ownKeys?: readonly BinaryString[] | null;
+  /** A lesson shows only what its text talks about: these lines stand beside the circle, in place of the shares and the moves. */
+  readonly panel?: (width: number) => readonly Line[];
+  /** As in `RingDrawing`. */
+  readonly reach?: number;
   readonly glyphs: Glyphs;
   readonly width: number;
   readonly height: number;
@@ -42,12 +45,12 @@ const MOVE_ROWS_MIN = 6;
 const WAY_ROWS = 4;
 
 export function sceneLines(scene: RingScene, view: SceneView): readonly Line[] {
-  const { glyphs, height, width } = view;
+  const { glyphs, height, panel, reach, width } = view;
   const { before, names, ring } = scene;
   if (ring.nodes.length === 0) return [[{ text: 'No node is on the ring.' }]];
   const key = view.key === '' ? EXAMPLE_KEY : view.key;
   const mark = { label: cut(toPrintableText(key), 24, glyphs.ellipsis), hash: ring.hashOf(key) };
-  const drawing: RingDrawing = { ring, before, names, mark, glyphs };
+  const drawing: RingDrawing = { ring, before, names, mark, reach, glyphs };
   const magnified = isCrowded(ring) ? magnifiedLines(drawing, width) : [];
   const way = [...magnified, waySentence(drawing, key, scene)];
   const circleAbove = (rows: number): CircleSize | null =>
@@ -55,11 +58,12 @@ export function sceneLines(scene: RingScene, view: SceneView): readonly Line[] {
   // The smallest circle matters more than the magnified piece.
   const size = circleAbove(way.length) ?? circleAbove(Math.max(1, height - 2 * RADIUS_MIN - 1));
   const textAt = size === null ? 0 : circleColumns(size.radius) + 1;
-  const shares = shareLines(scene, view, width - textAt);
-  const moves = before === null ? keyLines(ring, mark) : moveLines(before, scene, view, width - textAt);
+  const columns = width - textAt;
+  const shares = panel?.(columns) ?? shareLines(scene, view, columns);
+  const moves = panel ? [] : before === null ? keyLines(ring, mark) : moveLines(scene, view, columns);
   // The figures for all keys matter more than the magnified piece, and that more than the sample keys.
   const circle = size === null ? [] : circleLines(drawing, size);
-  const room = height - Math.max(shares.length + 2, circle.length);
+  const room = height - Math.max(panel ? 0 : shares.length + 2, circle.length);
   // The magnified piece can do without its title, but its labels say nothing without its line.
   const below = way.slice(room < WAY_ROWS - 1 ? -1 : -room);
   const rows = Math.max(1, height - below.length);
@@ -91,23 +95,48 @@ function waySentence(
 }
 
 function keyLines(ring: Ring, { hash, label }: RingDrawing['mark']): readonly Line[] {
-  const others = ring.preferenceListAt(hash, ring.nodes.length).slice(1);
   return [
     [{ text: `  ${label}`, bold: true }],
-    [{ text: `  hash ${formatNumber(hash)} of 2^32`, dim: true }],
-    [{ text: `  next in line: ${others.join(', ') || 'no node'}`, dim: true }],
+    [{ text: `  hash ${formatNumber(hash)}`, dim: true }],
+    [{ text: `  preference list: ${ring.preferenceListAt(hash, ring.nodes.length).join(', ')}`, dim: true }],
+  ];
+}
+
+/** The key and the nodes in the order of their hashes. It suits a ring with one ring token for each node. */
+export function positionLines(
+  { before, names, ring }: RingScene,
+  { glyphs, key }: SceneView,
+): readonly Line[] {
+  const has = (one: Ring | null, name: string): boolean =>
+    (one ?? ring).nodes.some((node) => node.name === name);
+  const nodes = names.map((name) => ({
+    hash: Ring.of([name], { virtualNodes: 1 }).table.tokens[0] ?? 0,
+    label: {
+      text: `${has(ring, name) ? glyphs.point : glyphs.crashed} ${name}`,
+      colour: colourOfNode(names, name),
+    },
+    news: has(ring, name) ? (has(before, name) ? '' : 'joins') : 'removed',
+  }));
+  const mark = { hash: ring.hashOf(key), label: { text: `${glyphs.key} ${key}`, bold: true }, news: '' };
+  return [
+    [{ text: `  ${'CLOCKWISE FROM 0'.padEnd(21)}HASH`, dim: true }],
+    ...[...nodes, mark]
+      .sort((one, other) => one.hash - other.hash)
+      .map(({ hash, label, news }) => [
+        { text: '  ' },
+        padded(label, 12, glyphs.ellipsis),
+        { text: `${formatNumber(hash).padStart(13)}  ${news}` },
+      ]),
   ];
 }
 
 /** A full bar is all keys, so that bars can be compared from one picture to the next. */
-function shareLines(
+export function shareLines(
   { before, down, isPast, names, ring }: RingScene,
-  view: SceneView,
+  { glyphs, selected }: SceneView,
   width: number,
 ): readonly Line[] {
-  const { glyphs, selected } = view;
-  const { nodes } = balanceOf(ring);
-  const shares = new Map(nodes.map(({ name, share }) => [name, share]));
+  const shares = new Map(balanceOf(ring).nodes.map(({ name, share }) => [name, share]));
   const nameColumns = Math.min(10, Math.max(...names.map(({ length }) => length)));
   const barColumns = Math.max(1, Math.min(BAR_COLUMNS_MAX, width - nameColumns - 11));
   const rows = names.map((name): Line => {
@@ -126,28 +155,23 @@ function shareLines(
     const bar = glyphs.block.repeat(Math.round(share * barColumns));
     return [...start, { text: `${percent(share).padStart(8)} ` }, { text: bar, colour }, ...news];
   });
-  const [least, most] = [Math.min(...shares.values()), Math.max(...shares.values())];
-  const each = `${ring.virtualNodes} virtual ${ring.virtualNodes === 1 ? 'node' : 'nodes'} each`;
+  const each = ring.virtualNodes === 1 ? '1 ring token each' : `${ring.virtualNodes} virtual nodes each`;
   return [
     [
       { text: '  SHARE OF KEYS, ', dim: true },
       { text: each, bold: true },
     ],
     ...rows,
-    [
-      { text: `  spread ${percent(least, 0)} to ${percent(most, 0)}`, bold: true },
-      { text: `; fair is ${percent(1 / shares.size, 0)}`, dim: true },
-    ],
-    ...chanceLines(nodes, width - 2).map((text): Line => [{ text: `  ${text}`, dim: true }]),
+    [{ text: `  A fair share is ${percent(1 / shares.size, 0)}.`, dim: true }],
   ];
 }
 
-function moveLines(
-  before: Ring,
-  { isPast, ring: after }: RingScene,
+export function moveLines(
+  { isPast, ring: after, ...scene }: RingScene,
   { glyphs, ownKeys }: SceneView,
   width: number,
 ): readonly Line[] {
+  const before = scene.before ?? after;
   const numbering = numberingOf(before, after);
   const { moved } = movementBetween(before, after);
   const samples = sampleKeys(before, after, moved, ownKeys?.length ? ownKeys : MADE_UP_KEYS);

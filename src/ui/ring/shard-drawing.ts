@@ -1,4 +1,4 @@
-/** Draws the ring of a cluster with shards: the shards on the circle, and the way from one of them to its nodes, magnified and in words. */
+/** Draws the ring of a cluster with shards: the way from one shard to its nodes, on the circle, magnified and in words. */
 import { formatCount, listed } from '../../base/text/count.js';
 import type { Line, Span } from '../../base/text/span.js';
 import { wrapWords } from '../../base/text/text-width.js';
@@ -6,7 +6,7 @@ import type { ShardId } from '../../contracts/shards/slots.js';
 import type { ShardWalk, WalkStop } from '../../contracts/shards/walks.js';
 import { RING_SIZE } from '../../protocols/ring/ring.js';
 import type { Glyphs } from '../terminal/glyphs.js';
-import { Circle, type CircleSize, distance } from './circle.js';
+import { arrowAt, Circle, type CircleSize, distance, RADIUS_MIN } from './circle.js';
 import { colourOfNode, columnsOf, nameOf, type Stop, straightLines } from './ring-drawing.js';
 
 export interface ShardDrawing {
@@ -19,56 +19,33 @@ export interface ShardDrawing {
   readonly glyphs: Glyphs;
 }
 
-/** The shards that have a sign of their own. */
-export interface ShardNews {
-  readonly failing: readonly ShardId[];
-  readonly moving: readonly ShardId[];
-  readonly moved: readonly ShardId[];
-}
-
-export const NO_NEWS: ShardNews = { failing: [], moving: [], moved: [] };
-
-/** If there is no room for all shards, the circle has only the chosen one and those in `news`. */
-export function shardCircleLines(drawing: ShardDrawing, news: ShardNews, size: CircleSize): readonly Line[] {
-  const { glyphs, shard, walks } = drawing;
+/**
+ * The shard at its hash, and the next ring token of each node. Those lie so close to the shard that they would share one character,
+ * so they are spread around the circle in their true order.
+ */
+export function shardCircleLines(drawing: ShardDrawing, size: CircleSize): readonly Line[] {
+  const { glyphs, names, shard, walks } = drawing;
+  const { hash: origin = 0, stops = [] } = walks[shard] ?? {};
   const circle = new Circle(size);
-  const origin = walks[shard]?.hash ?? 0;
-  const moves = news.moving.length > 0 ? 'moves' : 'moved';
-  // A shard is of the first kind that fits.
-  const kinds = [
-    { ids: [shard], sign: glyphs.key, legend: `shard ${shard}`, look: { bold: true } },
-    { ids: news.failing, sign: glyphs.faulty, legend: 'no leader', look: { colour: 'red' as const } },
-    {
-      ids: [...news.moving, ...news.moved],
-      sign: glyphs.compacted,
-      legend: moves,
-      look: { colour: 'yellow' as const },
-    },
-    {
-      ids: walks.length > circle.signsMax ? [] : [...walks.keys()],
-      sign: glyphs.shard,
-      legend: 'shards',
-      look: {},
-    },
-  ];
-  const shown = walks
-    .flatMap(({ hash }, id) => {
-      const kind = kinds.find(({ ids }) => ids.includes(id));
-      return kind === undefined ? [] : { hash, id, kind };
-    })
-    .sort((one, other) => distance(origin, one.hash) - distance(origin, other.hash));
-  circle.outline(() => ({ dim: true }));
+  const gap = Math.floor(RING_SIZE / (stops.length + 1));
+  const tokens = stops.map((stop, at) => ({ ...stop, hash: (origin + (at + 1) * gap) % RING_SIZE }));
+  const end = tokens.findLast(({ verdict }) => verdict === 'chosen')?.hash ?? origin;
+  const isOnWay = (hash: number): boolean => distance(origin, hash) < distance(origin, end);
+  circle.outline((hash) => (isOnWay(hash) ? null : { dim: true }));
+  circle.shade((hash) => (isOnWay(hash) ? { text: arrowAt(hash, glyphs) } : null));
   circle.caption(
-    kinds
-      .filter((kind) => shown.some((one) => one.kind === kind))
-      .map(({ legend, look, sign }) => ({ ...look, text: `${sign} ${legend}` })),
+    [
+      { text: `${glyphs.key} shard ${shard}`, bold: true },
+      { text: `${glyphs.point} node`, dim: true },
+      { text: size.radius > RADIUS_MIN ? 'not to scale' : 'a sketch', dim: true },
+    ],
     glyphs.ellipsis,
   );
-  const placed = circle.apart(shown);
-  // Where signs have to share a character, that of the chosen shard is drawn last.
-  for (const { hash, kind } of placed.toReversed()) circle.put(hash, { ...kind.look, text: kind.sign });
-  for (const { hash, id, kind } of placed.slice(0, placed.length > circle.namesMax ? 1 : undefined))
-    circle.name(hash, { ...kind.look, text: String(id) });
+  const [start = { hash: origin }, ...placed] = circle.apart([{ hash: origin, node: '' }, ...tokens]);
+  circle.put(start.hash, { text: glyphs.key, bold: true });
+  for (const { hash, node } of placed)
+    circle.put(hash, { text: glyphs.point, colour: colourOfNode(names, node) });
+  for (const { hash, node } of placed) circle.name(hash, nameOf(drawing, node));
   return circle.lines(glyphs);
 }
 
@@ -112,12 +89,12 @@ export function walkLines(
   ];
 }
 
-/** `sign`: what stands for a node in a picture. */
-export function ruleText(stops: readonly WalkStop[], sign = ''): string {
+/** `sign`: what stands for a node in the picture. */
+function ruleText(stops: readonly WalkStop[], sign: string): string {
   const { length } = stops.filter(({ verdict }) => verdict === 'chosen');
-  // "The first" would contradict the picture if a node among them is skipped.
+  // The plain rule would contradict the picture if a node among them is skipped.
   if (stops.slice(0, length).some(({ verdict }) => verdict !== 'chosen'))
-    return `the nearest ${length === 1 ? 'node' : `${length} nodes`}${sign}, as balance allows`;
+    return `the first ${length === 1 ? `node${sign} that is` : `${length} nodes${sign} that are`} not skipped`;
   return length === 1
     ? `the first node${sign} gets the replica`
     : `the first ${length} nodes${sign} get a replica`;

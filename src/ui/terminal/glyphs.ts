@@ -28,8 +28,6 @@ export interface Glyphs {
   readonly recovering: string;
   /** A key on the ring. */
   readonly key: string;
-  /** A shard on the ring, other than that of the key. */
-  readonly shard: string;
   readonly pointer: string;
   /** A replica that asks for pre-votes. That of a candidate is `pointer`. */
   readonly preCandidate: string;
@@ -79,7 +77,6 @@ export const UNICODE: Glyphs = {
   leaving: '↑',
   recovering: 'r',
   key: '◆',
-  shard: '◇',
   pointer: '▲',
   preCandidate: '△',
   ownEntry: '▼',
@@ -121,7 +118,6 @@ export const ASCII: Glyphs = {
   leaving: '<',
   recovering: 'r',
   key: '@',
-  shard: '#',
   pointer: '^',
   preCandidate: 'q',
   ownEntry: 'v',

@@ -2,12 +2,13 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { printedLines, widthOf } from '../../../src/base/text/span.js';
+import { printedLines } from '../../../src/base/text/span.js';
 import { placeShards } from '../../../src/contracts/shards/placement.js';
 import { balanceOf, Ring } from '../../../src/protocols/ring/index.js';
+import { place, wrapText } from '../../../src/ui/cli/ring/lookup-text.js';
 import { formatRing, showRing } from '../../../src/ui/cli/ring/show-text.js';
 import { LessonScreen } from '../../../src/ui/learn/demo/lesson-screen.js';
-import { LESSON_MEMBERS, RING_LESSON } from '../../../src/ui/learn/demo/stories/ring.js';
+import { RING_LESSON } from '../../../src/ui/learn/demo/stories/ring.js';
 import { chanceLines, usualShares } from '../../../src/ui/ring/chance.js';
 import { moduloOwner, movedByModulo, numberingOf } from '../../../src/ui/ring/modulo.js';
 import { moveFiguresOf } from '../../../src/ui/ring/move-figures.js';
@@ -25,6 +26,7 @@ import { createElement, render } from '../ink.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 const MEMBERS = { all: NODES, running: NODES };
+const KV_MEMBERS = { all: ['kv1', 'kv2', 'kv3'], running: ['kv1', 'kv2', 'kv3'] };
 const VIEW = { key: '', selected: '', glyphs: UNICODE, width: 80, height: 17 };
 
 const textOf = (scene: RingScene, height = VIEW.height): string =>
@@ -145,12 +147,11 @@ test.each([
   },
 );
 
-test('a share outside of the usual range is called an exception, in the tour as in ring show', () => {
-  const scene = sceneOf(LESSON_MEMBERS, UNCHANGED);
+test('a share outside of the usual range is called an exception in ring show', () => {
+  const scene = sceneOf(KV_MEMBERS, UNCHANGED);
   const words = /By chance, a node gets 29 % to 38 %.*on 19 of 20 such rings\. kv2 is an.*exception\./s;
-  expect(textOf(scene)).toMatch(words);
   expect(formatRing(scene.ring, showRing(scene.ring), UNICODE, (_, text) => text)).toMatch(words);
-  expect(textOf(sceneOf(MEMBERS, UNCHANGED))).not.toContain('exception');
+  expect(chanceLines(balanceOf(Ring.of(NODES)).nodes, 80).join()).not.toContain('exception');
   expect(chanceLines(balanceOf(Ring.of(['a', { name: 'b', weight: 2 }])).nodes, 80)).toEqual([]);
 });
 
@@ -169,7 +170,7 @@ test('the picture of the manual has a dot for each ring token, and the owner of 
 });
 
 test('a new node is called that, and no name stands beside the ring token of another node', () => {
-  const scene = sceneOf(LESSON_MEMBERS, { ...UNCHANGED, virtualNodes: 3, added: ['kv4'] });
+  const scene = sceneOf(KV_MEMBERS, { ...UNCHANGED, virtualNodes: 3, added: ['kv4'] });
   expect(textOf(scene)).toMatch(/kv4 +30\.5 % █+ joins$/m);
   const mark = { label: 'k', hash: scene.ring.hashOf('user:23') };
   const pairs = [4, 5, 6, 7].flatMap((radius) =>
@@ -193,18 +194,17 @@ test('the sample keys move as they do on the rings, about as often as all keys',
     const [from, to] = [before.lookup(key), grown.lookup(key)];
     expect(shown).toBe(from === to ? 'stays' : `${from} → ${to}`);
   }
-  expect(rows.map(([, , shown]) => shown === 'stays')).toEqual([true, false, true, true]);
+  expect(rows.map(([, , shown]) => shown === 'stays')).toEqual([true, false, true, true, true]);
 });
 
-test.each([
-  [80, 17],
-  [200, 50],
-])('every step of the lesson fits %i columns and %i rows', (width, height) => {
-  for (const { whatIf = UNCHANGED } of RING_LESSON.pages) {
-    const lines = sceneLines(sceneOf(LESSON_MEMBERS, whatIf), { ...VIEW, width, height });
-    expect(lines.length).toBeLessThanOrEqual(height);
-    expect(Math.max(...lines.map(widthOf))).toBeLessThanOrEqual(width);
-  }
+test('a lookup says so if its way passes 0', () => {
+  const ring = Ring.of(NODES, { virtualNodes: 1 });
+  expect(wrapText([place(ring, 'user:42', 1)])).toContain('wraps around');
+  expect(wrapText([place(ring, 'user:8', 1)])).toBe('');
+});
+
+test('a circle without room for each ring token is full of them', () => {
+  expect(textOf(sceneOf(MEMBERS, UNCHANGED))).toMatch(/●●●0●●●/);
 });
 
 test('the tour goes from step to step, takes a what-if and a key, and quits', async () => {
@@ -215,7 +215,8 @@ test('the tour goes from step to step, takes a what-if and a key, and quits', as
   onTestFinished(unmount);
   await expect.poll(() => stdin.listenerCount('readable')).toBeGreaterThan(0);
   for (const [keys, text] of [
-    ['\r', '3 virtual nodes each'],
+    ['\r', 'RING 2/'],
+    ['\r'.repeat(RING_LESSON.pages.length - 2), '150 virtual nodes each'],
     ['+', 'hash mod N'],
     ['/quince\r', '◆ quince'],
   ] as const) {

@@ -52,6 +52,13 @@ export function formatPlaced(
   );
 }
 
+/** Explains a token that is smaller than its key's hash; empty if there is none. */
+export function wrapText(placed: readonly Placed[]): string {
+  return placed.some(({ hash, token }) => token < hash)
+    ? 'A hash above the largest token wraps around to the smallest token.\n'
+    : '';
+}
+
 /** A sentence for each key whose owner is down, unless no node is left to stand in. */
 export function standInText(ring: Ring, keys: readonly BinaryString[], down: readonly string[]): string {
   const sentences = keys.map((key) => {

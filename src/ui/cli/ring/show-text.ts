@@ -22,13 +22,7 @@ import {
   magnifiedLines,
   type RingDrawing,
 } from '../../ring/ring-drawing.js';
-import {
-  NO_NEWS,
-  type ShardDrawing,
-  shardCircleLines,
-  skipText,
-  walkLines,
-} from '../../ring/shard-drawing.js';
+import { type ShardDrawing, shardCircleLines, skipText, walkLines } from '../../ring/shard-drawing.js';
 import type { Glyphs } from '../../terminal/glyphs.js';
 import { withRingErrors } from './ring-errors.js';
 import { shardWalks } from './shard-lookup.js';
@@ -138,7 +132,7 @@ function keyPicture(drawing: RingDrawing, width: number): Picture {
 function shardPicture(drawing: ShardDrawing, width: number): Picture {
   const reasons = wrapWords(skipText(drawing.walks[drawing.shard] as ShardWalk), width);
   return {
-    circle: shardCircleLines(drawing, NO_NEWS, SIZE),
+    circle: shardCircleLines(drawing, SIZE),
     way: [...walkLines(drawing, () => null, width), ...reasons.map((text) => [{ text }])],
   };
 }

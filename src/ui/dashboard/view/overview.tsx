@@ -124,8 +124,8 @@ function TimelinePanel({ state, ui, width, height }: Omit<ViewProps, 'source'>):
 
 /** The results of actions appear in the timeline, so it keeps this share of the height, however many shards there are. */
 const TIMELINE_SHARE = 0.2;
-/** With fewer rows, as beside an answer, the timeline gives way if that shows all shards. */
-const SHARED_ROWS_MIN = 15;
+/** With fewer rows, as beside an answer or in a tour, the timeline gives way if that shows all shards. */
+const SHARED_ROWS_MIN = 18;
 /** Otherwise, it gives way down to so many rows. */
 const TIMELINE_ROWS_MIN = 2;
 /** With fewer rows, the timeline has no title. */
@@ -134,8 +134,9 @@ const TITLED_ROWS_MIN = 7;
 /** A cluster with shards shows this instead. */
 export function GridView({ state, ui, width, height }: ViewProps): ReactElement {
   const theme = useTheme();
-  const spare = height - (state.shards ?? 0) - GRID_FRAME_ROWS;
-  const fitsWhole = spare >= (height < SHARED_ROWS_MIN ? 0 : TIMELINE_ROWS_MIN);
+  const spare = height - (state.shards ?? 0);
+  // The grid can do with only its titles.
+  const fitsWhole = spare >= (height < SHARED_ROWS_MIN ? 1 : GRID_FRAME_ROWS + TIMELINE_ROWS_MIN);
   const grid = gridLines(state, ui, theme, {
     width,
     height: fitsWhole ? height : height - Math.floor(height * TIMELINE_SHARE),

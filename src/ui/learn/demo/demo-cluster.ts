@@ -2,7 +2,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
 import { formatCount } from '../../../base/text/count.js';
-import { painter } from '../../../base/text/paint.js';
 import { type Backend, controlOf } from '../../../cluster/api/backend.js';
 import { parseCondition } from '../../../cluster/api/condition.js';
 import type { Keys } from '../../../cluster/api/keys.js';
@@ -11,14 +10,11 @@ import type { ClusterStatus } from '../../../cluster/api/status.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { describeEvent } from '../../../contracts/trace/describe-event.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
-import { Ring } from '../../../protocols/ring/index.js';
 import { withKeys } from '../../cli/cluster-access.js';
 import { processContext as context } from '../../cli/command-context.js';
 import { getKey, putKey } from '../../cli/keys/key-operations.js';
-import { formatPlaced, place } from '../../cli/ring/lookup-text.js';
-import { ShardLookup } from '../../cli/ring/shard-lookup.js';
-import { KEY, lineFor, PUT_LINE, VALUE } from './instructions.js';
-import { type Stage, TEXT_COLUMNS } from './stage.js';
+import { KEY, lineFor, putLine, VALUE } from './instructions.js';
+import type { Stage } from './stage.js';
 
 export const TIMEOUT_MS = 10_000;
 /** The time limit of one write attempt while the cluster fails over. */
@@ -66,10 +62,10 @@ export class DemoCluster {
     this.stage.say(`: ${line}`);
   }
 
-  async put(node?: string): Promise<{ writeMs: number }> {
-    this.showLine(PUT_LINE);
+  async put(node?: string, key = KEY): Promise<{ writeMs: number }> {
+    this.showLine(putLine(key));
     const startedMs = performance.now();
-    await this.withKeys(node, (keys) => putKey(keys, KEY, VALUE));
+    await this.withKeys(node, (keys) => putKey(keys, key, VALUE));
     const writeMs = since(startedMs);
     const by = node === undefined ? '' : ` by ${node}`;
     this.stage.say(`OK (answered${by} after ${writeMs} ms, including the connection)`);
@@ -77,33 +73,15 @@ export class DemoCluster {
   }
 
   /** Throws `LOST_WRITE` unless the node answers with the value of `put`. */
-  async get(node: string): Promise<{ readMs: number }> {
+  async get(node: string, key = KEY): Promise<{ readMs: number }> {
     this.stage.title('Get the key: its value is still there');
-    this.showLine(lineFor('get', KEY));
+    this.showLine(lineFor('get', key));
     const startedMs = performance.now();
-    const value = await this.withKeys(node, (keys) => getKey(keys, KEY));
+    const value = await this.withKeys(node, (keys) => getKey(keys, key));
     const readMs = since(startedMs);
-    if (value !== VALUE) throw new UserError('LOST_WRITE', `The cluster lost a write: ${KEY} is ${value}.`);
+    if (value !== VALUE) throw new UserError('LOST_WRITE', `The cluster lost a write: ${key} is ${value}.`);
     this.stage.say(`${value} (answered by ${node} after ${readMs} ms)`);
     return { readMs };
-  }
-
-  async lookUp(): Promise<void> {
-    const { backend, stage } = this;
-    stage.title('Look it up on the ring: the hash of a key decides where it belongs');
-    this.showLine(lineFor('ring lookup', KEY));
-    const nodes = backend.nodes.map(({ id }) => id);
-    const plain = painter(false);
-    const table =
-      backend.sharding === null
-        ? formatPlaced([place(Ring.of(nodes), KEY, nodes.length)], plain)
-        : new ShardLookup(await backend.describe(TIMEOUT_MS), undefined).formatTable(
-            [KEY],
-            plain,
-            TEXT_COLUMNS,
-          );
-    for (const row of table.trimEnd().split('\n')) stage.say(row);
-    if (backend.sharding === null) stage.say('without shards, every node stores every key, whoever owns it');
   }
 
   /** Kills the node, and prints events until a write is acknowledged. Returns the time that took, and the new leader. */

@@ -6,7 +6,8 @@ import { type ClusterState, faultsOf, isDown } from '../../dashboard/model/clust
 
 export const KEY = 'user:1001';
 export const VALUE = 'kim';
-export const PUT_LINE = `put ${KEY} ${VALUE}`;
+export const putLine = (key: string): string => `put ${key} ${VALUE}`;
+export const PUT_LINE = putLine(KEY);
 
 /** What the viewer should do, or wait for. */
 export interface Instruction {

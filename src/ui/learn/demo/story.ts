@@ -54,6 +54,8 @@ export interface Step<P extends Progress, Result> {
 
 export interface Story<P extends Progress = Progress, Result = object> {
   readonly start: P;
+  /** The key of its examples, if that is not the usual one. */
+  readonly key?: string;
   /** In the order in which they are told. Every story has a step `kill`, and ends with `done`. */
   readonly steps: Readonly<Record<P['step'], Step<P, Result>>>;
 }

@@ -60,7 +60,7 @@ export class Tour {
     const { view } = this.step;
     return view === undefined
       ? null
-      : { step: this.progress.step, view, key: toText(this.viewer.key ?? KEY) ?? '' };
+      : { step: this.progress.step, view, key: toText(this.viewer.key ?? this.story.key ?? KEY) ?? '' };
   }
 
   keyOf(key: string): CaptionKey | null {

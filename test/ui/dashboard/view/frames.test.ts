@@ -283,9 +283,9 @@ describe('other views', () => {
     const shown = await Shown.open(desk, { columns: 120 });
     await shown.type('5/user:42');
     expect(shown.text).toMatch(/ n1 +\d\d\.\d % █+$/m);
-    expect(shown.text).toMatch(/hash [\d,]+ of 2\^32\n.* next in line: n\d, n\d$/m);
+    expect(shown.text).toMatch(/hash [\d,]+\n.* preference list: n\d, n\d, n\d$/m);
     const [, owner = ''] = /◆ user:42 belongs to (n\d)/.exec(shown.text) ?? [];
-    const [, next = ''] = /next in line: (n\d)/.exec(shown.text) ?? [];
+    const [, next = ''] = /preference list: n\d, (n\d)/.exec(shown.text) ?? [];
     await desk.feed(reported(owner, null, 'crashed'));
     expect(shown.text).toMatch(new RegExp(`${owner} +✗ off the ring`));
     expect(shown.text).toMatch(new RegExp(`belongs to ${owner}, which is down, so ${next} stands in`));
@@ -298,7 +298,7 @@ describe('other views', () => {
     for (const key of 'v\u001b5') await shown.type(key);
     expect(shown.text).not.toContain('WHAT IF');
     await shown.type('v');
-    expect(shown.text).toMatch(/WHAT IF.*1 virtual node each.*spread 1 % to 75 %/s);
+    expect(shown.text).toMatch(/WHAT IF.*1 ring token each.*n1 +0\.\d %.*n2 +7[45]\.\d %/s);
     await shown.type('V+');
     expect(shown.text).toMatch(/all keys +28\.4 % +75\.0 %/);
     await shown.type('-j-');

@@ -34,7 +34,7 @@ test('a new node shows the share of keys with a new owner, and own keys as examp
   );
   expect(shown.text).toMatch(new RegExp(`:${moved.split(':')[2]}"? +${THREE.lookup(moved)} → n4`));
   await shown.type('\u001b');
-  await expect.poll(() => shown.text).toContain('next in line');
+  await expect.poll(() => shown.text).toContain('preference list');
   expect(shown.text).not.toContain('WHAT MOVED');
 });
 

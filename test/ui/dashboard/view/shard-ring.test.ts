@@ -4,6 +4,7 @@ import { printedLines, widthOf } from '../../../../src/base/text/span.js';
 import { movesBetween } from '../../../../src/contracts/shards/moves.js';
 import { FIRST_STATE } from '../../../../src/ui/dashboard/control/view-state.js';
 import type { ClusterState } from '../../../../src/ui/dashboard/model/cluster-state.js';
+import { gridLines } from '../../../../src/ui/dashboard/view/shards/grid-lines.js';
 import { shardRingLines } from '../../../../src/ui/dashboard/view/shards/shard-ring-lines.js';
 import { themeFor } from '../../../../src/ui/dashboard/view/theme.js';
 import { Desk } from '../hand-fed-source.js';
@@ -29,12 +30,15 @@ test('a key leads to its slot, its shard and the next nodes, and a skipped node 
   const state = await stateAfter(FIVE);
   const text = textOf(state);
   expect(text).toContain('key user:1001 → slot 5712 → shard 4 (slots 5462-6826) → on n1 (leader), n2, n3');
-  expect(text).toContain('clockwise from shard 4: the nearest 3 nodes (●), as balance allows.');
+  expect(text).toContain('clockwise from shard 4: the first 3 nodes (●) that are not skipped.');
   expect(text).toMatch(/^◆(→+●){4}─+●─+\nshard 4 +n3 replica +n4 skipped +n1 replica +n2 replica +n5$/m);
   expect(text).toContain('n4 is skipped: n2 needs this replica to reach its fair share.');
   expect(text).toMatch(/n2 +7 +7-8 /);
-  // One of each sign is in the legend.
-  expect(text.match(/◇/g)).toHaveLength(12);
+  const circle = text
+    .split('\n')
+    .slice(1, 12)
+    .map((row) => row.slice(0, 27));
+  expect(circle.join(' ').match(/n\d/g)?.sort()).toEqual(['n1', 'n2', 'n3', 'n4', 'n5']);
   const all = Array.from({ length: 12 }, (_, shard) => textOf(state, { shard })).join('\n');
   expect(all).toContain('n3 is skipped: it already has its full share, 8 replicas.');
   expect(all).toMatch(/No node is skipped, so the ring picks n\d, n\d and n\d\./);
@@ -45,7 +49,6 @@ test('a node that is down keeps its place, and a shard without a majority says s
   expect(text).toContain('→ on n1, n2, n3\n');
   expect(text).toMatch(/n4 skipped +n1 down +n2 down/);
   expect(text).toContain('Shard 4 has no majority. n1 and n2 are down.');
-  expect(text).toContain('! no leader');
 });
 
 test('while a node joins, the key is where it really is, and each move says whether it is done', async () => {
@@ -118,5 +121,16 @@ test.each([
       expect(text).toMatch(/^[ -~\n]+$/);
       expect(text).toMatch(/> on n\d.*@ shard \d+.*\n@>+o.*skipped/s);
     }
+  }
+});
+
+test('the totals and the legend of the grid give way before a shard does', async () => {
+  const state = await stateAfter(FIVE);
+  for (const height of [13, 14, 15]) {
+    const lines = gridLines(state, UI, themeFor({ LC_ALL: 'C.UTF-8' }), { width: 80, height });
+    const text = printedLines(lines, (_, shown) => shown).join('\n');
+    expect(lines).toHaveLength(height);
+    expect(text.match(/serving/g)).toHaveLength(12);
+    expect(text.includes('★ leader')).toBe(height > 13);
   }
 });

@@ -54,7 +54,7 @@ interface Grid {
   readonly cellColumns: number;
 }
 
-/** At most `height` lines. If not all shards fit, those around the selected one are shown. */
+/** At most `height` lines. The totals, and then the legend, give way if that shows all shards. If not all fit anyway, those around the selected one are shown. */
 export function gridLines(
   state: ClusterState,
   selection: GridSelection,
@@ -64,16 +64,13 @@ export function gridLines(
   const all = shardRows(state);
   if (all.length === 0) return [];
   const grid = { state, selection, glyphs, ...layoutFor(width, state.nodes.length) };
-  const room = Math.max(1, height - GRID_FRAME_ROWS);
+  const room = all.length < height ? all.length : Math.max(1, height - GRID_FRAME_ROWS);
   const top = Math.max(0, Math.min(all.length - room, (selection.shard ?? 0) - Math.floor(room / 2)));
   const rows = all.slice(top, top + room);
   const place = rows.length === all.length ? '' : `${top}-${top + rows.length - 1} of ${all.length} shards`;
-  return [
-    titleLine(grid),
-    ...rows.map((row) => rowLine(grid, row)),
-    totalsLine(grid, all, place),
-    legendLine(grid, rows),
-  ];
+  const below = [totalsLine(grid, all, place), legendLine(grid, rows)];
+  const lacking = place === '' ? Math.max(0, all.length + GRID_FRAME_ROWS - height) : 0;
+  return [titleLine(grid), ...rows.map((row) => rowLine(grid, row)), ...below.slice(lacking)];
 }
 
 function layoutFor(width: number, nodes: number): Pick<Grid, 'cellColumns' | 'hasLeaders' | 'hasSlots'> {

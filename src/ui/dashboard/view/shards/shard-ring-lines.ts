@@ -20,13 +20,7 @@ import type { ShardWalk } from '../../../../contracts/shards/walks.js';
 import { type CircleSize, circleColumns, circleWithin } from '../../../ring/circle.js';
 import { colourOfNode } from '../../../ring/ring-drawing.js';
 import { hintsOf } from '../../../ring/scene-lines.js';
-import {
-  type ShardDrawing,
-  type ShardNews,
-  shardCircleLines,
-  skipText,
-  walkLines,
-} from '../../../ring/shard-drawing.js';
+import { type ShardDrawing, shardCircleLines, skipText, walkLines } from '../../../ring/shard-drawing.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import { shownPlacementChange, type ViewState } from '../../control/view-state.js';
 import type { ClusterState } from '../../model/cluster-state.js';
@@ -79,12 +73,7 @@ export function shardRingLines(
   // The table of the nodes gives way to the moves.
   const hasBoth = trouble.length + moved.length + 1 + table.length <= room;
   const text = [...trouble, ...(moved.length === 0 ? table : hasBoth ? [...moved, BLANK, ...table] : moved)];
-  const news = {
-    failing: rows.filter((one) => !isServing(one)).map(({ id }) => id),
-    moving: ring.moves.filter(({ progress }) => progress !== 'done').map(({ shard }) => shard),
-    moved: ring.moves.filter(({ progress }) => progress === 'done').map(({ shard }) => shard),
-  };
-  const circle = size === null ? [] : circleOf(drawing, news, size);
+  const circle = size === null ? [] : circleOf(drawing, size);
   // Text that has room to spare begins level with the top of the circle, below its row of names.
   const lowered = circle.length > 0 && text.length < room ? [BLANK, ...text] : text.slice(0, room);
   const middle = size === null ? lowered : beside(circle, lowered, textAt);
@@ -99,9 +88,9 @@ export function shardRingLines(
 let drawn: { readonly key: string; readonly lines: readonly Line[] } | null = null;
 
 /** Under load, every report causes a frame, but hardly any changes the circle. */
-function circleOf(drawing: ShardDrawing, news: ShardNews, size: CircleSize): readonly Line[] {
-  const key = JSON.stringify([drawing.walks.length, drawing.shard, drawing.glyphs.key, news, size]);
-  if (drawn?.key !== key) drawn = { key, lines: shardCircleLines(drawing, news, size) };
+function circleOf(drawing: ShardDrawing, size: CircleSize): readonly Line[] {
+  const key = JSON.stringify([drawing.walks[drawing.shard], drawing.names, drawing.glyphs.key, size]);
+  if (drawn?.key !== key) drawn = { key, lines: shardCircleLines(drawing, size) };
   return drawn.lines;
 }
 

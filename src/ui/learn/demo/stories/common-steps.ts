@@ -1,7 +1,7 @@
-/** What the stories of all engines share: the kill, and the get and the lookup that follow it. */
+/** What the stories of all engines share: the kill, and the get that follows it. */
 import { type ClusterState, isPresent } from '../../../dashboard/model/cluster-state.js';
-import { type Instruction, inShell, KEY, lineFor, PUT_LINE, remedyFor } from '../instructions.js';
-import type { Progress, Step, Viewer } from '../story.js';
+import { type Instruction, inShell, KEY, lineFor, putLine, remedyFor } from '../instructions.js';
+import type { Viewer } from '../story.js';
 
 /** For the last page of a lesson. */
 export const PROMPT_LEGEND = [
@@ -14,21 +14,11 @@ export function askToKill(target: string, next: string, state: ClusterState): In
   return remedyFor(state) ?? (state.nodes.every(isPresent) ? { next, line: `kill ${target}` } : { next });
 }
 
-export function askToGet({ key }: Viewer): Instruction {
+export function askToGet({ key }: Viewer, example = KEY): Instruction {
   return key === null
-    ? { next: 'Put a key, so that there is one to get.', line: PUT_LINE }
+    ? { next: 'Put a key, so that there is one to get.', line: putLine(example) }
     : { next: 'Is your key still there? Get it.', line: lineFor('get', key) };
 }
-
-export const LOOK_UP: Omit<Step<Progress, object>, 'advance'> = {
-  perform: (demo) => demo.lookUp(),
-  caption: (_, _state, { key }) => ({
-    happened: 'A write that a majority has stored survives a crash.',
-    next: 'Now look the key up on the hash ring.',
-    line: lineFor('ring lookup', key ?? KEY),
-  }),
-  endsWith: 'lookup',
-};
 
 /** The last step suggests no line, so that one Enter too many neither breaks nor deletes the cluster. */
 export function whereNext(experiment: string, { readonlyCluster }: Viewer): Instruction {

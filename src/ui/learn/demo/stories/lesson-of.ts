@@ -5,11 +5,11 @@ import { PAXOS_HANDOVER } from './paxos.js';
 import { raftHandover } from './raft.js';
 import { RING_LESSON } from './ring.js';
 import { scenarioPages } from './scenario-lesson.js';
+import { shardLesson } from './shard-lesson.js';
 
-/** Null if the tour has none. */
-export async function lessonOf(plan: TourPlan): Promise<Lesson | null> {
+export async function lessonOf(plan: TourPlan): Promise<Lesson> {
   if (plan === null) return RING_LESSON;
-  if (plan.sharding) return null;
+  if (plan.sharding) return shardLesson(plan.sharding);
   const isPaxos = plan.engine === 'paxos';
   const pages = [
     ...(await scenarioPages(isPaxos ? 'paxos' : 'raft')),

@@ -1,4 +1,4 @@
-/** The story of shards: put a key, kill its leader while other shards serve, get the key, look it up, and add a node. */
+/** The story of shards: put a key, kill its leader while other shards serve, get the key, and add a node. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../../base/errors/user-error.js';
 import { keySlot } from '../../../../base/resp/key-slot.js';
@@ -7,41 +7,28 @@ import { wrapWords } from '../../../../base/text/text-width.js';
 import { controlOf } from '../../../../cluster/api/backend.js';
 import type { ClusterStatus, ShardStatus } from '../../../../cluster/api/status.js';
 import { newestSharding } from '../../../../contracts/report/shard-state.js';
-import { movesBetween, type Relocation } from '../../../../contracts/shards/moves.js';
+import { explainedMoves, type Relocation } from '../../../../contracts/shards/moves.js';
 import { keyInShard, type ShardId, shardIds, shardOfKey } from '../../../../contracts/shards/slots.js';
-import type { ShardWalk } from '../../../../contracts/shards/walks.js';
 import { getKey, putKey } from '../../../cli/keys/key-operations.js';
-import { shardRing, shardWalks } from '../../../cli/ring/shard-lookup.js';
+import { shardRing } from '../../../cli/ring/shard-lookup.js';
 import { type ClusterState, isDown, isPresent, raftReport } from '../../../dashboard/model/cluster-state.js';
-import { isMoving, isServing, type ShardRow, shardRows } from '../../../dashboard/model/shards/shard-rows.js';
+import { isServing, type ShardRow, shardRows } from '../../../dashboard/model/shards/shard-rows.js';
 import { type MoveFigures, moveFiguresOf, moveFiguresText } from '../../../ring/move-figures.js';
-import { ruleText, skipText } from '../../../ring/shard-drawing.js';
 import { type DemoCluster, since } from '../demo-cluster.js';
-import { KEY, PUT_LINE, remedyFor, VALUE } from '../instructions.js';
+import { putLine, remedyFor, VALUE } from '../instructions.js';
 import { TEXT_COLUMNS } from '../stage.js';
 import type { Story, Viewer } from '../story.js';
-import { askToGet, askToKill, LOOK_UP, whereNext } from './common-steps.js';
+import { askToGet, askToKill, whereNext } from './common-steps.js';
+import { SHARD_KEY } from './shard-lesson.js';
 
 interface ShardProgress {
-  readonly step:
-    | 'elect'
-    | 'write'
-    | 'kill'
-    | 'fail over'
-    | 'get'
-    | 'look up'
-    | 'start'
-    | 'add'
-    | 'move'
-    | 'done';
+  readonly step: 'elect' | 'write' | 'kill' | 'fail over' | 'get' | 'start' | 'add' | 'move' | 'done';
   /** The shard of the key. */
   readonly shard: ShardId;
   /** Its leader, then the one that was killed. Empty before the first election. */
   readonly leader: string;
-  /** The shards as they were when the step began; during a failover, just before the kill. */
+  /** The shards as they were when they were last seen before the write. */
   readonly before: readonly ShardRow[];
-  /** What the shards of other leaders committed during the failover. */
-  readonly meanwhile: number;
   /** Since when the tour waits for the leaders to spread; null while it does not. */
   readonly electedMs: number | null;
   /** The number of nodes on the ring before one is added. */
@@ -69,35 +56,39 @@ const STEP_TIMEOUT_MS = 60_000;
 const SPREAD_TIMEOUT_MS = 30_000;
 const SPREAD_POLL_MS = 100;
 const RETRY_MS = 20;
-const GROUP = 'shard is a Raft group';
-const CATCHING_UP = 'catches up on its own shards only';
+const MODULO =
+  'the simple rule that divides a hash by the number of nodes, and lets the remainder pick the node.';
+const WHY_BETWEEN_OLD =
+  'The fair shares change too, and with them who is skipped. So a few replicas may move between old nodes.';
 
 export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
-  start: { step: 'elect', shard: 0, leader: '', before: [], meanwhile: 0, electedMs: null, holders: 0 },
+  start: { step: 'elect', shard: 0, leader: '', before: [], electedMs: null, holders: 0 },
+  key: SHARD_KEY,
   steps: {
     elect: {
       async perform(demo) {
         const shards = await spreadShards(demo);
-        demo.stage.title(`Place: each ${GROUP}, on the nodes that the ring picks`);
+        demo.stage.title('Elect: each shard gets a leader among its replicas');
         for (const { id, leader, replicas, slots } of shards) {
           demo.stage.say(`shard ${id}: slots ${slots.join('-')} on ${namesOf(replicas)}; ${leader} leads`);
         }
-        return { shards: shards.length, key: KEY, slot: keySlot(KEY), shard: shardOfKey(KEY, shards.length) };
+        return {
+          shards: shards.length,
+          key: SHARD_KEY,
+          slot: keySlot(SHARD_KEY),
+          shard: shardOfKey(SHARD_KEY, shards.length),
+        };
       },
       caption(_, state) {
         const rows = shardRows(state);
-        const spread = `${rows.filter(isLedAsPlanned).length} of ${rows.length} are in place`;
         return {
-          happened: `${formatCount(state.shards ?? 0, 'shard')} on ${state.nodes.length} nodes. Each ${GROUP}.`,
-          next:
-            rows.length > 0 && rows.every(isServing)
-              ? `Wait: the leaders spread evenly over the nodes; ${spread}.`
-              : 'Wait: each one elects a leader of its own.',
+          happened: `${formatCount(state.shards ?? 0, 'shard')} on ${state.nodes.length} nodes.`,
+          next: `Wait: each shard elects a leader. Some hand over in a further election, so that the leaders spread evenly over the nodes; ${rows.filter(isLedAsPlanned).length} of ${state.shards} are in place.`,
         };
       },
       advance({ electedMs }, state) {
         const before = shardRows(state);
-        const shard = shardOfKey(KEY, before.length);
+        const shard = shardOfKey(SHARD_KEY, before.length);
         const leader = before[shard]?.leader;
         if (!leader || !before.every(isServing)) return null;
         // The first elections favour some nodes by chance, and a kill of such a node would stop most shards.
@@ -110,15 +101,15 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
       async perform(demo, { shard = 0 }) {
         const { shards } = await demo.waitFor('healthy', STEP_TIMEOUT_MS);
         const replicas = shards[shard]?.replicas ?? [];
-        demo.stage.title('Put a key: its slot decides the shard, and any node forwards to it');
+        demo.stage.title('Put a key: its slot decides the shard, and any node passes it on');
         const other = demo.backend.nodes.find(({ id }) => !replicas.includes(id))?.id;
-        await demo.put(other);
+        await demo.put(other, SHARD_KEY);
         demo.stage.say(`the key is in shard ${shard}, of which ${other} has no replica`);
       },
       caption: () => ({
         happened: 'Every shard has a leader, and the nodes share that work.',
-        next: 'Put a key, and watch the commit index of its shard.',
-        line: PUT_LINE,
+        next: 'Put the key from the lesson, and watch the COMMIT of shard 0.',
+        line: putLine(SHARD_KEY),
       }),
       advance: followLeader,
     },
@@ -129,9 +120,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         const keys = keysOf(before.length);
         const leader = before[shard]?.leader ?? '';
         const other = backend.nodes.find(({ id }) => id !== leader)?.id;
-        stage.title(
-          `Kill its leader: send SIGKILL to ${leader}, then write and read every shard at ${other}`,
-        );
+        stage.title(`Kill its leader, ${leader}, then write and read every shard at ${other}`);
         demo.showLine(`kill ${leader}`);
         await demo.act('kill', leader);
         const times = await Promise.all(keys.map((key) => writeAndRead(demo, key, VALUE, other)));
@@ -153,7 +142,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         happened: `Shard ${shard} has committed the write.`,
         ...askToKill(
           leader,
-          `Now kill its leader, ${leader}. Shards with another leader keep serving.`,
+          `Now kill its leader, ${leader}. Shards with another leader will keep serving.`,
           state,
         ),
       }),
@@ -168,46 +157,27 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
           ...(remedy ?? { next: `Wait: the other replicas of shard ${shard} elect a new leader.` }),
         };
       },
-      advance({ before, leader, shard }, state) {
-        const rows = shardRows(state);
-        // A new leader commits an entry of its own, which is no write.
-        const meanwhile = before
-          .filter((row) => row.leader !== leader && row.term === rows[row.id]?.term)
-          .map(({ commitIndex, id }) => Math.max(0, (rows[id]?.commitIndex ?? 0) - (commitIndex ?? 0)))
-          .reduce((total, count) => total + count, 0);
-        return rows[shard] && isServing(rows[shard]) ? { step: 'get', meanwhile } : null;
-      },
+      advance: ({ shard }, state) =>
+        shardRows(state)
+          .filter(isServing)
+          .some(({ id }) => id === shard)
+          ? { step: 'get' }
+          : null,
       awaits: 'new leader',
     },
     get: {
       async perform(demo, { leader }) {
-        await demo.get(demo.backend.nodes.find(({ id }) => id !== leader)?.id ?? '');
+        await demo.get(demo.backend.nodes.find(({ id }) => id !== leader)?.id ?? '', SHARD_KEY);
       },
-      caption({ meanwhile, shard }, state, viewer) {
-        const heir = shardRows(state)[shard]?.leader ?? 'Another node';
-        const others = ` Meanwhile, other shards made ${formatCount(meanwhile, 'commit')}.`;
-        return {
-          happened: `${heir} took over shard ${shard}.${meanwhile === 0 ? '' : others}`,
-          ...askToGet(viewer),
-        };
-      },
+      caption: ({ shard }, state, viewer) => ({
+        happened: `${shardRows(state)[shard]?.leader ?? 'Another node'} took over shard ${shard}: two of three replicas are a majority.`,
+        ...askToGet(viewer, SHARD_KEY),
+      }),
       endsWith: 'read',
     },
-    'look up': {
-      ...LOOK_UP,
-      async perform(demo, { shard = 0 }) {
-        await demo.lookUp();
-        const status = await demo.backend.describe(STEP_TIMEOUT_MS);
-        const walk = shardWalks(shardRing(status), status)[shard] as ShardWalk;
-        const order = walk.stops.map(({ node }) => node).join(', ');
-        const text = `Clockwise from shard ${shard} come ${order}: ${ruleText(walk.stops)}. ${skipText(walk)}`;
-        for (const line of wrapWords(text, TEXT_COLUMNS)) demo.stage.say(line);
-      },
-    },
     start: {
-      view: 'ring',
       async perform(demo, { leader = '' }) {
-        demo.stage.title(`Restart ${leader}: it ${CATCHING_UP}`);
+        demo.stage.title(`Restart ${leader}: it gets what it has missed, for its own shards only`);
         demo.showLine(`start ${leader}`);
         const startedMs = performance.now();
         await demo.act('start', leader);
@@ -216,9 +186,9 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         const all = formatCount(shards.length, 'shard');
         demo.stage.say(`${leader} has the data of ${own} of ${all} after ${since(startedMs)} ms`);
       },
-      caption: ({ leader, shard }) => ({
-        happened: `The key is in shard ${shard}, and a shard goes to the next nodes clockwise.`,
-        next: `${leader} keeps its place on the ring while it is down. Start it again.`,
+      caption: ({ leader }) => ({
+        happened: 'A write that a majority has stored survives a crash.',
+        next: `A crash moves no replica: ${leader} stays on the ring while it is down. Start it again.`,
         line: `start ${leader}`,
       }),
       advance({ leader }, state) {
@@ -240,31 +210,34 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         const relocation = relocationOf(before, await demo.waitFor('healthy', STEP_TIMEOUT_MS));
         const addedNode = added?.id ?? '';
         stage.say(`${addedNode} joined in ${since(startedMs)} ms`);
-        for (const { from, shard, to } of movesBetween(relocation.before, relocation.after))
-          stage.say(`shard ${shard} moved from ${namesOf(from)} to ${namesOf(to)}`);
+        const change = { holders: relocation.holders, changed: [addedNode] };
+        for (const { from, reasons = [], shard, to } of explainedMoves(
+          relocation.before,
+          relocation.after,
+          change,
+        ))
+          stage.say([`shard ${shard} moved from ${namesOf(from)} to ${namesOf(to)}`, ...reasons].join(': '));
         const figures = moveFiguresOf(relocation);
         for (const line of moveFiguresText(figures, 'moved')) stage.say(line);
+        for (const line of wrapWords(`Hash mod N is ${MODULO}`, TEXT_COLUMNS)) stage.say(line);
         return { addedNode, movedReplicas: figures.replicasMoved };
       },
       caption: ({ leader }) => ({
-        happened: `${leader} is back, and ${CATCHING_UP}.`,
-        next: 'Add a node, and watch how few replicas move.',
+        happened: `${leader} is back. Now add a node, and watch how few replicas move.`,
+        next: `You can then compare the ring with hash mod N: ${MODULO}`,
         line: 'node add',
       }),
       advance: ({ holders }, state) => (holdersIn(state) > holders ? { step: 'move' } : null),
     },
     move: {
       view: 'ring',
-      caption: ({ electedMs }, state) =>
-        electedMs === null
-          ? {
-              happened: `The ring has a new node. Shards on the move: ${shardRows(state).filter(isMoving).length}.`,
-              next: 'Wait: each replica arrives as a learner.',
-            }
-          : {
-              happened: 'The replicas have moved.',
-              next: 'Wait: some leaders hand over, so that the new node leads its share.',
-            },
+      caption: ({ electedMs }) => ({
+        happened:
+          electedMs === null
+            ? 'Wait: the new node takes its fair share of the replicas.'
+            : 'The replicas have moved. Wait while the leaders spread evenly again.',
+        next: WHY_BETWEEN_OLD,
+      }),
       advance({ electedMs, holders }, state) {
         // A node that could not be added is taken back.
         if (holdersIn(state) <= holders) return { step: 'add' };
@@ -278,14 +251,14 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
     done: {
       view: 'ring',
       async perform(demo, { addedNode, shards = 1 }) {
-        demo.stage.title(`Check at ${addedNode}: the acknowledged writes are still there`);
-        const keys = [KEY, ...keysOf(shards)];
+        demo.stage.title(`Check at ${addedNode}: all writes are still there`);
+        const keys = [SHARD_KEY, ...keysOf(shards)];
         const values = await demo.withKeys(addedNode, (connection) =>
           Promise.all(keys.map((key) => getKey(connection, key))),
         );
         const lost = keys.find((_, index) => values[index] !== VALUE);
         if (lost !== undefined) throw new UserError('LOST_WRITE', `The cluster lost a write of ${lost}.`);
-        demo.stage.say(`get ${KEY}, and another key of every shard: ${VALUE}`);
+        demo.stage.say(`get ${SHARD_KEY}, and another key of every shard: ${VALUE}`);
       },
       caption: (_, { placement }, viewer) => ({
         happened: lessonOf(placement?.change?.figures),
@@ -338,9 +311,9 @@ function namesOf(nodes: readonly string[]): string {
   return nodes.toSorted().join(', ');
 }
 
-/** One key of each shard, other than `KEY`: writing that again would hide its loss. */
+/** One key of each shard, other than `SHARD_KEY`: writing that again would hide its loss. */
 function keysOf(shards: number): readonly string[] {
-  return shardIds(shards).map((id) => keyInShard(id, shards, 'probe:'));
+  return shardIds(shards).map((id) => keyInShard(id, shards, 'sample:'));
 }
 
 /**
@@ -369,7 +342,7 @@ function followLeader(
 ): Partial<ShardProgress> | null {
   const { before, step } = progress;
   const rows = shardRows(state);
-  const shard = shardOfKey(key ?? KEY, rows.length);
+  const shard = shardOfKey(key ?? SHARD_KEY, rows.length);
   const leader = rows[shard]?.leader;
   const known = state.nodes.find(({ id }) => id === progress.leader);
   if (known !== undefined && isDown(known)) return { step: 'fail over' };

@@ -18,32 +18,27 @@ test('the tour follows a write, a failover and a move', async () => {
     const line = await visit.see(...shardedReports({ nodes: 5, shards: 8, ...changes }));
     return `${visit.text}\n: ${line}`;
   };
-  const [leader = '', heir] = placed(5, 8)[2] ?? [];
+  const [leader = '', heir] = placed(5, 8)[0] ?? [];
   const spared = placed(5, 8).filter(([first]) => first !== leader).length;
-  expect(await textAt({ change: () => ({ role: 'follower' }) })).toMatch(/^1 of 10: 8 shards on 5 nodes/);
-  expect(await textAt({})).toMatch(/^2 of 10: .*: put user:1001 kim$/s);
-  expect(await textAt({ change: () => ({ commitIndex: 11 }) })).toMatch(/^2 of 10/);
+  expect(await textAt({ change: () => ({ role: 'follower' }) })).toMatch(/^1 of 9: 8 shards on 5 nodes/);
+  expect(await textAt({})).toMatch(/^2 of 9: .*: put user:1022 kim$/s);
+  expect(await textAt({ change: () => ({ commitIndex: 11 }) })).toMatch(/^2 of 9/);
   expect(await textAt({ change: () => ({ dataBytes: 40 }) })).toContain(`: kill ${leader}`);
   expect(await textAt({ crashed: [leader] })).toContain(`Shards that still serve: ${spared}/8`);
-  const reelected = placed(5, 8).findIndex(([first]) => first !== leader);
   const change: ShardedScene['change'] = (shard, node) => ({
     commitIndex: 12,
-    ...(shard === reelected && { term: 3 }),
-    ...(shard === 2 && node === heir && { role: 'leader' }),
+    ...(shard === 0 && node === heir && { role: 'leader' }),
   });
-  expect(await textAt({ crashed: [leader], change })).toContain(
-    `${heir} took over shard 2. Meanwhile, other shards made ${2 * (spared - 1)} commits.`,
-  );
-  expect(visit.ran('read')).toBe('ring lookup user:1001');
-  expect(visit.ran('lookup')).toBe(`start ${leader}`);
+  expect(await textAt({ crashed: [leader], change })).toContain(`${heir} took over shard 0`);
+  expect(visit.ran('read')).toBe(`start ${leader}`);
   expect(await textAt({})).toContain(': node add');
-  expect(await textAt({ nodes: 6, actual: placed(5, 8) })).toMatch(/^9 of 10/);
+  expect(await textAt({ nodes: 6, actual: placed(5, 8) })).toMatch(/^8 of 9/);
   // The new node was taken back, and is added again.
   expect(await textAt({})).toContain(': node add');
-  expect(await textAt({ nodes: 6, actual: placed(5, 8) })).toMatch(/^9 of 10/);
+  expect(await textAt({ nodes: 6, actual: placed(5, 8) })).toMatch(/^8 of 9/);
   const last = await textAt({ nodes: 6, placementVersion: 2, change: () => ({ placementVersion: 2 }) });
   const [, moved, byModulo] =
-    /^10 of 10: (\d) of 24 replicas moved\. Hash mod N would have moved (\d+)\./.exec(last) ?? [];
+    /^9 of 9: (\d) of 24 replicas moved\. Hash mod N would have moved (\d+)\./.exec(last) ?? [];
   expect(Number(moved)).toBe(movesBetween(placed(5, 8), placed(6, 8)).length);
   expect(Number(byModulo)).toBeGreaterThan(Number(moved));
 });
@@ -55,10 +50,10 @@ test('the tour begins once the leaders are spread, or have had their time for th
     await visit.see(...shardedReports({ nodes: 5, shards: 8, actual: crowded }));
     visit.nowMs += 25_000;
     expect(await visit.see()).toBeNull();
-    expect(visit.text).toMatch(/^1 of 10: 8 shards.*leaders spread evenly over the nodes; [0-7] of 8/s);
+    expect(visit.text).toMatch(/^1 of 9: 8 shards.*leaders spread evenly over the nodes; [0-7] of 8/s);
     if (end === 'overdue') visit.nowMs += 5000;
     const reports = end === 'spread' ? shardedReports({ nodes: 5, shards: 8 }) : [];
-    expect(await visit.see(...reports)).toBe('put user:1001 kim');
+    expect(await visit.see(...reports)).toBe('put user:1022 kim');
   }
 });
 
@@ -72,7 +67,7 @@ test('the handovers after a move are no setback', async () => {
   );
   visit.nowMs += 25_000;
   await visit.see();
-  expect(visit.text).toMatch(/^9 of 10: The replicas have moved\.\sWait: some leaders hand over/);
+  expect(visit.text).toMatch(/^8 of 9: The replicas have moved\. Wait while.*move between old nodes/s);
 });
 
 test('Enter opens no shard while a command runs out of sight', async () => {
@@ -89,13 +84,13 @@ test('Enter opens no shard while a command runs out of sight', async () => {
   expect(controller.current()).toEqual(before);
 });
 
-/** The visit is one lookup before the step that speaks of the ring, with an open prompt. */
+/** The visit is one restart before the step that speaks of the ring, with an open prompt. */
 async function beforeTheRing(): Promise<Visit> {
   const visit = new Visit(SHARD_STORY, new Desk({ nodes: 5, shards: 8 }));
-  const [leader = '', heir] = placed(5, 8)[2] ?? [];
+  const [leader = '', heir] = placed(5, 8)[0] ?? [];
   await visit.see(...shardedReports({ nodes: 5, shards: 8 }));
   const change: ShardedScene['change'] = (shard, node) =>
-    shard === 2 && node === heir ? { role: 'leader', term: 3 } : {};
+    shard === 0 && node === heir ? { role: 'leader', term: 3 } : {};
   await visit.see(...shardedReports({ nodes: 5, shards: 8, crashed: [leader], change }));
   visit.ran('read');
   visit.desk.controller.openPrompt();
@@ -106,8 +101,8 @@ test('the ring appears with the sentences about it, once, and the prompt makes r
   const visit = await beforeTheRing();
   const { controller } = visit.desk;
   expect(controller.current().view).toBe('overview');
-  visit.ran('lookup');
-  expect(controller.current()).toMatchObject({ view: 'ring', key: 'user:1001', shard: 2 });
+  await visit.see(...shardedReports({ nodes: 5, shards: 8 }));
+  expect(controller.current()).toMatchObject({ view: 'ring', key: 'user:1022', shard: 0 });
   expect(controller.commands?.current().isOpen).toBe(false);
   controller.show('timeline');
   await visit.see();
@@ -117,7 +112,7 @@ test('the ring appears with the sentences about it, once, and the prompt makes r
 test('the prompt stays open while the viewer types', async () => {
   const visit = await beforeTheRing();
   visit.press('g', 'e');
-  visit.ran('lookup');
+  await visit.see(...shardedReports({ nodes: 5, shards: 8 }));
   expect(visit.desk.controller.commands?.current()).toMatchObject({ isOpen: true, line: { text: 'ge' } });
 });
 
@@ -145,7 +140,7 @@ test('a prompt that has made room opens again if its command fails', async () =>
 test("the node to kill leads the shard of the viewer's own key", async () => {
   const visit = new Visit(SHARD_STORY, new Desk({ nodes: 5, shards: 8 }));
   const leaders = placed(5, 8).map(([first]) => first);
-  const shard = leaders.findIndex((leader) => leader !== leaders[2]);
+  const shard = leaders.findIndex((leader) => leader !== leaders[0]);
   await visit.see(...shardedReports({ nodes: 5, shards: 8 }));
   visit.ran('write', keyInShard(shard, 8, 'own:'));
   expect(await visit.see()).toBe(`kill ${leaders[shard]}`);

@@ -1,0 +1,153 @@
+/** The lesson on shards. It continues that on the ring, and shows the very placement that the tour's cluster will have. */
+import { keySlot } from '../../../../base/resp/key-slot.js';
+import { formatCount } from '../../../../base/text/count.js';
+import { BLANK, beside, type Line } from '../../../../base/text/span.js';
+import { wrapWords } from '../../../../base/text/text-width.js';
+import {
+  PLACEMENT_ALGORITHM,
+  placeShards,
+  type ShardPlacement,
+} from '../../../../contracts/shards/placement.js';
+import { keyInShard, SHARDS_MAX, type Sharding, slotsOf } from '../../../../contracts/shards/slots.js';
+import { type ShardWalk, walksOf } from '../../../../contracts/shards/walks.js';
+import type { ReplicaCondition } from '../../../dashboard/model/shards/shard-rows.js';
+import { signOf, signsText } from '../../../dashboard/view/shards/replica-signs.js';
+import { circleColumns } from '../../../ring/circle.js';
+import { shardCircleLines, skipText, walkLines } from '../../../ring/shard-drawing.js';
+import { UNCHANGED } from '../../../ring/what-if.js';
+import { type Lesson, legendPage, type Page, type PictureContext } from '../lesson.js';
+
+/** It is in shard 0 however many shards there are, and on five nodes, the way of that shard never skips one. */
+export const SHARD_KEY = keyInShard(0, SHARDS_MAX, 'user:', 1001);
+const NAMES: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
+const RADIUS = 5;
+const LISTED_MAX = 12;
+
+const HANDOVER = legendPage(
+  'Now with real processes',
+  'Next, you break a _cluster_ of five real processes with these very shards. Their messages are slowed down, so that you can watch. These labels are new:',
+  [
+    ['put, get', 'The commands that write and read a key.'],
+    [
+      'COMMIT',
+      'How many records a shard has committed: its writes, and notes of its own, such as one for each new leader.',
+    ],
+    ['commits', 'The same for all shards together, and in each second, also as bars.'],
+    ['leads', 'How many shards each node leads.'],
+    ['[ ]', 'The selected node, in the row of the selected shard.'],
+    ['timeline', 'What has happened, with the newest line last.'],
+    ['FAIR', 'How many replicas a node should have.'],
+    ['arriving', 'A replica is being copied to this node. The old one is leaving.'],
+  ],
+);
+
+export function shardLesson(sharding: Sharding): Lesson {
+  const nodes = NAMES.map((name) => ({ name, weight: 1 }));
+  const walks = walksOf(nodes, sharding, PLACEMENT_ALGORITHM);
+  const placement = placeShards(nodes, sharding, PLACEMENT_ALGORITHM);
+  const [leader = '', heir = ''] = placement[0] ?? [];
+  const { min, max } = walks[0]?.stops[0]?.bounds ?? {};
+  const pages: Page[] = [
+    {
+      title: 'Sort the keys into shards',
+      text: `conclave spreads keys over its servers, or _nodes_, in groups. The _hash_ of a key, a number that is computed from its name, picks one of 16,384 numbered _slots_. A range of slots with its keys is a _shard_. Here are ${formatCount(sharding.shards, 'shard')}. A key never changes its shard.`,
+      picture: (context) => [chainLine(context), ...gridOf(placement, LISTED_MAX, [])(context).slice(1)],
+    },
+    {
+      title: 'Place a shard on the ring',
+      text: 'The _ring_ is the circle of all hashes, on which each node has a position, a _ring token_. It now places whole shards instead of single keys. From the hash of the name of a shard, go clockwise: the first three nodes each store a copy of the shard, a _replica_.',
+      picture: (context) => wayLines(walks, context),
+    },
+    {
+      title: 'Each shard has a leader',
+      text: 'One replica of each shard is its _leader_: it takes the writes, and sends them to the other two, its _followers_. Once a _majority_, two of the three, has stored a write, the leader _commits_ it: the write is then final. This method is called _Raft_.',
+      picture: gridOf(placement, 1, NAMES),
+      question: {
+        prompt: `${leader} dies. What happens to shard 0?`,
+        choices: [`It is unusable until ${leader} is back`, 'It pauses until another replica leads'],
+        answer: 1,
+        reason: 'Two of three are still a majority. If two died, the shard would stop until one is back.',
+      },
+    },
+    {
+      title: 'Replace a dead leader',
+      text: 'A follower that no longer hears from its leader asks whether the others would elect it: it is a _pre-candidate_. If so, it becomes a _candidate_, and asks for their _votes_. A majority, its own vote included, makes it the leader. Each such election has a number, its _term_.',
+      picture: gridOf(placement, 1, NAMES, { [leader]: 'down', [heir]: 'candidate' }),
+    },
+    {
+      title: 'Read the grid',
+      text: 'Here all nodes are alive again. Each row is a shard, and each column a node. A node has replicas of only some shards, and leads only a few. So when a node dies, only the shards that it leads pause. The others continue to _serve_: they answer reads and writes.',
+      picture: gridOf(placement, LISTED_MAX, NAMES),
+    },
+    {
+      title: 'What real nodes do differently',
+      text: `Each node really has ${UNCHANGED.virtualNodes} ring tokens, its _virtual nodes_; the pictures show only its first one after the shard. And each node must get its _fair share_ of the replicas, here ${min === max ? max : `${min} or ${max}`}. That can overrule the order on the ring: a node is then _skipped_, and a later one gets the replica.`,
+      picture: (context) => skipLines(walks, context),
+    },
+    HANDOVER,
+  ];
+  return { name: 'SHARDS', next: 'real processes', printedRows: 16, pages };
+}
+
+function chainLine({ theme }: PictureContext, ...rest: readonly string[]): Line {
+  const links = [`key ${SHARD_KEY}`, `slot ${keySlot(SHARD_KEY)}`, 'shard 0', ...rest];
+  return [{ text: links.join(` ${theme.glyphs.arrows[0]} `), bold: true }];
+}
+
+function wayLines(walks: readonly ShardWalk[], context: PictureContext): readonly Line[] {
+  const way = (walks[0]?.stops ?? []).filter(({ verdict }) => verdict === 'chosen').map(({ node }) => node);
+  const drawing = { walks, shard: 0, names: NAMES, glyphs: context.theme.glyphs };
+  const replicas = way.map((node, at) => [{ text: `${node} has replica ${at + 1}` }]);
+  return [
+    ...beside(shardCircleLines(drawing, { radius: RADIUS }), [BLANK, ...replicas], circleColumns(RADIUS) + 3),
+    chainLine(context, `on ${way.join(', ')}`),
+  ];
+}
+
+/** The way of the first shard that skips a full node, which is the simplest reason. */
+function skipLines(
+  walks: readonly ShardWalk[],
+  { theme: { glyphs }, width }: PictureContext,
+): readonly Line[] {
+  const walk =
+    walks.find(({ stops }) => stops.some(({ verdict }) => verdict === 'full')) ?? (walks[0] as ShardWalk);
+  const lines = walkLines({ walks, shard: walks.indexOf(walk), names: NAMES, glyphs }, () => null, width);
+  return [BLANK, ...lines, ...wrapWords(skipText(walk), width).map((text) => [{ text }])];
+}
+
+/** The first rows of the dashboard's grid, without its figures. */
+function gridOf(
+  placement: ShardPlacement,
+  rows: number,
+  names: readonly string[],
+  unusual: Readonly<Record<string, ReplicaCondition>> = {},
+): Page['picture'] {
+  const conditions = placement
+    .slice(0, rows)
+    .map((held) =>
+      names.map(
+        (node) => unusual[node] ?? (node === held[0] ? 'leader' : held.includes(node) ? 'follower' : 'none'),
+      ),
+    );
+  const row = (shard: string, slots: string, cells: readonly string[]): Line => [
+    { text: `${shard.padStart(7)}  ${slots.padEnd(13)}${cells.map((cell) => cell.padEnd(4)).join('')}` },
+  ];
+  return ({ theme: { glyphs } }) => [
+    BLANK,
+    row('SHARD', 'SLOTS', names),
+    ...conditions.map((cells, shard) =>
+      row(
+        String(shard),
+        slotsOf(shard, placement.length).join('-'),
+        cells.map((cell) => signOf(cell, glyphs).text),
+      ),
+    ),
+    ...(rows > 1 && rows < placement.length ? [row(glyphs.ellipsis, '', [])] : []),
+    [
+      {
+        text: `  ${signsText([...new Set(conditions.flat())].sort(), glyphs).replace('none', 'no replica')}`,
+        dim: true,
+      },
+    ],
+  ];
+}
