@@ -1,4 +1,4 @@
-/** The hint for a cluster without quorum suggests to start only nodes that can start. */
+/** Errors blame only the nodes that a command needs, and suggest to start only nodes that can start. */
 import { beforeEach, expect, test } from 'vitest';
 import { ClientError } from '../../../../src/cluster/api/client-error.js';
 import { explainRefusal } from '../../../../src/cluster/local/backend/explain-refusal.js';
@@ -45,4 +45,17 @@ test('suggests to recover from an intact node if the data of the others is lost'
   await stop('n1', 'n2');
   for (const id of ['n1', 'n2']) desk.lose(id);
   expect(await adviceFor()).toMatch(/Run: conclave recover --from n3$/);
+});
+
+test('an unknown outcome blames only nodes that have a replica of its shard', async () => {
+  await desk.output('up --nodes 5 --shards 12 -c wide', 'node kill n1 -c wide');
+  const backend = desk.clusters.open('wide');
+  const explained = (shard: number): Promise<unknown> =>
+    backend.explain(
+      Object.assign(new ClientError('UNKNOWN_OUTCOME', 'no answer', 'check'), { shard }),
+      null,
+      0,
+    );
+  expect(await explained(0)).toMatchObject({ message: expect.stringContaining('n1 crashed') });
+  expect(await explained(11)).toMatchObject({ message: 'no answer' });
 });

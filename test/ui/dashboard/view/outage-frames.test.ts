@@ -6,7 +6,7 @@ import { NOTHING_KNOWN } from '../../../../src/ui/dashboard/model/coordination.j
 import type { Observation } from '../../../../src/ui/dashboard/model/observation.js';
 import { sentenceOf } from '../../../../src/ui/dashboard/model/timeline/timeline.js';
 import { statusLine } from '../../../../src/ui/dashboard/plain/status-line.js';
-import { HEALTHY, LEADERLESS, leaderReport, paxosReport, report, reported } from '../cluster.js';
+import { event, HEALTHY, LEADERLESS, leaderReport, paxosReport, report, reported } from '../cluster.js';
 import { disturbances, split } from '../faults.js';
 import { Desk, type DeskOptions } from '../hand-fed-source.js';
 import { shardedReports } from '../sharded-cluster.js';
@@ -184,6 +184,14 @@ test('during an outage, the grid keeps all of twelve shards, and the links name 
   expect(shown.text).toMatch(/ 11 +15019-16383 /);
   await shown.type('3');
   expect(shown.lines[0]).toMatch(/^default +metadata group /);
+});
+
+test('a shard whose leader is cut off is not said to serve', async () => {
+  const desk = await deskAfter(SHARDED, ...WHOLE);
+  await desk.feed(event({ type: 'faultsChanged', node: 'n1', term: null, faults: ['isolated'] }, 1));
+  const { text } = await open(desk, '1');
+  expect(text).toContain('11/12 shards serving');
+  expect(text).toContain('Cut: n1 with n2,n3. No leader for shard 4.');
 });
 
 test('the details of a dead leader are marked as its last known state', async () => {

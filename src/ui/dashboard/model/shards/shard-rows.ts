@@ -1,5 +1,6 @@
 /** The shards of a cluster and their replicas, as the grid and the ring show them. */
 
+import { isCutOff } from '../../../../contracts/report/links.js';
 import { roleName } from '../../../../contracts/report/role-name.js';
 import type { ReplicaReport } from '../../../../contracts/report/shard-report.js';
 import { type ShardState, shardStates } from '../../../../contracts/report/shard-state.js';
@@ -46,6 +47,7 @@ export function shardRows({ nodes }: ClusterState): readonly ShardRow[] {
 
 function rowsOf(nodes: readonly NodeState[]): readonly ShardRow[] {
   const current = shardStates(seenNow(nodes));
+  const answers = nodes.filter(isPresent).map(({ report }) => report);
   const isComplete = current.length > 0 && current.every(({ term }) => term !== null);
   return (isComplete ? current : shardStates(nodes)).map((known) => {
     const state = current[known.id];
@@ -58,7 +60,11 @@ function rowsOf(nodes: readonly NodeState[]): readonly ShardRow[] {
     const holding = new Set([...replicas, ...learners, ...reports.keys()]);
     const arriving = planned.filter((id) => !replicas.includes(id));
     const leaving = [...holding].filter((id) => !planned.includes(id));
-    const row = { ...shard, arriving, leaving };
+    // A leader that is cut off serves nothing, although the others have not replaced it yet.
+    const isLost = answers.some(
+      (one) => one.id === shard.leader && isCutOff(one, answers, shard.electorates),
+    );
+    const row = { ...shard, arriving, leaving, leader: isLost ? null : shard.leader };
     return { ...row, condition: conditionOf(row) };
   });
 }
@@ -83,14 +89,14 @@ export function isPlacedOn(row: ShardRow, node: string): boolean {
   return row.planned.includes(node) || row.leaving.includes(node);
 }
 
-/** `isCutOff`: injected faults keep the node from a majority of the shard. */
-export function replicaCondition(row: ShardRow, node: NodeState, isCutOff: boolean): ReplicaCondition {
+/** `isIsolated`: injected faults keep the node from a majority of the shard. */
+export function replicaCondition(row: ShardRow, node: NodeState, isIsolated: boolean): ReplicaCondition {
   const { id } = node;
   if (!isPlacedOn(row, id)) return 'none';
   if (isDown(node)) return 'down';
   if (!isPresent(node)) return node.process === 'paused' ? 'paused' : 'silent';
   if (row.leader === id) return 'leader';
-  if (isCutOff) return 'cut off';
+  if (isIsolated) return 'cut off';
   if (row.arriving.includes(id)) return 'arriving';
   if (row.leaving.includes(id)) return 'leaving';
   const report = row.reports.get(id);
