@@ -41,10 +41,10 @@ export async function busyDesk(options: DeskOptions = {}, reports = HEALTHY): Pr
     ...{ locks: [{ name: 'deploy', holder, waiters: [] }], changes: changes.newest },
   };
   desk.source.coordination = { current: () => known, follow: () => () => {}, subscribe: () => () => {} };
-  await desk.feed(
-    ...reports,
+  const election = [
     event({ type: 'electionStarted', node: 'n1', term: 3, preVote: false }),
     event({ type: 'voteReceived', node: 'n1', term: 3, voter: 'n2', preVote: false, granted: true }),
-  );
+  ];
+  await desk.feed(...reports, ...(options.engine === 'paxos' ? [] : election));
   return desk;
 }

@@ -103,6 +103,7 @@ function ClusterScreen({ store, controller, caption }: DashboardProps): ReactEle
           <Content
             controller={controller}
             view={view}
+            around={[...top.filter((line) => line !== names), ...explanation]}
             whole={{ ...view, state: cluster, source: store.source }}
           />
         </Box>

@@ -1,18 +1,42 @@
 /** The help, in place of the view. It scrolls if it does not fit. */
 import { type ReactElement, useLayoutEffect } from 'react';
+import type { Line } from '../../../base/text/span.js';
 import { bindings } from '../control/bindings.js';
+import { subjectOf } from '../control/view-state.js';
 import { Lines } from './lines.js';
 import { helpLines } from './panels/help-lines.js';
-import { useTheme } from './theme.js';
+import { filteredEntries, timelineLines } from './panels/timeline-lines.js';
+import { HEADER_WORDS, VIEW_WORDS, wordLines } from './panels/word-lines.js';
+import { type Theme, useTheme } from './theme.js';
+import type { ViewProps } from './view-props.js';
 import type { Drawing } from './view-table.js';
 
-export function Help({ controller: { can, help }, view: { height, ui, width } }: Drawing): ReactElement {
-  const lines = helpLines(bindings(can), can, ui.view, useTheme());
-  const rows = Math.max(1, height - 1);
-  const topMax = lines.length <= height ? 0 : lines.length - rows;
+const TO_WORDS = 'KEYS   Press Tab to see what the words on this view mean.';
+const TO_KEYS = 'WORDS ON THIS VIEW   Press Tab to see the keys.';
+
+export function Help({ around, controller: { can, help }, view }: Drawing): ReactElement {
+  const { height, ui, width } = view;
+  const theme = useTheme();
+  const lines = ui.help.showsWords
+    ? wordLines(wordsOn(view, around, theme), can, width)
+    : helpLines(bindings(can), can, ui.view, theme);
+  const rows = Math.max(1, height - 2);
+  const topMax = lines.length < height ? 0 : lines.length - rows;
   useLayoutEffect(() => void Object.assign(help, { rows, topMax }), [help, rows, topMax]);
   const top = Math.min(ui.help.top, topMax);
+  const title = [{ text: ui.help.showsWords ? TO_KEYS : TO_WORDS, bold: true }];
   const note = [{ text: top < topMax ? 'Down for more' : 'Up for more', bold: true }];
   const shown = topMax === 0 ? lines : [...lines.slice(top, top + rows), note];
-  return <Lines lines={shown} width={width} height={height} />;
+  return <Lines lines={[title, ...shown]} width={width} height={height} />;
+}
+
+/** Warnings, captions and the timeline can say almost anything, so their words come from their present text. */
+function wordsOn({ height, state, ui, width }: ViewProps, around: readonly Line[], theme: Theme): string {
+  const view = ui.view === 'log' ? subjectOf(state.engine) : ui.view;
+  const subject = ui.help.isAboutDetails ? 'details' : view;
+  const rows = ['overview', 'timeline', 'messages'].includes(subject) ? height : 0;
+  const timeline = timelineLines(filteredEntries(state, ui.filter), theme, { width, rows }, ui.scroll);
+  const texts = [...timeline, ...around].map((line) => line.map(({ text }) => text).join(''));
+  const members = subject === 'overview' && subjectOf(state.engine) === 'members' ? VIEW_WORDS.members : '';
+  return [VIEW_WORDS[subject], members, ...texts, HEADER_WORDS].join(', ');
 }

@@ -1,6 +1,7 @@
 /** How each view of the dashboard is drawn. `control/views.ts` has their titles and keys. */
 
 import type { ReactElement } from 'react';
+import type { Line } from '../../../base/text/span.js';
 import type { Controller } from '../control/controller.js';
 import { subjectOf, type View } from '../control/view-state.js';
 import type { ClusterState } from '../model/cluster-state.js';
@@ -27,6 +28,8 @@ export interface Drawing {
   readonly view: ViewProps;
   /** For the whole cluster, even if a shard is opened. */
   readonly whole: ViewProps;
+  /** The lines above and below the view, whose words the help explains too. */
+  readonly around: readonly Line[];
 }
 
 interface ViewDrawing {

@@ -122,7 +122,7 @@ function paxosLines(report: PaxosReport): readonly Line[] {
   return [
     [
       { text: `newest ballot ${count(report.ballotCounter)}`, bold: true },
-      { text: '  proposer, acceptor and learner' },
+      { text: '  proposer and acceptor' },
     ],
     ...texts.map((text): Line => [{ text }]),
   ];
