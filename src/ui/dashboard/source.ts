@@ -68,22 +68,12 @@ export interface Caption {
   current(): readonly string[];
   /** Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void;
-  /** What a key does that the dashboard has no use for; null if nothing. */
-  keyOf?(key: string): CaptionKey | null;
   /** The line that the empty prompt offers; null if there is none. Listeners hear of a change. */
   suggestion?(): string | null;
   /** What Enter does at this moment, if the focus can do without that key; null if nothing. */
   enter?(): (() => void) | null;
   /** Called after each line that has run at the prompt. */
   onAnswer?(answered: AnsweredLine): void;
-}
-
-export interface CaptionKey {
-  /** What the key will do, such as `play the next move`. It is shown while the key may still begin a command. */
-  readonly intent: string;
-  readonly run: () => void;
-  /** The caption turns to another subject, so the answers above the prompt are cleared. */
-  readonly clearsAnswers?: boolean;
 }
 
 const NO_LINES: readonly string[] = [];

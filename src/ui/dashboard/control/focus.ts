@@ -10,6 +10,8 @@ import { PARTITION_BINDINGS } from './partition-bindings.js';
 import { HELP_BINDINGS } from './view-bindings.js';
 import { VIEWS } from './views.js';
 
+type Action = Pick<ViewBinding, 'intent' | 'keys' | 'run' | 'undo'>;
+
 /** It takes some keys, and leaves the rest to the entries below it. */
 interface Filter {
   takes(controller: Controller, key: string, caption?: Caption): boolean;
@@ -18,7 +20,7 @@ interface Filter {
 /** While it is open, it takes all keys. The first one that is open has the focus. */
 interface Holder {
   isOpen(controller: Controller): boolean;
-  press(controller: Controller, key: string, caption?: Caption): void;
+  press(controller: Controller, key: string): void;
   readonly takesText?: true;
   /** It can do without Enter, so a caption may have that key. */
   readonly sharesEnter?: true;
@@ -64,7 +66,7 @@ const FOCUS = {
   },
   help: {
     isOpen: ({ current }) => current().overlay === 'help',
-    press: (controller, key, caption) => pressBound(controller, key, caption, HELP_BINDINGS),
+    press: (controller, key) => pressBound(controller, key, HELP_BINDINGS),
     sharesEnter: true,
   },
   rowsOfView: {
@@ -100,7 +102,7 @@ export function press(controller: Controller, key: string, caption?: Caption): v
   const taker = ENTRIES.find((entry) =>
     'takes' in entry ? entry.takes(controller, key, caption) : entry.isOpen(controller),
   );
-  if (taker !== undefined && 'press' in taker) taker.press(controller, key, caption);
+  if (taker !== undefined && 'press' in taker) taker.press(controller, key);
 }
 
 /** All that is open. The first has the focus, and each gets it when those before it close. */
@@ -139,27 +141,19 @@ function showsTypedView(controller: Controller): boolean {
 }
 
 /** Runs the key's binding, unless it begins a command. `own` replace the usual bindings. */
-function pressBound(
-  controller: Controller,
-  key: string,
-  caption?: Caption,
-  own: typeof HELP_BINDINGS = [],
-): void {
+function pressBound(controller: Controller, key: string, own: readonly Action[] = []): void {
   controller.remark(null);
-  const ofCaption = caption?.keyOf?.(key);
   const action =
     [...own, ...activeBindings(controller)].find(({ keys }) => keys.includes(key)) ??
-    (ofCaption ? { intent: () => ofCaption.intent, run: ofCaption.run } : refusalOf(controller, key));
+    refusalOf(controller, key);
   const meaning = action && meaningOf(controller, key, action);
   if (controller.letters === null) meaning?.run();
   else controller.letters.press(key, meaning);
 }
 
-type Action = Pick<ViewBinding, 'intent' | 'run' | 'undo'>;
-
 function refusalOf(controller: Controller, key: string): Action | null {
   const reason = whyNot(key, controller.can);
-  return reason === null ? null : { run: () => controller.remark(reason) };
+  return reason === null ? null : { keys: [key], run: () => controller.remark(reason) };
 }
 
 function meaningOf(controller: Controller, key: string, action: Action): Meaning {

@@ -4,7 +4,7 @@ import { holdersOf } from '../../dashboard/control/focus.js';
 import type { Caption } from '../../dashboard/source.js';
 import type { Tour } from './tour.js';
 
-type Guide = Pick<Tour, 'cue' | 'current' | 'keyOf' | 'onAnswer' | 'subscribe' | 'suggestion'>;
+type Guide = Pick<Tour, 'cue' | 'current' | 'keepsEnter' | 'onAnswer' | 'subscribe' | 'suggestion'>;
 
 const WAIT = (): void => undefined;
 
@@ -29,7 +29,6 @@ export function captionOf(tour: Guide, controller: Controller): Caption {
       }),
     suggestion: () => tour.suggestion(),
     enter: () => enterOf(tour, controller),
-    keyOf: (key) => tour.keyOf(key),
     onAnswer: (answered) => tour.onAnswer(answered),
   };
 }
@@ -38,22 +37,14 @@ function enterOf(tour: Guide, controller: Controller): (() => void) | null {
   const { commands } = controller;
   const { busy, overlay, queued } = controller.current();
   const line = tour.suggestion();
-  const otherwise = tour.keyOf('return');
   if (commands === null) return null;
   // A command may run while the prompt has made room for a picture. An early Enter must not replace that picture.
-  if (!commands.isEmpty) return otherwise === null || commands.current().isOpen ? null : WAIT;
-  if (line !== null) {
-    // This very Enter may have released a waiting key, such as K, which the suggestion does not yet know of.
-    if (busy !== null || queued.length > 0) return WAIT;
-    return () => {
-      if (overlay !== null) controller.back();
-      void commands.enter(line);
-    };
-  }
-  if (otherwise === null) return null;
+  if (!commands.isEmpty) return tour.keepsEnter && !commands.current().isOpen ? WAIT : null;
+  if (line === null) return tour.keepsEnter ? () => commands.readOn() : null;
+  // This very Enter may have released a waiting key, such as K, which the suggestion does not yet know of.
+  if (busy !== null || queued.length > 0) return WAIT;
   return () => {
-    if (otherwise.clearsAnswers) commands.press('ctrl-l');
-    else commands.readOn();
-    otherwise.run();
+    if (overlay !== null) controller.back();
+    void commands.enter(line);
   };
 }

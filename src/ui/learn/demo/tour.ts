@@ -5,15 +5,12 @@ import type { KeyUse } from '../../../cluster/api/key-use.js';
 import type { AnsweredLine } from '../../dashboard/command-line.js';
 import { type ClusterState, isPresent, votesMissing } from '../../dashboard/model/cluster-state.js';
 import type { TimelineEntry } from '../../dashboard/model/timeline/timeline-entry.js';
-import type { CaptionKey } from '../../dashboard/source.js';
 import type { DashboardStore } from '../../dashboard/store.js';
 import { type Instruction, inShell, KEY, remedyFor } from './instructions.js';
 import type { Cue, Progress, Scene, Step, Story, Viewer } from './story.js';
 
 /** An election at the slow tempo takes up to 12 s. */
 const PATIENCE_MS = 20_000;
-/** An Enter that comes too early would otherwise open a node or a shard, and hide the overview. */
-const TOO_EARLY: CaptionKey = { intent: 'wait', run: () => undefined };
 
 export class Tour {
   private progress: Progress;
@@ -63,9 +60,9 @@ export class Tour {
       : { step: this.progress.step, view, key: toText(this.viewer.key ?? this.story.key ?? KEY) ?? '' };
   }
 
-  keyOf(key: string): CaptionKey | null {
-    const isWaiting = this.viewer.readonlyCluster === null && this.progress.step !== 'done';
-    return key === 'return' && isWaiting ? TOO_EARLY : null;
+  /** Whether Enter waits for the next suggestion. It would otherwise open a node or a shard, and hide the overview. */
+  get keepsEnter(): boolean {
+    return this.viewer.readonlyCluster === null && this.progress.step !== 'done';
   }
 
   onAnswer({ line, ok, use }: AnsweredLine): void {

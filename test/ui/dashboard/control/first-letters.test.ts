@@ -143,7 +143,7 @@ it.for([
   const tour = {
     ...NO_CAPTION,
     suggestion: () => 'kill leader',
-    keyOf: () => null,
+    keepsEnter: false,
     cue: () => null,
     onAnswer() {},
   };

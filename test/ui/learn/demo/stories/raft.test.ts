@@ -62,7 +62,7 @@ describe('the tour', () => {
     expect(visit.text).toContain('7 of 8: n1 went down again');
     expect(await visit.see(...CAUGHT_UP)).toBeNull();
     expect(visit.text).toMatch(/^8 of 8: Only a leader with a majority.*type quit/s);
-    expect(visit.tour.keyOf('return')).toBeNull();
+    expect(visit.tour.keepsEnter).toBe(false);
   });
 
   it("suggests the viewer's own key, and counts only a get that follows the kill", async () => {
