@@ -24,7 +24,7 @@ describe('without a cluster', () => {
 
   test('demo --ring tells its story in a pipe', async () => {
     const text = await conclave.output('demo', '--ring');
-    expect(text).toMatch(/^1\. Find the owner of a key\n.*hash mod N.*\n6\. Remove a node\n/s);
+    expect(text).toMatch(/^1\. Put a key on a circle\n.*hash mod N.*\n6\. Remove a node\n/s);
     expect(Buffer.from(text, 'latin1').toString()).toMatch(/^(.{0,80}\n)+$/);
   });
 

@@ -25,7 +25,7 @@ const LISTED_MAX = 12;
 
 const HANDOVER = legendPage(
   'Now with real processes',
-  'Next, you break a _cluster_ of five real processes with these very shards. Their messages are slowed down, so that you can watch. These labels are new:',
+  'Next, you break a _cluster_ of five real processes with these very shards. These labels are new:',
   [
     ['put, get', 'The commands that write and read a key.'],
     [
