@@ -144,7 +144,7 @@ export const RULES = {
     explanation: [
       'The proposer asks the acceptors to accept its value under the promised ballot.',
       'An acceptor does, unless it has promised a higher ballot in the meantime.',
-      'A value that a majority has accepted is chosen, and no later ballot can choose another one.',
+      'A value that a majority has accepted is chosen, and every later ballot builds on it.',
     ],
   },
   conflict: {

@@ -1,5 +1,6 @@
 /** Accounts for the ballots that a screen names, but that have no row on it. */
 import { listed } from '../../../base/text/count.js';
+import { ANY_JUMP, isJump, JUMP_WORDS } from './ballot-reasons.js';
 import type { BallotRow } from './ballot-rows.js';
 import type { BallotTable } from './ballot-table.js';
 import { isLaterBallot, proposerOf } from './ballot-text.js';
@@ -36,10 +37,16 @@ export function ballotNotes(
     ...(earlier.length === 0 ? [] : [`the rows of ${listed(earlier)} have scrolled away`]),
     ...(next.length === 0
       ? []
-      : [`${listed(next)} ${next.length === 1 ? 'was' : 'were'} promised in advance`]),
+      : [`${listed(next)} ${next.length === 1 ? 'was' : 'were'} promised along with an earlier accept`]),
     ...(unseen.length === 0 ? [] : [`${listed(unseen)} came while this table was not watching`]),
   ];
+  // The row that first had such a high ballot may have scrolled away, with its reason.
+  const ballots = shown.map(({ ballot }) => ballot);
+  const hasBareJump =
+    ballots.some((ballot, at) => isJump(ballot, ballots.slice(0, at))) &&
+    !shown.some(({ reasons }) => reasons.some((reason) => reason.startsWith(JUMP_WORDS)));
   return [
+    ...(hasBareJump ? [ANY_JUMP] : []),
     ...floor.map(
       (ballot) =>
         `${proposerOf(ballot)} restarted: to keep its old promises, it refuses all ballots below ${ballot}`,

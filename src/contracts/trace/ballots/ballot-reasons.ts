@@ -22,6 +22,13 @@ interface Context {
 
 /** Ballots that are further apart than this look like a mistake. */
 const JUMP_MIN = 1000;
+/** Every reason for a jump begins with these words. */
+export const JUMP_WORDS = 'ballots skip ahead';
+export const ANY_JUMP = `${JUMP_WORDS} when other keys are used, and when a node restarts`;
+
+export function isJump(ballot: string, earlier: readonly string[]): boolean {
+  return earlier.length > 0 && earlier.every((each) => counterOf(ballot) - counterOf(each) > JUMP_MIN);
+}
 
 export function reasonsFor(round: Round, context: Context): readonly Reason[] {
   const isPrepare = round.phase === 'prepare';
@@ -47,12 +54,8 @@ function jumpTo(round: Round, { floors, rounds }: BallotTable): readonly Reason[
     (earlier.length > 0 ? earlier.every((each) => isLaterBallot(floor, each)) : floor === ballot);
   const floor = floors.findLast(isCrossed);
   if (floor !== undefined)
-    return [
-      { text: `ballots skip ahead: ${proposerOf(floor)} restarted, and must never use a ballot twice` },
-    ];
-  const isJump =
-    earlier.length > 0 && earlier.every((each) => counterOf(ballot) - counterOf(each) > JUMP_MIN);
-  return isJump ? [{ text: 'ballots skip ahead when other keys are used, and when a node restarts' }] : [];
+    return [{ text: `${JUMP_WORDS}: ${proposerOf(floor)} restarted, and must never use a ballot twice` }];
+  return isJump(ballot, earlier) ? [{ text: ANY_JUMP }] : [];
 }
 
 function refusals(round: Round, { floors, rounds }: BallotTable): readonly Reason[] {
@@ -136,7 +139,7 @@ function adoption(prepare: Round, context: Context): readonly Reason[] {
 function whyAdopted(prepare: Round, adopted: Vote, hasRival: boolean, { nodes, table }: Context): string {
   const accept = roundIn(table, adopted.ballot, 'accept');
   const isChosen = accept !== undefined && resultOf(accept, table, nodes) === 'chosen';
-  if (hasRival) return `${adopted.ballot} is the highest ballot in the promises`;
+  if (hasRival) return `its ballot ${adopted.ballot} is the highest one reported`;
   const who = carriers(prepare, adopted);
   const accepted = `${who === '' ? 'it was accepted' : `${who} had accepted it`} in ${adopted.ballot}`;
   // A ballot whose row was dropped has only the votes that these promises report.
@@ -145,7 +148,7 @@ function whyAdopted(prepare: Round, adopted: Vote, hasRival: boolean, { nodes, t
     (answer) => answer.type === 'promise' && answer.carried?.ballot === adopted.ballot,
   );
   if (isMajority(prepare.request ?? { electorates: [nodes] }, (node) => voters.includes(node)))
-    return `a majority had accepted it in ${adopted.ballot}, so it was chosen`;
+    return `the promises show that it was chosen in ${adopted.ballot}`;
   return isChosen ? `${accepted}, where it was chosen` : `${accepted}, so it may already be chosen`;
 }
 
@@ -191,7 +194,7 @@ function proposalText(proposer: string, request: BallotRequest, say: Say): strin
       : `${proposer} applies its command, and proposes to create the key with ${say(value)}`;
   const applies = `${proposer} applies its command to ${say(found)}`;
   if (value === null) return `${applies}, and proposes to delete the key`;
-  if (say(found) === say(value)) return `${applies}, and proposes a change that this row cannot show`;
+  if (say(found) === say(value)) return `${applies}, and proposes a change that is not shown`;
   return `${applies}, and proposes ${say(value)} as the key's next value`;
 }
 
@@ -222,7 +225,9 @@ function nextPromise(accept: Round, table: BallotTable): readonly Reason[] {
   const isCited = table.rounds.some(
     (round) => nodesWith(round, (answer) => answer.type === 'refusal' && answer.promised === next).length > 0,
   );
-  if (!isCited && accept !== table.rounds.at(-1)) return [];
+  const isHeld = Object.values(table.acceptors).some(({ promised }) => promised === next);
+  const hasRow = roundIn(table, next, 'accept') !== undefined;
+  if (hasRow || !(isCited || isHeld || accept === table.rounds.at(-1))) return [];
   const proposer = proposerOf(ballot);
   const what = isMajority(request, (node) => promisers.includes(node))
     ? `so ${proposer} can skip its next prepare`

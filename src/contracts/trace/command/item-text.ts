@@ -161,7 +161,7 @@ function detailOf(message: Message, storage: Storage): string | null {
       return `${valueText(message.value)}${message.next === null ? '' : `, with a prepare for ${message.next}`}`;
     case 'rejected':
       return message.promised === null
-        ? "the proposer's age is outdated"
+        ? 'the request is older than the cleanup of a deleted key'
         : `already promised ${message.promised}`;
     default:
       return null;
@@ -175,7 +175,7 @@ function replyText(reply: string): ItemText {
 }
 
 function valueText(value: string | null): string {
-  return value === null ? 'a tombstone' : JSON.stringify(value);
+  return value === null ? "the key's absence" : JSON.stringify(value);
 }
 
 function plain(label: string): ItemText {

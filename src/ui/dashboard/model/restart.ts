@@ -1,5 +1,3 @@
-/** Updates the state of a node after a restart, and explains the effects in the timeline. */
-import { formatCount } from '../../../base/text/count.js';
 import { type NodeRun, type NodeState, paxosReport } from './cluster-state.js';
 import { withEarlierRun } from './paxos-totals.js';
 import { restartProposals } from './proposal-history.js';
@@ -18,19 +16,13 @@ export function restarted(node: NodeState): NodeState {
   };
 }
 
-/** Explains, once per restart, why the counters of a Paxos node fall and its ballots jump. */
+/** Explains, once per restart, why the ballots of a Paxos node jump. */
 export function restartNews(node: NodeState, timeMs: number): readonly Account[] {
-  const { id, earlier, skippedFrom } = node;
-  const report = paxosReport(node);
-  if (report === null || earlier === null || skippedFrom === null) return [];
-  const note = (text: string): Account => noted('restarted', id, timeMs, 'quiet', text);
-  const counted = note(
-    `${id} restarted its counters at 0; totals keep the ${formatCount(earlier.chosen, 'operation')} chosen before`,
-  );
-  const { ballotCounter } = report;
-  if (ballotCounter <= skippedFrom) return [counted];
-  const skipped = `${id} skipped the ballots it had reserved, from ${skippedFrom} to ${ballotCounter}`;
-  return [counted, note(skipped)];
+  const { id, skippedFrom } = node;
+  const counter = paxosReport(node)?.ballotCounter ?? 0;
+  if (skippedFrom === null || counter <= skippedFrom) return [];
+  const text = `${id} skips from ballot ${skippedFrom} to ${counter}, to never use one twice`;
+  return [noted('restarted', id, timeMs, 'quiet', text)];
 }
 
 /** Whether the node restarted between two reports. In a simulation, an event reports restarts instead. */

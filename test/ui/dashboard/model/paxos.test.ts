@@ -1,4 +1,5 @@
 /** A Paxos cluster in the model: totals across restarts, throughput, ballot conflicts, and no leader. */
+
 import { describe, expect, it } from 'vitest';
 import {
   figuresOfNode,
@@ -12,6 +13,8 @@ import { decisionsPerSecond } from '../../../../src/ui/dashboard/model/decision-
 import { observe } from '../../../../src/ui/dashboard/model/observe.js';
 import { proposalsBySecond } from '../../../../src/ui/dashboard/model/proposal-history.js';
 import { sentenceOf } from '../../../../src/ui/dashboard/model/timeline/timeline.js';
+import { headerLines } from '../../../../src/ui/dashboard/view/panels/header-lines.js';
+import { ASCII } from '../../../../src/ui/terminal/glyphs.js';
 import { event, LEADERLESS, NOON_MS, paxosReport, paxosStateAfter, reported } from '../cluster.js';
 
 function chosenAt(node: string, chosen: number, afterMs: number, changes = {}) {
@@ -97,14 +100,21 @@ describe('a restart', () => {
     expect(figuresOfNode(state.nodes[0]!)?.chosen).toBe(106);
   });
 
+  it.each([1, 123_456])('leaves the long ballot in a header of 80 columns, after %d operations', (chosen) => {
+    const state = paxosStateAfter(...LEADERLESS, again(chosen, 4100, 99));
+    const [line = []] = headerLines(state, { hasColours: false, glyphs: ASCII }, 80, {
+      showsApplication: false,
+    });
+    expect(line.map(({ text }) => text).join('')).toMatch(/conflicts \d+ +ballot 100001$/);
+  });
+
   it('is explained once in the timeline', () => {
     const started = event({ type: 'nodeStarted', node: 'n1', term: null, lastLogIndex: 9 }, 4000);
     const state = paxosStateAfter(...LEADERLESS, started, again(0, 4100, 99), again(1, 4200, 99));
     expect(state.timeline.entries.map(sentenceOf)).toEqual([
       'n1 ended, and has a new process',
       'n1 started',
-      'n1 restarted its counters at 0; totals keep the 100 operations chosen before',
-      'n1 skipped the ballots it had reserved, from 9 to 100001',
+      'n1 skips from ballot 9 to 100001, to never use one twice',
     ]);
   });
 
@@ -112,7 +122,7 @@ describe('a restart', () => {
     const started = event({ type: 'nodeStarted', node: 'n1', term: null, lastLogIndex: 9 }, 4002);
     const state = paxosStateAfter(...LEADERLESS, again(0, 4000, 99), started, again(0, 4100, 99));
     expect(state.timeline.entries.map(sentenceOf)[1]).toBe('n1 started');
-    expect(state.timeline.entries).toHaveLength(4);
+    expect(state.timeline.entries).toHaveLength(3);
   });
 
   it('is detected by the event alone in a simulation, which has no processes', () => {

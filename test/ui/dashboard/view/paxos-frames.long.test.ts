@@ -64,7 +64,7 @@ describe('the overview', () => {
     const registers = await Shown.open(desk, { columns: 110 });
     await registers.type('2');
     expect(registers.text).toMatch(
-      /now proposed per second\n▸ n1 +█ +8, 1 lost\n {2}n2 +▄ +4 proposed\n {2}n3 +holds 3 keys$/m,
+      /now +proposed per second\n▸ n1 +█ +8 proposed, 1 conflict\n {2}n2 +▄ +4 proposed\n {2}n3 +holds 3 keys$/m,
     );
   });
 
@@ -127,6 +127,13 @@ describe('the registers', () => {
       .toMatch(/^duel +(● 1073841827\.n2 +){3}"hell…\n( +▲1073841828\.n2){3}$/m);
     const narrow = await Shown.open(desk, { columns: 60 });
     await expect.poll(() => narrow.text).toMatch(/^duel +● 1073\d+… /m);
+  });
+
+  it('call a value chosen that a majority holds, although no acceptor knows that', async () => {
+    const acceptors = ['n1', 'n2', 'n3'].map((node) => held(node, { isChosen: false }));
+    const shown = await Shown.open(await leaderless({ registers: [{ key: 'k', acceptors }] }));
+    await shown.type('2');
+    await expect.poll(() => shown.text).toMatch(/^k +(● 3\.n2 ▲4\.n2 +){3}/m);
   });
 
   it('show a note if there are no keys', async () => {

@@ -124,10 +124,12 @@ function clusterLine(state: ClusterState, glyphs: Glyphs, width: number, showsGr
   const room = Math.max(NAME_COLUMNS_MIN, width - widthOf(joined([kind, ...all], width)));
   const title = [name(room), ...kind];
   const shortTitle = group === null ? [name(NAME_COLUMNS_MIN)] : kind.slice(1);
+  const firstSpare = all.find((fact) => !essential.includes(fact));
   const choices = [
     joined([title, ...all], width),
     joined([title, ...all], width, NARROW_GAP),
     joined([shortTitle, ...all], width, NARROW_GAP),
+    joined([shortTitle, ...all.filter((fact) => fact !== firstSpare)], width, NARROW_GAP),
     joined([shortTitle, ...essential], width, NARROW_GAP),
     joined(essential, width, NARROW_GAP),
   ];
@@ -199,14 +201,17 @@ function proposalFacts(state: ClusterState): Facts {
   const figures = paxosFigures(state);
   if (figures === null) return { all: [[quorumOf(state)]], essential: [] };
   const { ballotCounter, chosen, conflicts } = figures;
-  const essential = [[quorumOf(state)], figure('chosen', formatNumber(chosen))];
-  const all = [
-    ...essential,
+  // The counter is written as in a ballot, without separators.
+  const essential = [
+    [quorumOf(state)],
+    figure('chosen', formatNumber(chosen)),
+    figure('ballot', String(ballotCounter)),
+  ];
+  const others = [
     figure('rounds/op', roundsPerOperation(figures) ?? '-'),
     figure('conflicts', formatNumber(conflicts)),
-    figure('ballot', formatNumber(ballotCounter)),
   ];
-  return { all, essential };
+  return { all: essential.toSpliced(2, 0, ...others), essential };
 }
 
 /** As in `quorum 3/3`; while the voters change, `joint quorum 4/4 + 3/3`. */

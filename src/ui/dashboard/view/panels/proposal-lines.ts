@@ -4,6 +4,7 @@
  */
 
 import { formatCount, formatNumber } from '../../../../base/text/count.js';
+import { compact } from '../../../../base/text/figures.js';
 import { type Line, merged, type Span, spread } from '../../../../base/text/span.js';
 import { columnPlot } from '../../../terminal/plot.js';
 import {
@@ -19,6 +20,8 @@ import { LANE_NAME_COLUMNS, laneName, laneNoteColumns } from './lane-lines.js';
 
 export const PROPOSAL_SECONDS_MAX = 120;
 const RULER_STEP = 10;
+/** For a note such as `12.3k proposed, 120 conflicts`, and a gap. */
+const NOTE_COLUMNS = 30;
 
 /** A ruler first, then one line per node, and one for the proxy, which proposes for the clients of the endpoint. */
 export function proposalLines(
@@ -27,7 +30,7 @@ export function proposalLines(
   theme: Theme,
   width: number,
 ): readonly Line[] {
-  const noteColumns = laneNoteColumns(width);
+  const noteColumns = laneNoteColumns(width) === 0 ? 0 : NOTE_COLUMNS;
   const columns = Math.max(1, Math.min(PROPOSAL_SECONDS_MAX, width - LANE_NAME_COLUMNS - noteColumns));
   const proposers = nodesAndProxy(state);
   const lanes = proposers.map((node) => proposalsBySecond(node.proposals, state.nowMs, columns));
@@ -63,7 +66,10 @@ function noteOf(node: NodeState, seconds: readonly SecondOfProposals[], isProxy:
     return { text: isProxy ? 'the proxy' : `holds ${formatCount(figures.keys, 'key')}`, dim: true };
   return conflicts === 0
     ? { text: `${formatNumber(chosen)} proposed`, dim: true }
-    : { text: `${formatNumber(chosen)}, ${formatNumber(conflicts)} lost`, colour: 'yellow' };
+    : {
+        text: `${compact(chosen)} proposed, ${compact(conflicts)} conflict${conflicts === 1 ? '' : 's'}`,
+        colour: 'yellow',
+      };
 }
 
 /** Labels every tenth second, counted back from now. */

@@ -57,6 +57,9 @@ function linesOf(
   valueColumns: number,
 ): readonly Line[] {
   const newest = newestOf(acceptors);
+  const holders = acceptors.filter(({ accepted }) => accepted === newest?.accepted);
+  // A majority has chosen the value even if no acceptor knows that, as after a restart.
+  const isChosen = holders.some((each) => each.isChosen) || holders.length > acceptors.length / 2;
   const cellOf = (span: Span): Span =>
     padded({ ...span, text: cut(span.text, cell - 1, glyphs.ellipsis) }, cell, '');
   const isStacked = acceptors.some(
@@ -65,7 +68,7 @@ function linesOf(
   const first: Line = [
     padded({ text: `${cut(plainText(key), KEY_COLUMNS - 1, glyphs.ellipsis)} ` }, KEY_COLUMNS, ''),
     ...acceptors.map((acceptor) => {
-      const span = acceptedSpan(acceptor, acceptor.accepted === newest?.accepted, glyphs);
+      const span = acceptedSpan({ ...acceptor, isChosen }, holders.includes(acceptor), glyphs);
       return cellOf(isStacked ? span : { ...span, text: span.text + promiseText(acceptor, glyphs) });
     }),
     valueSpan(newest, valueColumns, glyphs),

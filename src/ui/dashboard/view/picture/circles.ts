@@ -7,8 +7,16 @@ import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { Arrow, PictureNode } from '../../model/picture.js';
 import { type Cell, LabelRoom } from './label-room.js';
 import { arrowLabels, arrowLook, isMutual, linkLabel, type Scene } from './looks.js';
-import { type Face, type Fact, faceOf, outlineLook, spanOf, wordingFor } from './node-face.js';
-import { isNear, outlineOf, type Places, type Point, type Shape, SMALL_ROWS, wayBetween } from './places.js';
+import { type Face, type Fact, faceOf, LABELLED, outlineLook, spanOf, wordingFor } from './node-face.js';
+import {
+  innerColumns,
+  isNear,
+  outlineOf,
+  type Places,
+  type Point,
+  type Shape,
+  wayBetween,
+} from './places.js';
 
 /** Each direction has a way of its own, so that question and answer can pass each other. */
 const WAY_OFFSET = 4;
@@ -77,20 +85,25 @@ function drawOutline({ canvas, room }: Sheet, node: PictureNode, centre: Point, 
   }
 }
 
-function drawFaces({ canvas, scene }: Sheet, centres: readonly Point[], { columns, rows }: Shape): void {
-  const faces = scene.nodes.map((node) => withinRows(faceOf(node, scene), rows - 2));
-  // The outline of a larger circle comes nearer to its first and last words.
-  const width = columns - (rows > SMALL_ROWS ? 4 : 2);
+function drawFaces({ canvas, scene }: Sheet, centres: readonly Point[], shape: Shape): void {
+  const faces = scene.nodes.map((node) => withinRows(faceOf(node, scene), shape.rows - 2));
+  const width = innerColumns(shape);
   faces.forEach((face, place) => {
     const middle = cellOf(centres[place] as Point);
     const parts = PARTS.filter((part) => face[part] !== undefined);
     parts.forEach((part, row) => {
-      const alike = part === 'promised' || part === 'accepted' ? faces : [face];
+      const isRegister = part === 'promised' || part === 'accepted';
+      const alike = isRegister ? faces : [face];
       const wording = wordingFor(
         alike.map((one) => one[part]),
         width,
       );
-      const span = spanOf(face[part] as Fact, wording, width, scene.glyphs);
+      const span = spanOf(
+        face[part] as Fact,
+        isRegister ? Math.min(wording, LABELLED) : wording,
+        width,
+        scene.glyphs,
+      );
       const column = middle.column - Math.floor(textWidth(span.text) / 2);
       canvas.write(column, middle.row + row - Math.floor(parts.length / 2), span);
     });

@@ -102,6 +102,9 @@ function timerFact(left: number, glyphs: Glyphs): Fact {
   return { texts: [`timer ${text}`, text], ...look };
 }
 
+/** The shortest wording of a register that has a label. Boxes use the next, since their columns have titles. */
+export const LABELLED = 2;
+
 function registerFacts(register: Acceptor, { ellipsis }: Glyphs): Pick<Face, 'accepted' | 'promised'> {
   const shorten = (value: string): string => cut(plainText(value), VALUE_COLUMNS, ellipsis);
   const { accepted, pair, promised } = acceptorWords(register, shorten);

@@ -25,9 +25,11 @@ export function pictureLines(
   const key = state.ballots[0]?.key;
   const keyText = key === undefined ? null : `key ${cut(keyWords(key), KEY_COLUMNS, glyphs.ellipsis)}`;
   const scene = { ...picture, selection, selectedArrow, keyText, glyphs };
+  const ballotColumns = Math.max(0, ...picture.nodes.map(({ register }) => register?.promised?.length ?? 0));
+  const wordColumns = ballotColumns + 'acc. =A'.length;
   // Without Braille, outlines, arrows and faulty links would all be rows of dots.
   const places = glyphs.hasBraille
-    ? placesFor(picture.nodes.length, size.width, size.height, state.engine === 'paxos')
+    ? placesFor(picture.nodes.length, size.width, size.height, state.engine === 'paxos' ? wordColumns : null)
     : null;
   return places === null ? boxLines(scene, size) : circleLines(scene, places, size);
 }

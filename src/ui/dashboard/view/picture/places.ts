@@ -37,17 +37,32 @@ const GAP_PER_ROW = 6;
 /** In dots, between the middle of a way and a node that it passes. */
 const CLEARANCE = 6;
 
-/** `width` and `height` in characters. Null if the circles would leave too little room for messages. */
-export function placesFor(nodes: number, width: number, height: number, isWordy = false): Places | null {
+/**
+ * `width` and `height` in characters. Null if the circles would leave too little room for messages. With `wordColumns`, the circles
+ * are those of acceptors, and have at least so many columns for words.
+ */
+export function placesFor(
+  nodes: number,
+  width: number,
+  height: number,
+  wordColumns: number | null = null,
+): Places | null {
   if (nodes > NODES_MAX) return null;
   const gap = nodes > 3 ? GAP.many : GAP.few;
   const fitting = SHAPES.flatMap(({ columns, rows }) =>
-    (isWordy ? WIDENINGS : [0]).map((more) => ({ columns: columns + more, rows })),
+    (wordColumns === null ? [0] : WIDENINGS).map((more) => ({ columns: columns + more, rows })),
   )
-    .filter(({ columns, rows }) => columns <= width && rows <= height)
+    .filter(
+      (shape) => shape.columns <= width && shape.rows <= height && innerColumns(shape) >= (wordColumns ?? 0),
+    )
     .map((shape) => ({ shape, centres: centresOf(nodes, width, height, shape) }))
     .find((places) => hasFreeWays(places, gap + (places.shape.rows - SMALL_ROWS) * GAP_PER_ROW));
   return fitting ?? null;
+}
+
+/** The outline of a larger circle comes nearer to its first and last words. */
+export function innerColumns({ columns, rows }: Shape): number {
+  return columns - (rows > SMALL_ROWS ? 4 : 2);
 }
 
 /** Half the width and the height of a circle, in dots. */

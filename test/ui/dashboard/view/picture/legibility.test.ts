@@ -234,3 +234,14 @@ it.each([
   }
   expect(wrong).toEqual([]);
 });
+
+it.each([46, 60, 80, 102])('labels what an acceptor has promised and accepted, in %d columns', (width) => {
+  const register = { promised: '100010.n3', accepted: '100010.n3', value: 'long', timeMs: 0, chosen: null };
+  const acceptors = Object.fromEntries(idsOf(3).map((id) => [id, register]));
+  const ballots = [{ key: '\0k', acceptors, rounds: [], droppedUpTo: null, floors: [], sampledMs: null }];
+  for (const height of [13, 15, 17, 19]) {
+    const rows = rowsOf({ ...clusterOf({ count: 3, engine: 'paxos' }), ballots }, { width, height });
+    expect(rows.join('\n')).toMatch(/prom(\.|ised) /);
+    if (rows.join().includes('n3=')) expect(rows.join()).toMatch(/acc(\.|epted) /);
+  }
+});

@@ -10,7 +10,7 @@ it.each([false, true])(
     for (let nodes = 1; nodes <= 9; nodes += 1)
       for (const width of [30, 46, 100])
         for (let height = 5; height <= 40; height += 5) {
-          const places = placesFor(nodes, width, height, isWordy);
+          const places = placesFor(nodes, width, height, isWordy ? 0 : null);
           if (places === null) continue;
           const { centres, shape } = places;
           for (const centre of centres) {
