@@ -35,10 +35,10 @@ export function ballotNotes(
   const { earlier = [], floor = [], next = [], unseen = [] } = groups;
   const origins = [
     ...(earlier.length === 0 ? [] : [`the rows of ${listed(earlier)} have scrolled away`]),
-    ...(next.length === 0
+    ...(next.length === 0 ? [] : [`the promises for ${listed(next)} were given in advance, in earlier rows`]),
+    ...(unseen.length === 0
       ? []
-      : [`${listed(next)} ${next.length === 1 ? 'was' : 'were'} promised along with an earlier accept`]),
-    ...(unseen.length === 0 ? [] : [`${listed(unseen)} came while this table was not watching`]),
+      : [`the requests for ${listed(unseen)} came while this table was not watching`]),
   ];
   // The row that first had such a high ballot may have scrolled away, with its reason.
   const ballots = shown.map(({ ballot }) => ballot);
@@ -51,6 +51,6 @@ export function ballotNotes(
       (ballot) =>
         `${proposerOf(ballot)} restarted: to keep its old promises, it refuses all ballots below ${ballot}`,
     ),
-    ...(origins.length === 0 ? [] : [origins.join('; ')]),
+    ...origins,
   ];
 }

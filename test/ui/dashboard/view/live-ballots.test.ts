@@ -139,9 +139,8 @@ it('calls a value chosen that a majority had accepted before the table was opene
   expect(text).toContain('n2 must adopt "A": the promises show that it was chosen in 1.n1');
 });
 
-/** The words that say where a ballot comes from. Each names it within one clause. */
-const ORIGINS =
-  /also promised \S+|all ballots below \S+|the rows of [^;\n]+|[^;\n]*(promised along with|not watching)/g;
+/** The words that say where a ballot comes from, and the notes between the title and the names of the columns. */
+const ORIGINS = /also promised \S+|all ballots below \S+|(?<=--\n).*?(?=^BALLOT )/gms;
 const ballotsIn = (text: string): readonly string[] => text.match(/\b\d+\.n\d\b/g) ?? [];
 
 /** The faults of a screen that shows `text` below what the acceptors hold. */

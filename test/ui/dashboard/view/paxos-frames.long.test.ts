@@ -50,7 +50,7 @@ describe('the overview', () => {
       '  n2     ● running     4.n2           "hello" in 3.n2                    3   7402      1m',
       '  n3     ✗ crashed     ?              ?                                  3   7403       -',
       expect.stringMatching(/^── BALLOTS for the key greeting ── \? no answer seen ─+$/),
-      '4.n2 came while this table was not watching',
+      'the requests for 4.n2 came while this table was not watching',
       expect.stringMatching(/^BALLOT +FROM +REQUEST +n1 +n2 +n3 +RESULT$/),
       expect.stringMatching(/^3\.n2 +n2 +accept "hello" +accepted +accepted +\? +chosen$/),
       ...Array(8).fill(''),
