@@ -109,14 +109,13 @@ export function positionLines(
 ): readonly Line[] {
   const has = (one: Ring | null, name: string): boolean =>
     (one ?? ring).nodes.some((node) => node.name === name);
-  const nodes = names.map((name) => ({
-    hash: Ring.of([name], { virtualNodes: 1 }).table.tokens[0] ?? 0,
-    label: {
-      text: `${has(ring, name) ? glyphs.point : glyphs.crashed} ${name}`,
-      colour: colourOfNode(names, name),
-    },
-    news: has(ring, name) ? (has(before, name) ? '' : 'joins') : 'removed',
-  }));
+  const nodes = names.map((name) => {
+    const [sign, news] = has(ring, name)
+      ? [glyphs.point, has(before, name) ? '' : 'joins']
+      : [glyphs.crashed, 'removed'];
+    const hash = Ring.of([name], { virtualNodes: 1 }).table.tokens[0] ?? 0;
+    return { hash, label: { text: `${sign} ${name}`, colour: colourOfNode(names, name) }, news };
+  });
   const mark = { hash: ring.hashOf(key), label: { text: `${glyphs.key} ${key}`, bold: true }, news: '' };
   return [
     [{ text: `  ${'CLOCKWISE FROM 0'.padEnd(21)}HASH`, dim: true }],

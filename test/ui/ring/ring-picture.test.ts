@@ -4,12 +4,10 @@ import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { printedLines } from '../../../src/base/text/span.js';
 import { placeShards } from '../../../src/contracts/shards/placement.js';
-import { balanceOf, Ring } from '../../../src/protocols/ring/index.js';
+import { Ring } from '../../../src/protocols/ring/index.js';
 import { place, wrapText } from '../../../src/ui/cli/ring/lookup-text.js';
-import { formatRing, showRing } from '../../../src/ui/cli/ring/show-text.js';
 import { LessonScreen } from '../../../src/ui/learn/demo/lesson-screen.js';
 import { RING_LESSON } from '../../../src/ui/learn/demo/stories/ring.js';
-import { chanceLines, usualShares } from '../../../src/ui/ring/chance.js';
 import { moduloOwner, movedByModulo, numberingOf } from '../../../src/ui/ring/modulo.js';
 import { moveFiguresOf } from '../../../src/ui/ring/move-figures.js';
 import { circleLines, colourOfNode } from '../../../src/ui/ring/ring-drawing.js';
@@ -127,32 +125,6 @@ test('the key and every ring token have a character of their own, in their true 
     }
   }
   expect(wrong).toEqual([]);
-});
-
-test.each([
-  [3, 1],
-  [3, 10],
-  [9, 1],
-  [5, 30],
-])(
-  'of %i nodes with %i ring tokens each, about 19 of 20 have a share in the usual range',
-  (count, virtualNodes) => {
-    const [least, most] = usualShares(count, virtualNodes);
-    const shares = Array.from({ length: 400 }, (_, ring) => {
-      const names = Array.from({ length: count }, (_, node) => `r${ring}n${node}`);
-      return balanceOf(Ring.of(names, { virtualNodes })).nodes.map(({ share }) => share);
-    }).flat();
-    const usual = shares.filter((share) => share >= least && share <= most).length / shares.length;
-    expect(Math.abs(usual - 0.95)).toBeLessThan(0.025);
-  },
-);
-
-test('a share outside of the usual range is called an exception in ring show', () => {
-  const scene = sceneOf(KV_MEMBERS, UNCHANGED);
-  const words = /By chance, a node gets 29 % to 38 %.*on 19 of 20 such rings\. kv2 is an.*exception\./s;
-  expect(formatRing(scene.ring, showRing(scene.ring), UNICODE, (_, text) => text)).toMatch(words);
-  expect(chanceLines(balanceOf(Ring.of(NODES)).nodes, 80).join()).not.toContain('exception');
-  expect(chanceLines(balanceOf(Ring.of(['a', { name: 'b', weight: 2 }])).nodes, 80)).toEqual([]);
 });
 
 test('the picture of the manual has a dot for each ring token, and the owner of the example beside it', () => {

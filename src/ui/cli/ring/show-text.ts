@@ -12,7 +12,6 @@ import { ringKeyOf } from '../../../contracts/shards/placement.js';
 import { shardOfKey } from '../../../contracts/shards/slots.js';
 import type { ShardWalk } from '../../../contracts/shards/walks.js';
 import { type Balance, balanceOf, type Location, type Ring } from '../../../protocols/ring/index.js';
-import { chanceLines } from '../../ring/chance.js';
 import { type CircleSize, circleColumns } from '../../ring/circle.js';
 import {
   circleLines,
@@ -112,8 +111,8 @@ export function formatRing(
     return `${picture}\n\n${formatHolders(shown, shards, coloured)}\n${formatSlots(shards)}`;
   const hidden = shown.nodes.length - LISTED_MAX;
   const rest = hidden > 0 ? `and ${hidden} more nodes\n` : '';
-  const balance = [formatBalance(shown).replace(', ', ',\n'), ...chanceLines(shown.nodes, width)];
-  return `${picture}\n\n${formatShares(shown, glyphs, coloured, columns)}${rest}${balance.join('\n')}\n`;
+  const balance = formatBalance(shown).replace(', ', ',\n');
+  return `${picture}\n\n${formatShares(shown, glyphs, coloured, columns)}${rest}${balance}\n`;
 }
 
 interface Picture {

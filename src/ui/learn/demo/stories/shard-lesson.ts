@@ -122,32 +122,21 @@ function gridOf(
   names: readonly string[],
   unusual: Readonly<Record<string, ReplicaCondition>> = {},
 ): Page['picture'] {
-  const conditions = placement
-    .slice(0, rows)
-    .map((held) =>
-      names.map(
-        (node) => unusual[node] ?? (node === held[0] ? 'leader' : held.includes(node) ? 'follower' : 'none'),
-      ),
-    );
+  const conditionOf = (node: string, held: readonly string[]): ReplicaCondition =>
+    unusual[node] ?? (node === held[0] ? 'leader' : held.includes(node) ? 'follower' : 'none');
+  const conditions = placement.slice(0, rows).map((held) => names.map((node) => conditionOf(node, held)));
   const row = (shard: string, slots: string, cells: readonly string[]): Line => [
     { text: `${shard.padStart(7)}  ${slots.padEnd(13)}${cells.map((cell) => cell.padEnd(4)).join('')}` },
   ];
-  return ({ theme: { glyphs } }) => [
-    BLANK,
-    row('SHARD', 'SLOTS', names),
-    ...conditions.map((cells, shard) =>
-      row(
-        String(shard),
-        slotsOf(shard, placement.length).join('-'),
-        cells.map((cell) => signOf(cell, glyphs).text),
-      ),
-    ),
-    ...(rows > 1 && rows < placement.length ? [row(glyphs.ellipsis, '', [])] : []),
-    [
-      {
-        text: `  ${signsText([...new Set(conditions.flat())].sort(), glyphs).replace('none', 'no replica')}`,
-        dim: true,
-      },
-    ],
-  ];
+  return ({ theme: { glyphs } }) => {
+    const signs = conditions.map((cells) => cells.map((cell) => signOf(cell, glyphs).text));
+    const legend = signsText([...new Set(conditions.flat())].sort(), glyphs).replace('none', 'no replica');
+    return [
+      BLANK,
+      row('SHARD', 'SLOTS', names),
+      ...signs.map((cells, shard) => row(String(shard), slotsOf(shard, placement.length).join('-'), cells)),
+      ...(rows > 1 && rows < placement.length ? [row(glyphs.ellipsis, '', [])] : []),
+      [{ text: `  ${legend}`, dim: true }],
+    ];
+  };
 }
