@@ -73,7 +73,7 @@ const BINDINGS: readonly Binding[] = [
     run: (controller) => {
       const { shards } = controller;
       if (shards.isActive && shards.canOpen) shards.open();
-      else controller.toggleDetails();
+      else controller.toggle('details');
     },
   },
   {
@@ -218,7 +218,7 @@ const BINDINGS: readonly Binding[] = [
     hint: 'help',
     group: 'other',
     help: 'this help',
-    run: ({ help }) => help.toggle(),
+    run: (controller) => controller.toggle('help'),
   },
 ];
 

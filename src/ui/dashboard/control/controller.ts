@@ -21,7 +21,6 @@ import { Console } from './console.js';
 import { Field, type Filtered } from './field.js';
 import { FirstLetters } from './first-letters.js';
 import { Freezing } from './freezing.js';
-import { HelpPages } from './help-pages.js';
 import type { KeyTerminal } from './keys/key-actions.js';
 import { KeyBrowser } from './keys/key-browser.js';
 import { OwnWrite } from './own-write.js';
@@ -96,7 +95,6 @@ export class Controller extends Observable {
   /** Plays a replay; null for a live cluster. */
   readonly player: Player | null;
   readonly freezing: Freezing;
-  readonly help: HelpPages;
   readonly field: Field;
   readonly shards: ShardChoice;
   /** Null without a command line, where every letter is a key. */
@@ -114,6 +112,8 @@ export class Controller extends Observable {
   /** Both are null if the dashboard cannot switch. */
   readonly clusterSwitch: ClusterSwitch | null = null;
   readonly clusterList: ClusterList | null = null;
+  /** How many lines of the help are on the screen, and how far they can scroll. The view sets both. */
+  readonly helpRoom = { rows: 1, topMax: 0 };
   private state: ViewState;
   private identity: ClusterState['identity'];
   private readonly queue = new ActionQueue((queued) => this.change({ queued }));
@@ -171,7 +171,6 @@ export class Controller extends Observable {
       });
     this.player = replay === null ? null : new Player(replay, view);
     this.freezing = new Freezing(store, view, this.player);
-    this.help = new HelpPages(view);
     const selected = store.source.membership.nodes[0]?.id ?? '';
     this.state = { ...FIRST_STATE, view: parts.view ?? 'overview', selected };
     this.identity = store.current().identity;
@@ -201,7 +200,7 @@ export class Controller extends Observable {
   /** With a `key`, that text or paste begins a new line. Returns false if there is no prompt. */
   openPrompt(key?: string): boolean {
     if (this.commands === null) return false;
-    if (this.state.overlay === 'help') this.help.toggle();
+    if (this.state.overlay === 'help') this.toggle('help');
     if (key !== undefined) this.takeBackSpace();
     this.commands.open(key);
     return true;
@@ -264,8 +263,19 @@ export class Controller extends Observable {
     this.change({ view, overlay: null, scroll: 0, entry: null, showsMetadata: false });
   }
 
-  toggleDetails(): void {
-    this.change({ overlay: this.state.overlay === 'details' ? null : 'details' });
+  toggle(overlay: 'help' | 'details'): void {
+    const help = { ...FIRST_STATE.help, isAboutDetails: this.state.overlay === 'details' };
+    this.change({ overlay: this.state.overlay === overlay ? null : overlay, help });
+  }
+
+  /** Turns from the page of keys to the page of words, or back. */
+  turnHelp(): void {
+    this.change({ help: { ...this.state.help, showsWords: !this.state.help.showsWords, top: 0 } });
+  }
+
+  scrollHelp(lines: number): void {
+    const top = Math.max(0, Math.min(this.state.help.top, this.helpRoom.topMax) + lines);
+    this.change({ help: { ...this.state.help, top } });
   }
 
   /** Explains the rule that was at work last, or ends that. */

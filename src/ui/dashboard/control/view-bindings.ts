@@ -45,11 +45,9 @@ export const RING_BINDINGS: readonly ViewBinding[] = [
 ];
 
 export const HELP_BINDINGS: readonly Pick<ViewBinding, 'keys' | 'run'>[] = [
-  { keys: ['tab', 'shift-tab'], run: ({ help }) => help.turn() },
-  { keys: ['up', 'k'], run: ({ help }) => help.scroll(-1) },
-  { keys: ['down', 'j'], run: ({ help }) => help.scroll(1) },
-  {
-    keys: ['pageup', 'pagedown'],
-    run: ({ help }, key) => help.scroll(key === 'pageup' ? -help.rows : help.rows),
-  },
+  { keys: ['tab', 'shift-tab'], run: (controller) => controller.turnHelp() },
+  { keys: ['up', 'k'], run: (controller) => controller.scrollHelp(-1) },
+  { keys: ['down', 'j'], run: (controller) => controller.scrollHelp(1) },
+  { keys: ['pageup'], run: (controller) => controller.scrollHelp(-controller.helpRoom.rows) },
+  { keys: ['pagedown'], run: (controller) => controller.scrollHelp(controller.helpRoom.rows) },
 ];

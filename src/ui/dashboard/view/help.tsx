@@ -14,7 +14,7 @@ import type { Drawing } from './view-table.js';
 const TO_WORDS = 'KEYS   Press Tab to see what the words on this view mean.';
 const TO_KEYS = 'WORDS ON THIS VIEW   Press Tab to see the keys.';
 
-export function Help({ around, controller: { can, help }, view }: Drawing): ReactElement {
+export function Help({ around, controller: { can, helpRoom }, view }: Drawing): ReactElement {
   const { height, ui, width } = view;
   const theme = useTheme();
   const lines = ui.help.showsWords
@@ -22,7 +22,7 @@ export function Help({ around, controller: { can, help }, view }: Drawing): Reac
     : helpLines(bindings(can), can, ui.view, theme);
   const rows = Math.max(1, height - 2);
   const topMax = lines.length < height ? 0 : lines.length - rows;
-  useLayoutEffect(() => void Object.assign(help, { rows, topMax }), [help, rows, topMax]);
+  useLayoutEffect(() => void Object.assign(helpRoom, { rows, topMax }), [helpRoom, rows, topMax]);
   const top = Math.min(ui.help.top, topMax);
   const title = [{ text: ui.help.showsWords ? TO_KEYS : TO_WORDS, bold: true }];
   const note = [{ text: top < topMax ? 'Down for more' : 'Up for more', bold: true }];
