@@ -26,7 +26,7 @@ test('it shows no leader under Paxos', async () => {
   const desk = new Desk({ engine: 'paxos' });
   await desk.feed(...LEADERLESS);
   const frame = frameOf(desk);
-  expect(frame).toMatch(/^default paxos {3}quorum 3\/3 {3}chosen 300/);
+  expect(frame).toMatch(/^default paxos +quorum 3\/3 +chosen 300 .*ballot 9$/m);
   expect(frame).toMatch(/n1 +● running +9 +3 +100 +1\.04/);
   expect(frame).not.toMatch(/leader|term/i);
 });

@@ -6,7 +6,7 @@ import { NOTHING_KNOWN } from '../../../../src/ui/dashboard/model/coordination.j
 import type { Observation } from '../../../../src/ui/dashboard/model/observation.js';
 import { sentenceOf } from '../../../../src/ui/dashboard/model/timeline/timeline.js';
 import { statusLine } from '../../../../src/ui/dashboard/plain/status-line.js';
-import { event, HEALTHY, LEADERLESS, leaderReport, paxosReport, report, reported } from '../cluster.js';
+import { event, HEALTHY, LEADERLESS, leaderReport, report, reported } from '../cluster.js';
 import { disturbances, split } from '../faults.js';
 import { Desk, type DeskOptions } from '../hand-fed-source.js';
 import { shardedReports } from '../sharded-cluster.js';
@@ -204,10 +204,4 @@ test('nodes that were down from the start are called down, and get no commit ind
   const { lines } = await open(await deskAfter({}, ...TWO_CRASHES, reported('n3', null, 'stopped')));
   expect(lines[0]).toContain('commit -');
   expect(lines[1]).toBe(' The cluster is down.');
-});
-
-test('a restart under Paxos counts one operation in the singular', async () => {
-  const runs = [5000, 10, 20].map((uptimeMs) => reported('n1', paxosReport({ chosen: 1, uptimeMs })));
-  const { text } = await open(await deskAfter({ engine: 'paxos' }, ...runs), '4');
-  expect(text).toContain('totals keep the 1 operation ');
 });

@@ -220,7 +220,7 @@ describe('a viewer', () => {
         const shown = lines();
         expect(shown).toHaveLength(23);
         // The table of ballots takes the place of the picture.
-        if (frame.ballots.length > 0) expect(textOf(shown)).toMatch(/BALLOT +FROM.*\n\d+\.n\d /);
+        if (frame.ballots.length > 0) expect(textOf(shown)).toMatch(/BALLOT .*REQUEST.*\n\d+\.n\d /);
         else {
           // The logs of seven nodes take the place of the picture. Up to three nodes are circles, and more are boxes.
           const outline =

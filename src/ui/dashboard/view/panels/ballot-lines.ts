@@ -95,17 +95,11 @@ function titleLine(tables: BallotTables, hasUnknown: boolean, glyphs: Glyphs, wi
   if (table !== undefined)
     title.push({ text: 'for the key ', dim: true }, { text: `${short(table.key)} `, bold: true });
   const isSample = table !== undefined && table.sampledMs !== null;
+  const keys = others.slice(0, 3).map(({ key }) => short(key));
   const notes = [
     ...(isSample ? ['a sample, under load'] : []),
     ...(hasUnknown ? [`${UNSEEN} no answer seen`] : []),
-    ...(isSample || others.length === 0
-      ? []
-      : [
-          `other keys: ${others
-            .slice(0, 3)
-            .map(({ key }) => short(key))
-            .join(', ')}`,
-        ]),
+    ...(isSample || keys.length === 0 ? [] : [`other keys: ${keys.join(', ')}`]),
   ];
   for (const note of notes) {
     const more = [rule(2), { text: ` ${note} `, dim: true }];
@@ -127,18 +121,10 @@ interface Layout {
 function layoutOf(rows: readonly BallotRow[], nodes: readonly string[], width: number): Layout {
   const widest = (least: number, texts: readonly string[]): number =>
     Math.max(least, ...texts.map(textWidth));
-  const ballot = widest(
-    'BALLOT'.length,
-    rows.map((row) => row.ballot),
-  );
-  const proposer = widest(
-    'FROM'.length,
-    rows.map((row) => row.proposer),
-  );
-  const request = widest(
-    REQUEST_COLUMNS_MIN,
-    rows.map((row) => row.request),
-  );
+  const textsOf = (field: 'ballot' | 'proposer' | 'request'): string[] => rows.map((row) => row[field]);
+  const ballot = widest('BALLOT'.length, textsOf('ballot'));
+  const proposer = widest('FROM'.length, textsOf('proposer'));
+  const request = widest(REQUEST_COLUMNS_MIN, textsOf('request'));
   const layouts = LAYOUTS.map(({ cell, hasProposer, ...rest }): Layout => {
     const texts = rows.flatMap(({ cells }) => cells.map((each) => each.texts[rest.detail]));
     const least = widest(cell, [...nodes, ...texts]);
