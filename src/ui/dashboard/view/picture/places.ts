@@ -18,7 +18,7 @@ export interface Places {
   readonly shape: Shape;
 }
 
-export const SMALL_ROWS = 5;
+const SMALL_ROWS = 5;
 const SHAPES: readonly Shape[] = [
   { columns: 21, rows: 9 },
   { columns: 17, rows: 7 },
