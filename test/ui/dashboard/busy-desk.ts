@@ -18,13 +18,14 @@ export async function busyDesk(options: DeskOptions = {}, reports = HEALTHY): Pr
     return () => {};
   };
   const entries = [16, 17].map((index) => ({ index, term: 3, text: `SET greeting ${index}` }));
-  const lines = [{ timeMs: NOON_MS, text: 'became leader in term 3', isBad: false }];
+  const isPaxos = options.engine === 'paxos';
+  const lines = [{ timeMs: NOON_MS, text: isPaxos ? 'started' : 'became leader in term 3', isBad: false }];
   const desk = new Desk({
     ...options,
     readKeys: data.read,
     readSizes: data.sizes,
     followCommands,
-    inspection: { entries, lines },
+    inspection: { entries: isPaxos ? [] : entries, lines },
   });
   desk.source.inspectLog = async () => entries;
   const changes = new RecentChanges();
@@ -45,6 +46,6 @@ export async function busyDesk(options: DeskOptions = {}, reports = HEALTHY): Pr
     event({ type: 'electionStarted', node: 'n1', term: 3, preVote: false }),
     event({ type: 'voteReceived', node: 'n1', term: 3, voter: 'n2', preVote: false, granted: true }),
   ];
-  await desk.feed(...reports, ...(options.engine === 'paxos' ? [] : election));
+  await desk.feed(...reports, ...(isPaxos ? [] : election));
   return desk;
 }

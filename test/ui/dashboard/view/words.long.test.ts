@@ -15,6 +15,8 @@ import { Shown } from './shown.js';
 
 /** The keys that lead from the first view to each other one, and to the details of a node. */
 const PLACES = [...'123456789', '3\r'];
+/** What these places show only once they have asked the nodes. */
+const FETCHED: Readonly<Record<string, string>> = { 8: 'greeting', 9: 'greeting', '3\r': 'LOG FILE' };
 const ROOMY = { columns: 140, rows: 60 };
 
 /** Words that the screen uses in another sense than the glossary, and the names of the views. */
@@ -84,10 +86,11 @@ async function explained(shown: Shown): Promise<readonly string[]> {
 }
 
 /** Visits each place, and returns the terms on the screen that the help lacks there. */
-async function unexplained(shown: Shown, places = PLACES): Promise<readonly string[]> {
+async function unexplained(shown: Shown, places = PLACES, fetched = FETCHED): Promise<readonly string[]> {
   const missing: string[] = [];
   for (const keys of places) {
     for (const key of keys) await shown.type(key);
+    await expect.poll(() => shown.text, { interval: 1 }).toContain(fetched[keys] ?? '');
     // The last line names keys, which the other page of the help explains.
     const used = termsIn(
       shown.lines.slice(0, -1).join(',\n').replaceAll(/,$/gm, '').replaceAll(OTHER_SENSES, ''),
@@ -122,7 +125,7 @@ describe('the help lacks no word', () => {
     for (const observation of HEALTHY) desk.source.opened!.feed(observation);
     const shown = await Shown.open(desk, ROOMY);
     await expect.poll(() => shown.text).toContain('ELECTION TIMER');
-    expect(await unexplained(shown)).toEqual([]);
+    expect(await unexplained(shown, PLACES, {})).toEqual([]);
   });
 
   it.each(['raft', 'paxos'] as const)('of a replay of %s', async (engine) => {
