@@ -21,15 +21,15 @@ import type { DemoPlan } from '../src/ui/learn/demo/stories/story-of.js';
 import { glyphsFor } from '../src/ui/terminal/glyphs.js';
 
 export default class Demo extends BaseCommand {
-  static override summary = 'Watch a cluster survive the loss of a node.';
+  static override summary = 'Take a guided tour of Raft, Paxos or the hash ring.';
   static override description =
-    `On a terminal, opens the dashboard on a temporary three-node cluster, with a guided tour: put a key, kill the leader, get the key and look it up on the ring. Enter runs each suggested line, or you type your own. Type quit to leave; it then lists the other tours.
+    `A tour begins with a lesson, in which the real code runs one message at a time. Enter turns the page, and s skips the rest. Then the dashboard opens on a temporary cluster, and you put a key, kill a node, and get the key again. Enter runs each suggested line, or you type your own. Type quit to leave; it then lists the other tours.
 
-With --engine paxos, two proposers then compete for one key: a lower ballot is refused, and a value is adopted. With --shards, the tour has five nodes: it kills the leader of the key's shard while other shards serve, and then adds a node.
+The default tour is on Raft: an election, a write that two of three nodes commit, and a leader that dies or is cut off. With --engine paxos, the lesson is classic Paxos, and then how conclave makes a key that can change.
 
-With --ring, the tour explains consistent hashing and needs no cluster: follow a key to its owner, even out the shares with virtual nodes, and add or remove a node.
+With --ring, the tour explains consistent hashing and needs no cluster. It leads on to the tour of --shards, which has five nodes: it kills the leader of the key's shard while other shards serve, and then adds a node.
 
-In a pipe or with --text, prints the same story with real events and measured times. The cluster is deleted afterwards.`;
+In a pipe or with --text, prints the same lesson, and then the story with real events and measured times. The cluster is deleted afterwards.`;
   static override examples = [
     '<%= config.bin %> demo',
     '<%= config.bin %> demo --engine paxos',

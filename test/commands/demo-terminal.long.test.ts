@@ -37,6 +37,11 @@ async function withDemo(
   }
 }
 
+async function skipLesson(terminal: PseudoTerminal): Promise<void> {
+  await terminal.waitFor('s skip to real processes');
+  terminal.send('s');
+}
+
 /** Waits for each line to be suggested, and runs it with Enter. */
 async function accept(terminal: PseudoTerminal, ...lines: readonly string[]): Promise<void> {
   for (const line of lines) {
@@ -54,12 +59,13 @@ function expectNothingLeft(terminal: PseudoTerminal): void {
 describe('demo', () => {
   terminalTest('advances with Enter alone, and deletes its cluster at the end', () =>
     withDemo(async (terminal) => {
+      const pages = Number(/RAFT 1\/(\d+)/.exec(await terminal.waitFor(/RAFT 1\/\d+ /))?.[1]);
+      expect(findNodeProcesses(home)).toEqual([]);
+      terminal.send('\r'.repeat(pages));
       await accept(terminal, 'put user:1001 kim', 'kill leader', 'get user:1001');
-      await terminal.waitFor(/^kim/m);
-      await accept(terminal, 'ring lookup user:1001');
-      await terminal.waitFor(/leads +term \d+ +quorum 2\/3.*NODE.*LOG.*PREFERENCE LIST/s);
+      await terminal.waitFor(/leads +term \d+ +quorum 2\/3.*NODE.*LOG.*^kim/ms);
       await accept(terminal, 'start n\\d');
-      await terminal.waitFor(/9 of 9: n\d caught up.*type a command/s);
+      await terminal.waitFor(/8 of 8: Only a leader with a majority.*type a command/s);
       terminal.send('quit\r');
       expect(await terminal.exited).toBe(0);
       expectNothingLeft(terminal);
@@ -70,6 +76,7 @@ describe('demo', () => {
   terminalTest('offers the other tours under npm start, and runs the chosen one', () =>
     withDemo(
       async (terminal) => {
+        await skipLesson(terminal);
         await terminal.waitFor(/put user:1001 kim/);
         terminal.send(':quit\r');
         await terminal.waitFor(/3 {2}The hash ring.*Enter to leave/s);
@@ -89,6 +96,7 @@ describe('demo', () => {
 
   terminalTest('stops its nodes if it is interrupted while they start', () =>
     withDemo(async (terminal) => {
+      await skipLesson(terminal);
       await eventually(() => expect(findNodeProcesses(home)).toHaveLength(3));
       // Ctrl-C sends this signal, but it would be an ordinary key if the dashboard had opened meanwhile.
       process.kill(-systemTable().rowOf(terminal.pid)!.group, 'SIGINT');
@@ -100,40 +108,18 @@ describe('demo', () => {
   terminalTest('has a separate tour for Paxos, without an election', () =>
     withDemo(
       async (terminal) => {
-        await terminal.waitFor('1 of 7: Three nodes, no leader.');
+        await skipLesson(terminal);
+        await terminal.waitFor('1 of 6: Three real processes.');
         await terminal.waitFor(/(● running.*?){3}/s);
         terminal.send('w');
         const ballots = await terminal.waitFor(
-          /2 of 7: n1 proposed.*BALLOTS for the key dash-\w+:1.*chosen/s,
+          /2 of 6: n1 was the proposer.*BALLOTS for the key dash-\w+:1.*chosen/s,
         );
         const key = /dash-\w+:1/.exec(ballots)?.[0];
-        terminal.send(':');
-        await terminal.waitFor('Esc close the prompt');
-        terminal.send(`get ${key}\r`);
-        await terminal.waitFor(new RegExp(`^: get ${key}\\n.*type a command`, 'ms'));
-        const refusal = '.*n2 refused: it had promised \\d+\\.n1, a higher ballot than \\d+\\.n3';
-        const pages = [
-          '"A" was.*n3 +● running +nothing +nothing.*accept "A" +accepted +accepted +cut off +chosen',
-          'A majority',
-          `n2 refused${refusal}`,
-          'n3 prepared.*n3 must adopt "A": n2 had accepted it',
-          'Why adopt',
-          'n. refused.*accept "AC" +accepted .*REFUSED',
-          'n1 prepared.*n1 must adopt "AB"',
-          'Why not "AC"',
-        ];
-        for (const [at, page] of pages.entries()) {
-          terminal.send('\r');
-          const screen = await terminal.waitFor(new RegExp(`Duel ${at + 1} of 8: ${page}`, 's'));
-          expect(screen).not.toContain(`: get ${key}`);
-        }
-        terminal.send('\r');
-        // The end of the duel withdraws the suggestion until the nodes have reported again, and an Enter in that moment does nothing.
-        await terminal.waitFor('the duel is over');
         await accept(terminal, 'kill n1', `get ${key}`);
         await terminal.waitFor(/accept "[^"]+" +down +accepted +accepted +chosen/);
-        await accept(terminal, `ring lookup ${key}`, 'start n1');
-        await terminal.waitFor('7 of 7: n1 is back');
+        await accept(terminal, `put ${key} lee`, 'start n1');
+        await terminal.waitFor('6 of 6: Any majority');
         expect(terminal.screen).toMatch(/^demo paxos {3}quorum 3\/3 {3}chosen \d+ {3}rounds\/op/);
         expect(terminal.everything).not.toMatch(/\bterm\b|follower/);
         terminal.press('escape');
@@ -149,7 +135,8 @@ describe('demo', () => {
   terminalTest('ends on Ctrl-C and on a signal', async () => {
     await withDemo(
       async (terminal) => {
-        await terminal.waitFor('2 of 9');
+        await skipLesson(terminal);
+        await terminal.waitFor('2 of 8');
         terminal.send(ctrl('C'));
         expect(await terminal.exited).toBe(0);
         expectNothingLeft(terminal);
@@ -158,6 +145,7 @@ describe('demo', () => {
     );
     await withDemo(
       async (terminal) => {
+        await skipLesson(terminal);
         await terminal.waitFor('In another shell: conclave put user:1001 kim -c demo');
         process.kill(terminal.pid, 'SIGTERM');
         expect(await terminal.exited).toBe(143);

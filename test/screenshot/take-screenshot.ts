@@ -77,20 +77,13 @@ const PICTURES: Readonly<Record<string, Picture>> = {
   },
   paxos: {
     description:
-      'A duel of two Paxos proposers, as a table with a row for each request and a column for each acceptor. n2 refuses the first ballot of n3, because it has promised a higher one. With its second ballot, n3 learns that n2 has accepted A, and adopts that value.',
+      'A page of the tour on Paxos, with a table that has a row for each request and a column for each acceptor. n2 has refused the first ballot of n1, and has accepted blue from n3. With its second ballot, n1 learns of blue, and adopts it.',
     command: ['demo', '--engine', 'paxos'],
     columns: 80,
-    rows: 26,
+    rows: 28,
     take: still(async (terminal) => {
-      for (const page of [
-        /^: put .* Enter/m,
-        '2 of 7',
-        ...[1, 2, 3].map((at) => new RegExp(`Duel ${at} of 8: (?!n\\d runs)`)),
-      ]) {
-        await terminal.waitFor(page);
+      for (let page = 1; !(await terminal.waitFor(`PAXOS ${page}/`)).includes('ANSWER  Blue'); page += 1)
         terminal.press('enter');
-      }
-      await terminal.waitFor(/quorum 3\/3.*Duel 4 of 8.*accept "AB" +cut off +accepted +accepted/s);
     }),
   },
   ring: {
