@@ -72,6 +72,8 @@ export interface Caption {
   suggestion?(): string | null;
   /** What Enter does at this moment, if the focus can do without that key; null if nothing. */
   enter?(): (() => void) | null;
+  /** The view that the text speaks of. It is shown without the names of the others, which would be unexplained words. */
+  view?(): string;
   /** Called after each line that has run at the prompt. */
   onAnswer?(answered: AnsweredLine): void;
 }

@@ -73,9 +73,10 @@ function ClusterScreen({ store, controller, caption }: DashboardProps): ReactEle
   const note = noteOf(cluster, controller);
   const banner = bannerLines(state, captionText, theme, columns, note, names);
   const isCrowded = rows < SPACIOUS_ROWS_MIN && (captionText.length > 0 || note !== null);
+  const hidden = isCrowded ? [BLANK, names] : caption.view?.() === ui.view ? [names] : [];
   // One row less than the terminal: at full height, Ink clears the terminal for every frame.
   const { body, explanation, scrubber, top } = shareRows(rows - 2, {
-    top: [...headerOf(cluster), ...banner.filter((line) => !isCrowded || (line !== BLANK && line !== names))],
+    top: [...headerOf(cluster), ...banner.filter((line) => !hidden.includes(line))],
     scrubber: [scrubberLine(ui, theme, columns)].filter((line) => line !== null),
     explanation: [...explanationOf(state, ui, columns), ...partitionLines(cluster, ui)],
   });

@@ -29,6 +29,7 @@ export function captionOf(tour: Guide, controller: Controller): Caption {
       }),
     suggestion: () => tour.suggestion(),
     enter: () => enterOf(tour, controller),
+    view: () => tour.cue()?.view ?? 'overview',
     onAnswer: (answered) => tour.onAnswer(answered),
   };
 }

@@ -22,7 +22,10 @@ const CIRCLES = { width: 46, height: 13 };
 const SIDE_COLUMNS = 33;
 
 export async function scenarioPages(engine: OwnEngineName): Promise<readonly Page[]> {
-  const scenario = parseScenario(readFileSync(builtFile('..', 'examples', 'tours', `${engine}.txt`), 'utf8'), engine);
+  const scenario = parseScenario(
+    readFileSync(builtFile('..', 'examples', 'tours', `${engine}.txt`), 'utf8'),
+    engine,
+  );
   const { frames, stop } = await playScenario(scenario, null);
   if (stop !== null) throw stop.error;
   const pages: Page[] = [];
@@ -68,8 +71,17 @@ function besideCircles(
   side: readonly Line[],
   { height, theme, width }: PictureContext,
 ): readonly Line[] {
-  const size = { width: Math.min(CIRCLES.width, width - SIDE_COLUMNS - 1), height: Math.min(CIRCLES.height, height) };
-  const circles = pictureLines(stateOf(frame, engine, -1), { selected: '', group: null }, STILL_MOMENT, theme, size);
+  const size = {
+    width: Math.min(CIRCLES.width, width - SIDE_COLUMNS - 1),
+    height: Math.min(CIRCLES.height, height),
+  };
+  const circles = pictureLines(
+    stateOf(frame, engine, -1),
+    { selected: '', group: null },
+    STILL_MOMENT,
+    theme,
+    size,
+  );
   if (circles === null) return side;
   const left = exactly(circles, size.height).map((line) => fitted(line, size.width, theme.glyphs.ellipsis));
   return beside(left, side, size.width + 1);
@@ -78,7 +90,10 @@ function besideCircles(
 function clientLines({ requests }: Frame): readonly Line[] {
   const rows = requests.map(({ node, reply, text }): Line => {
     const outcome = /^[A-Z]{3,}$/.test(reply) ? 'error' : reply;
-    return [{ text: `${text} at ${node}: ` }, { text: outcome, colour: reply === 'waiting' ? 'yellow' : undefined, bold: true }];
+    return [
+      { text: `${text} at ${node}: ` },
+      { text: outcome, colour: reply === 'waiting' ? 'yellow' : undefined, bold: true },
+    ];
   });
   return rows.length === 0 ? [] : [[{ text: 'CLIENTS', dim: true }], ...rows];
 }

@@ -71,7 +71,7 @@ export function shardLesson(sharding: Sharding): Lesson {
     },
     {
       title: 'Replace a dead leader',
-      text: 'A follower that no longer hears from its leader asks whether the others would elect it: it is a _pre-candidate_. If so, it becomes a _candidate_, and asks for their _votes_. A majority, its own vote included, makes it the leader. Each such election has a number, its _term_.',
+      text: 'A follower that no longer hears from its leader asks whether the others would elect it: it is a _pre-candidate_. If so, it becomes a _candidate_, and asks for their _votes_. A majority, its own vote included, makes it the leader. Each such _election_ has a number, its _term_.',
       picture: gridOf(placement, 1, NAMES, { [leader]: 'down', [heir]: 'candidate' }),
     },
     {
