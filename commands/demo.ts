@@ -108,7 +108,7 @@ In a pipe or with --text, prints the same lesson, and then the story with real e
     isReadonly: boolean,
     signal: AbortSignal,
   ): Promise<NodeJS.Signals | 'next' | null> {
-    const { lessonOf } = await import('../src/ui/learn/demo/stories/lesson-of.js');
+    const { lessonOf } = await import('../src/ui/learn/demo/stories/story-of.js');
     const { openLesson } = await import('../src/ui/learn/demo/lesson-screen.js');
     const lesson = await lessonOf(plan);
     const end = await openLesson(lesson, signal);
@@ -135,7 +135,7 @@ In a pipe or with --text, prints the same lesson, and then the story with real e
   /** Prints the lesson and the story. Resolves with the JSON result, or with null if the user left before the end. */
   private async tell(plan: TourPlan, signal: AbortSignal): Promise<object | null> {
     const { AudienceLeftError, PlainStage, TerminalStage } = await import('../src/ui/learn/demo/stage.js');
-    const { lessonOf } = await import('../src/ui/learn/demo/stories/lesson-of.js');
+    const { lessonOf } = await import('../src/ui/learn/demo/stories/story-of.js');
     const { printLesson } = await import('../src/ui/learn/demo/lesson.js');
     const write = (text: string): void => this.print(text);
     const stage =

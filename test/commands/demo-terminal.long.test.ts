@@ -120,7 +120,7 @@ describe('demo', () => {
         await terminal.waitFor(/accept "[^"]+" +down +accepted +accepted +chosen/);
         await accept(terminal, `put ${key} lee`, 'start n1');
         await terminal.waitFor('6 of 6: Any majority');
-        expect(terminal.screen).toMatch(/^demo paxos {3}quorum 3\/3 {3}chosen \d+ {3}rounds\/op/);
+        expect(terminal.screen).toMatch(/^demo paxos +quorum 3\/3 +chosen \d+ +rounds\/op/);
         expect(terminal.everything).not.toMatch(/\bterm\b|follower/);
         terminal.press('escape');
         process.kill(terminal.pid, 'SIGHUP');

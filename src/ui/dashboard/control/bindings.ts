@@ -68,7 +68,7 @@ const BINDINGS: readonly Binding[] = [
     group: 'look',
     help: 'details of the selected node',
     withShards: {
-      closed: { help: 'open the selected shard in all views', hint: 'open' },
+      closed: { help: 'open the selected shard in all views', hint: 'open shard' },
     },
     run: (controller) => {
       const { shards } = controller;

@@ -17,7 +17,7 @@ export interface Instruction {
 }
 
 /** The prompt reads the line back as this very key, whatever bytes it has. */
-export function lineFor(command: 'get' | 'put' | 'ring lookup', key: BinaryString): string {
+export function lineFor(command: 'get' | 'put', key: BinaryString): string {
   if (/^\w[\w:./-]*$/.test(key)) return `${command} ${key}`;
   const text = toText(key);
   return `${command} ${key.startsWith('-') ? '-- ' : ''}${text === null ? quoteBytes(key) : quote(text)}`;

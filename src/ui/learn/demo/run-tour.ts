@@ -1,6 +1,7 @@
 /** Opens the dashboard with a guided tour, on a temporary cluster. */
 
 import type { BinaryString } from '../../../base/resp/reply.js';
+import { poll } from '../../../base/system/poll.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
 import { CLASSIC_RAFT } from '../../../contracts/settings/cluster-settings.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
@@ -31,6 +32,11 @@ export function runTour(
       { ...CLASSIC_RAFT, sync: true, ...plan, ...plan.sharding, nodes: nodesFor(plan), wait: false },
       signal,
     );
+    // Nodes that are still starting would look like an outage on the first screen.
+    await poll({ timeoutMs: TIMEOUT_MS, signal }, async ({ isOver }) => {
+      const { nodes } = await backend.describe(TIMEOUT_MS);
+      return isOver || nodes.every(({ reachable }) => reachable) ? true : undefined;
+    });
     const commandLine = (await openSession?.(backend.name, LINE_TIMEOUT_MS)) ?? null;
     const { openDashboard } = await import('../../dashboard/open-dashboard.js');
     const actions = commandLine === null ? null : new TourActions(clusters, backend.name, TIMEOUT_MS);

@@ -8,8 +8,7 @@ import { explainedIn, type Lesson, TEXT_ROWS, textLines } from '../../../../src/
 import { pageLines } from '../../../../src/ui/learn/demo/lesson-screen.js';
 import { runDemo } from '../../../../src/ui/learn/demo/run-demo.js';
 import { PlainStage } from '../../../../src/ui/learn/demo/stage.js';
-import { lessonOf } from '../../../../src/ui/learn/demo/stories/lesson-of.js';
-import { storyOf } from '../../../../src/ui/learn/demo/stories/story-of.js';
+import { lessonOf, storyOf } from '../../../../src/ui/learn/demo/stories/story-of.js';
 import { termsIn } from '../../../../src/ui/terminal/glossary.js';
 import { UNICODE } from '../../../../src/ui/terminal/glyphs.js';
 import { isProblem } from '../../../../src/verify/sim/scenario/frame.js';
@@ -58,7 +57,9 @@ test.each(TOURS)('every page of the lesson on %s fits 80 columns and 24 rows', a
   for (const [page, { text, title }] of lesson.pages.entries()) {
     expect(textLines(text, SMALL.width).length, title).toBeLessThanOrEqual(TEXT_ROWS);
     const lines = pageLines(lesson, { page }, THEME, SMALL);
-    expect(Math.max(...lines.map((line) => widthOf([{ text: asText([line]) }]))), title).toBeLessThanOrEqual(80);
+    expect(Math.max(...lines.map((line) => widthOf([{ text: asText([line]) }]))), title).toBeLessThanOrEqual(
+      80,
+    );
   }
 });
 
@@ -86,7 +87,9 @@ describe.each(['raft', 'paxos'] as const)('the tour on %s', (engine) => {
         step.caption?.(progress, visit.desk.store.current(), { key: 'k', readonlyCluster: null }),
       );
       expect(text).toContain('quorum');
-      expect(unexplained(`${text} ${scenes.flatMap((scene) => Object.values(scene ?? {})).join(' ')}`, lesson)).toEqual([]);
+      expect(
+        unexplained(`${text} ${scenes.flatMap((scene) => Object.values(scene ?? {})).join(' ')}`, lesson),
+      ).toEqual([]);
     }
   });
 

@@ -3,12 +3,6 @@ import { type ClusterState, isPresent } from '../../../dashboard/model/cluster-s
 import { type Instruction, inShell, KEY, lineFor, putLine, remedyFor } from '../instructions.js';
 import type { Viewer } from '../story.js';
 
-/** For the last page of a lesson. */
-export const PROMPT_LEGEND = [
-  ['put, get', 'The commands that write and read a key.'],
-  ['fault', 'A failure that you cause on purpose, such as a partition.'],
-] as const;
-
 /** A kill is suggested only while the cluster is whole, since a second loss would cost the majority. */
 export function askToKill(target: string, next: string, state: ClusterState): Instruction {
   return remedyFor(state) ?? (state.nodes.every(isPresent) ? { next, line: `kill ${target}` } : { next });

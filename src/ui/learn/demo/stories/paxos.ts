@@ -4,9 +4,8 @@ import { putKey } from '../../../cli/keys/key-operations.js';
 import { figuresOfNode, isDown, isPresent, type NodeState } from '../../../dashboard/model/cluster-state.js';
 import { since } from '../demo-cluster.js';
 import { KEY, lineFor, PUT_LINE } from '../instructions.js';
-import { legendPage, type Page } from '../lesson.js';
 import type { Story } from '../story.js';
-import { askToGet, askToKill, PROMPT_LEGEND, whereNext } from './common-steps.js';
+import { askToGet, askToKill, whereNext } from './common-steps.js';
 
 export interface PaxosProgress {
   readonly step: 'write' | 'kill' | 'get' | 'change' | 'start' | 'done';
@@ -26,20 +25,7 @@ interface PaxosResult {
 const WRITER = 'n1';
 const READER = 'n2';
 const NEW_VALUE = 'lee';
-const LEARNING = 'gets the newest value with the next ballot for that key';
-
-export const PAXOS_HANDOVER: Page = legendPage(
-  'Now with real processes',
-  'Next, you break a _cluster_ of three real processes. It adds one shortcut. With an accept, a proposer also asks for promises for its next ballot. So its next command for that key needs no prepare, unless another proposer came in between. These labels are new:',
-  [
-    ['quorum 2/3', 'Two of the three nodes work together. That is a majority.'],
-    ['chosen', 'How many reads and writes have been done. Each needs a ballot.'],
-    ['rounds/op', 'How many ballots a read or write has needed, on average.'],
-    ['conflicts', 'How many ballots have lost to a higher one.'],
-    ['ballot', 'The highest counter of any ballot so far.'],
-    ...PROMPT_LEGEND,
-  ],
-);
+const LEARNING = 'keeps its old value until the next ballot for that key';
 
 export const PAXOS_STORY: Story<PaxosProgress, PaxosResult> = {
   start: { step: 'write', proposer: '' },

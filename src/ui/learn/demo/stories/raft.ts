@@ -1,6 +1,5 @@
 /** The story of engines with a leader: a cluster elects a leader, loses it and loses no acknowledged write. */
 import { UserError } from '../../../../base/errors/user-error.js';
-import type { EngineName } from '../../../../contracts/report/engines.js';
 import {
   type ClusterState,
   highestCommit,
@@ -15,9 +14,8 @@ import {
 import { lagOf } from '../../../dashboard/model/lag.js';
 import { since } from '../demo-cluster.js';
 import { PUT_LINE } from '../instructions.js';
-import { legendPage, type Page } from '../lesson.js';
 import type { Story, Viewer } from '../story.js';
-import { askToGet, askToKill, PROMPT_LEGEND, whereNext } from './common-steps.js';
+import { askToGet, askToKill, whereNext } from './common-steps.js';
 
 export interface RaftProgress {
   readonly step: 'elect' | 'write' | 'kill' | 'fail over' | 'get' | 'start' | 'catch up' | 'done';
@@ -39,22 +37,6 @@ interface RaftResult {
 const CANDIDATE = 'first node whose election timer runs out asks for votes';
 const COMMITTED = 'a majority has the entry on disk';
 const CATCHING_UP = 'it catches up on the entries it missed';
-
-export function raftHandover(engine: EngineName): Page {
-  return legendPage(
-    'Now with real processes',
-    `Next, you break a _cluster_ of three real ${engine === 'etcd' ? '_etcd_ servers' : 'processes'}. It differs in one rule. Before an election, a node holds a _pre-vote_: as a _pre-candidate_, it asks whether it could win, so that it starts no term in vain. These labels are new:`,
-    [
-      ['quorum 2/3', 'Two of the three nodes work together. That is a majority.'],
-      ['commit', 'The number of the newest entry that is known to be committed.'],
-      ['commits/s', 'Commits in each second, now and as bars for the last seconds.'],
-      ['lag', "How many of the leader's entries a node lacks."],
-      ['links', 'Which nodes can reach each other; a dot means yes.'],
-      ['timeline', 'What has happened, with the newest line last.'],
-      ...PROMPT_LEGEND,
-    ],
-  );
-}
 
 export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
   start: { step: 'elect', leader: '' },

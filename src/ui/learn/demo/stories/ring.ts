@@ -94,7 +94,7 @@ const PAGES: readonly RingPage[] = [
   },
   {
     title: 'Keep three copies',
-    text: 'A key on only one node is lost if that node dies. For three copies, continue clockwise past the owner to the next two nodes. The nodes in this order are the _preference list_ of the key.',
+    text: 'A key on only one node is lost if that node dies. All nodes, in the order in which they follow the key clockwise, are its _preference list_. For three copies, the first three nodes of that list each get one.',
     scene: ringOf(4),
     reach: COPIES,
     panel: ({ ring }) => [

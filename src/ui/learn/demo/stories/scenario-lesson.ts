@@ -15,7 +15,7 @@ import { pictureLines } from '../../../dashboard/view/picture/picture-lines.js';
 import { STILL_MOMENT, stateOf } from '../../play/frame-state.js';
 import { acceptorLines, ballotsAndKeys } from '../../play/paxos-lines.js';
 import { exactly } from '../../play/screen-lines.js';
-import { explainedIn, type Page, type PictureContext } from '../lesson.js';
+import { explainedIn, legendPage, type Page, type PictureContext } from '../lesson.js';
 
 /** Three circles with room for the messages between them. */
 const CIRCLES = { width: 46, height: 13 };
@@ -29,12 +29,17 @@ export async function scenarioPages(engine: OwnEngineName): Promise<readonly Pag
   const { frames, stop } = await playScenario(scenario, null);
   if (stop !== null) throw stop.error;
   const pages: Page[] = [];
+  const legend: [string, string][] = [];
   let steps = 0;
   let explained: readonly string[] = [];
   for (const [at, statement] of scenario.statements.entries()) {
     if (isAction(statement)) steps += 1;
     if (statement.type !== 'explain') continue;
-    const [, title = '', text = ''] = /^(.*?): (.*)$/.exec(statement.prose) ?? [];
+    const [, dash, title = '', text = ''] = /^(- )?(.*?): (.*)$/.exec(statement.prose) ?? [];
+    if (dash) {
+      legend.push([title, text]);
+      continue;
+    }
     const [frame, following] = [frames[steps] as Frame, scenario.statements[at + 1]];
     explained = [...explained, ...explainedIn(text)];
     const known = explained;
@@ -45,7 +50,8 @@ export async function scenarioPages(engine: OwnEngineName): Promise<readonly Pag
       picture: (context) => (engine === 'raft' ? raftPicture : paxosPicture)(frame, known, context),
     });
   }
-  return pages;
+  const { text, title } = pages.pop() as Page;
+  return [...pages, legendPage(title, text, legend)];
 }
 
 function raftPicture(whole: Frame, known: readonly string[], context: PictureContext): readonly Line[] {

@@ -23,6 +23,9 @@ const NAMES: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const RADIUS = 5;
 const LISTED_MAX = 12;
 
+const PRICE_OF_FAIRNESS =
+  'Its replicas of all other shards count, whatever their numbers. Fair shares have a price. On a plain ring, only what a new node takes would move. Here a new node also changes who is skipped, so a few replicas move between old nodes too.';
+
 const HANDOVER = legendPage(
   'Now with real processes',
   'Next, you break a _cluster_ of five real processes with these very shards. These labels are new:',
@@ -34,8 +37,9 @@ const HANDOVER = legendPage(
     ],
     ['commits', 'The same for all shards together, and in each second, also as bars.'],
     ['leads', 'How many shards each node leads.'],
-    ['[ ]', 'The selected node, in the row of the selected shard.'],
-    ['timeline', 'What has happened, with the newest line last.'],
+    ['[ ]', 'The selected node. A small arrow marks the selected row.'],
+    ['silent', 'This node has not answered just now.'],
+    ['timeline', 'What has happened, newest last. The sign after a time only sorts lines into kinds.'],
     ['FAIR', 'How many replicas a node should have.'],
     ['arriving', 'A replica is being copied to this node. The old one is leaving.'],
   ],
@@ -112,7 +116,8 @@ function skipLines(
   const walk =
     walks.find(({ stops }) => stops.some(({ verdict }) => verdict === 'full')) ?? (walks[0] as ShardWalk);
   const lines = walkLines({ walks, shard: walks.indexOf(walk), names: NAMES, glyphs }, () => null, width);
-  return [BLANK, ...lines, ...wrapWords(skipText(walk), width).map((text) => [{ text }])];
+  const rows = wrapWords(`${skipText(walk)} ${PRICE_OF_FAIRNESS}`, width);
+  return [BLANK, ...lines, ...rows.map((text) => [{ text }])];
 }
 
 /** The first rows of the dashboard's grid, without its figures. */

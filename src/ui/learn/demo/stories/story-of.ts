@@ -1,17 +1,34 @@
-/** Chooses the story for a cluster, and the number of nodes that it needs. */
+/** Chooses the lesson and the story of a tour, and the number of nodes that it needs. */
 
 import { ENGINES, type EngineName } from '../../../../contracts/report/engines.js';
 import type { Tempo } from '../../../../contracts/settings/cluster-settings.js';
 import type { Sharding } from '../../../../contracts/shards/slots.js';
+import type { Lesson } from '../lesson.js';
 import type { Story } from '../story.js';
 import { PAXOS_STORY } from './paxos.js';
 import { RAFT_STORY } from './raft.js';
+import { RING_LESSON } from './ring.js';
+import { scenarioPages } from './scenario-lesson.js';
+import { shardLesson } from './shard-lesson.js';
 import { SHARD_STORY } from './shards.js';
 
 export interface DemoPlan {
   readonly engine: EngineName;
   readonly tempo: Tempo;
   readonly sharding?: Sharding | undefined;
+}
+
+/** The tour of the ring has no plan, since it needs no cluster. */
+export async function lessonOf(plan: DemoPlan | null): Promise<Lesson> {
+  if (plan === null) return RING_LESSON;
+  if (plan.sharding) return shardLesson(plan.sharding);
+  const idea = ENGINES[plan.engine].hasLeader ? 'raft' : 'paxos';
+  return {
+    name: idea.toUpperCase(),
+    next: 'real processes',
+    printedRows: 13,
+    pages: await scenarioPages(idea),
+  };
 }
 
 export function storyOf({ engine, sharding }: DemoPlan): Story {
