@@ -117,7 +117,7 @@ describe('demo', () => {
         );
         const key = /dash-\w+:1/.exec(ballots)?.[0];
         await accept(terminal, 'kill n1', `get ${key}`);
-        await terminal.waitFor(/accept "[^"]+" +down +accepted +accepted +chosen/);
+        await terminal.waitFor(/accept "[^"]+" \(read\) +down +accepted +accepted +chosen/);
         await accept(terminal, `put ${key} lee`, 'start n1');
         await terminal.waitFor('6 of 6: Any majority');
         expect(terminal.screen).toMatch(/^demo paxos +quorum 3\/3 +chosen \d+ +rounds\/op/);

@@ -58,7 +58,10 @@ test('an explained word is bold, also where a line breaks in it', () => {
 });
 
 test.each([
-  ['next', /^1\. First\n {3}A majority decides\.\n\n {3}drawing\n.*How many.*2\. Second\n.*Two\. That is most\./s],
+  [
+    'next',
+    /^1\. First\n {3}A majority decides\.\n\n {3}drawing\n.*How many.*2\. Second\n.*Two\. That is most\./s,
+  ],
   ['skip', /\[c\] Two\n$/],
 ] as const)('in print, with %s after the first page', async (answer, expected) => {
   let text = '';

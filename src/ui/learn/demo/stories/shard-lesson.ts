@@ -24,7 +24,7 @@ const RADIUS = 5;
 const LISTED_MAX = 12;
 
 const PRICE_OF_FAIRNESS =
-  'Its replicas of all other shards count, whatever their numbers. Fair shares have a price. On a plain ring, only what a new node takes would move. Here a new node also changes who is skipped, so a few replicas move between old nodes too.';
+  'All shards are placed together, so that count includes later rows of the grid. A node is also skipped if a later node needs the replica to reach its own fair share. This has a price. On a plain ring, only what a new node takes would move. Here a new node also changes who is skipped, so a few replicas move between old nodes too.';
 
 const HANDOVER = legendPage(
   'Now with real processes',
@@ -39,7 +39,11 @@ const HANDOVER = legendPage(
     ['leads', 'How many shards each node leads.'],
     ['[ ]', 'The selected node. A small arrow marks the selected row.'],
     ['silent', 'This node has not answered just now.'],
-    ['timeline', 'What has happened, newest last. The sign after a time only sorts lines into kinds.'],
+    [
+      'timeline',
+      'What has happened, newest last. A star marks a new leader, a triangle an election, a cross trouble, and a dot anything else.',
+    ],
+    ['views', 'Other pictures of the cluster. The tour opens those that it needs.'],
     ['FAIR', 'How many replicas a node should have.'],
     ['arriving', 'A replica is being copied to this node. The old one is leaving.'],
   ],
@@ -54,12 +58,12 @@ export function shardLesson(sharding: Sharding): Lesson {
   const pages: Page[] = [
     {
       title: 'Sort the keys into shards',
-      text: `conclave spreads keys over its servers, or _nodes_, in groups. The _hash_ of a key, a number that is computed from its name, picks one of 16,384 numbered _slots_. A range of slots with its keys is a _shard_. Here are ${formatCount(sharding.shards, 'shard')}. A key never changes its shard.`,
+      text: `This program, conclave, spreads keys over its servers, or _nodes_, in groups. The _hash_ of a key, a number that is computed from its name, picks one of 16,384 numbered _slots_. A range of slots with its keys is a _shard_. A key always stays in the same one of these ${formatCount(sharding.shards, 'shard')}.`,
       picture: (context) => [chainLine(context), ...gridOf(placement, LISTED_MAX, [])(context).slice(1)],
     },
     {
       title: 'Place a shard on the ring',
-      text: 'The _ring_ is the circle of all hashes, on which each node has a position, a _ring token_. It now places whole shards instead of single keys. From the hash of the name of a shard, go clockwise: the first three nodes each store a copy of the shard, a _replica_.',
+      text: 'The _ring_ is the circle of all hashes, on which each node has a position, a _ring token_. It now places whole shards instead of single keys. From the hash of the name of a shard, go clockwise: the first three nodes each store a copy, a _replica_. The picture shows their order, not their true places.',
       picture: (context) => wayLines(walks, context),
     },
     {

@@ -262,7 +262,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
       },
       caption: (_, { placement }, viewer) => ({
         happened: lessonOf(placement?.change?.figures),
-        ...whereNext('ring show', viewer),
+        ...whereNext('kill n1,n2', viewer),
       }),
     },
   },
