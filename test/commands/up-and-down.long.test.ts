@@ -60,7 +60,14 @@ test('up works after an earlier up was killed and left its lock', async () => {
 test('the demo prints its story and leaves nothing behind', async () => {
   const { stdout, code } = await conclave.run(['demo'], { env: { NO_COLOR: '1' } });
   expect(code).toBe(0);
-  for (const words of ['A majority commits', 'became leader', 'got OK', 'kim (answered by', 'ms after the kill', 'Done']) {
+  for (const words of [
+    'A majority commits',
+    'became leader',
+    'got OK',
+    'kim (answered by',
+    'ms after the kill',
+    'Done',
+  ]) {
     expect(stdout).toContain(words);
   }
   expect(conclave.pids()).toEqual([]);
@@ -107,7 +114,13 @@ test('the demo uses the engine from the environment', async () => {
     env: { NO_COLOR: '1', CONCLAVE_ENGINE: 'paxos' },
   });
   expect(code).toBe(0);
-  for (const words of ['Why no second value can be chosen', 'n1 proposes', 'kim (answered by n2', 'ms after the kill', 'Done']) {
+  for (const words of [
+    'Why no second value can be chosen',
+    'n1 proposes',
+    'kim (answered by n2',
+    'ms after the kill',
+    'Done',
+  ]) {
     expect(stdout).toContain(words);
   }
   expect(stdout).not.toMatch(/became leader|leads in term/);

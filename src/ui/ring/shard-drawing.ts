@@ -113,8 +113,8 @@ export function skipText({ stops }: ShardWalk): string {
     ...skipped(
       full,
       full.length === 1
-        ? `it already has its full share, ${share}`
-        : 'each already has its full share of the replicas',
+        ? `it has its full share, ${share}, of other shards`
+        : 'each has its full share of replicas of other shards',
     ),
     ...skipped(yielded, `${chosen.at(-1)?.node} needs this replica to reach its fair share`),
   ];

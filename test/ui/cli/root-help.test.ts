@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { idOfShortName } from '../../../src/ui/cli/command-entry.js';
 import { COMMAND_GROUPS, EXAMPLES } from '../../../src/ui/cli/command-groups.js';
 import ConclaveHelp from '../../../src/ui/cli/help.js';
 import { formatRootHelp } from '../../../src/ui/cli/root-help.js';
@@ -25,7 +26,7 @@ test('every example starts with an existing command', () => {
   for (const example of EXAMPLES) {
     const [program, first = '', second = ''] = example.split(' ');
     expect(program).toBe('conclave');
-    expect(ids.some((id) => id === first || id === `${first}:${second}`)).toBe(true);
+    expect(ids.some((id) => [first, idOfShortName(first), `${first}:${second}`].includes(id))).toBe(true);
   }
 });
 

@@ -35,7 +35,7 @@ export function ballotNotes(
   const { earlier = [], floor = [], next = [], unseen = [] } = groups;
   const origins = [
     ...(earlier.length === 0 ? [] : [`the rows of ${listed(earlier)} have scrolled away`]),
-    ...(next.length === 0 ? [] : [`the promises for ${listed(next)} were given in advance, in earlier rows`]),
+    ...(next.length === 0 ? [] : [`promised in advance, and not used so far: ${listed(next)}`]),
     ...(unseen.length === 0
       ? []
       : [`the requests for ${listed(unseen)} came while this table was not watching`]),

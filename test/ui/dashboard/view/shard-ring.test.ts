@@ -40,7 +40,7 @@ test('a key leads to its slot, its shard and the next nodes, and a skipped node 
     .map((row) => row.slice(0, 27));
   expect(circle.join(' ').match(/n\d/g)?.sort()).toEqual(['n1', 'n2', 'n3', 'n4', 'n5']);
   const all = Array.from({ length: 12 }, (_, shard) => textOf(state, { shard })).join('\n');
-  expect(all).toContain('n3 is skipped: it already has its full share, 8 replicas.');
+  expect(all).toContain('n3 is skipped: it has its full share, 8 replicas, of other shards.');
   expect(all).toMatch(/No node is skipped, so the ring picks n\d, n\d and n\d\./);
 });
 

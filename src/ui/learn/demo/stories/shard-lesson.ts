@@ -1,6 +1,5 @@
 /** The lesson on shards. It continues that on the ring, and shows the very placement that the tour's cluster will have. */
 import { keySlot } from '../../../../base/resp/key-slot.js';
-import { formatCount } from '../../../../base/text/count.js';
 import { BLANK, beside, type Line } from '../../../../base/text/span.js';
 import { wrapWords } from '../../../../base/text/text-width.js';
 import {
@@ -24,16 +23,17 @@ const RADIUS = 5;
 const LISTED_MAX = 12;
 
 const PRICE_OF_FAIRNESS =
-  'All shards are placed together, so that count includes later rows of the grid. A node is also skipped if a later node needs the replica to reach its own fair share. This has a price. On a plain ring, only what a new node takes would move. Here a new node also changes who is skipped, so a few replicas move between old nodes too.';
+  'A node is also skipped if a later one needs the replica to reach its own fair share. Fair shares have a price. On a plain ring, only what a new node takes would move. Here, the new node also takes replicas off full nodes, which are then no longer skipped. So a few replicas move between old nodes too.';
 
 const HANDOVER = legendPage(
   'Now with real processes',
   'Next, you break a _cluster_ of five real processes with these very shards. These labels are new:',
   [
+    ['demo raft', 'The name of this cluster, and the method that its shards use.'],
     ['put, get', 'The commands that write and read a key.'],
     [
       'COMMIT',
-      'How many records a shard has committed: its writes, and notes of its own, such as one for each new leader.',
+      'How many records a shard has committed: its writes, and notes of its own, such as one soon after each election.',
     ],
     ['commits', 'The same for all shards together, and in each second, also as bars.'],
     ['leads', 'How many shards each node leads.'],
@@ -58,7 +58,7 @@ export function shardLesson(sharding: Sharding): Lesson {
   const pages: Page[] = [
     {
       title: 'Sort the keys into shards',
-      text: `This program, conclave, spreads keys over its servers, or _nodes_, in groups. The _hash_ of a key, a number that is computed from its name, picks one of 16,384 numbered _slots_. A range of slots with its keys is a _shard_. A key always stays in the same one of these ${formatCount(sharding.shards, 'shard')}.`,
+      text: 'It is cheaper to keep copies equal for a few groups of keys than for each key. So this program, conclave, forms groups. The _hash_ of a key, a number computed from its name, picks one of 16,384 numbered _slots_. A range of slots with its keys is a _shard_. Servers, or _nodes_, store whole shards.',
       picture: (context) => [chainLine(context), ...gridOf(placement, LISTED_MAX, [])(context).slice(1)],
     },
     {

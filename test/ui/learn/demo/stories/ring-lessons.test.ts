@@ -59,7 +59,7 @@ test('the lesson on shards has nodes on its circle, and shows a skipped node onl
   const screens = screensOf(lessonWith(12));
   expect(screens[1]).toMatch(/n2 ●.*key user:1022 → slot 81 → shard 0 → on n3, n2, n1/s);
   expect(screens.findIndex((screen) => screen.includes('skipped'))).toBe(screens.length - 2);
-  expect(screens.at(-2)).toContain('n3 is skipped: it already has its full share');
+  expect(screens.at(-2)).toContain('n3 is skipped: it has its full share');
 });
 
 test('every text and every picture fits the screen', () => {
