@@ -34,7 +34,7 @@ export function ballotNotes(
   );
   const { earlier = [], floor = [], next = [], unseen = [] } = groups;
   const origins = [
-    ...(earlier.length === 0 ? [] : [`the rows of ${listed(earlier)} have scrolled away`]),
+    ...(earlier.length === 0 ? [] : [`earlier rows have scrolled away, those of ${listed(earlier)} too`]),
     ...(next.length === 0 ? [] : [`promised in advance, and not used so far: ${listed(next)}`]),
     ...(unseen.length === 0
       ? []

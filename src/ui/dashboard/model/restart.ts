@@ -21,7 +21,7 @@ export function restartNews(node: NodeState, timeMs: number): readonly Account[]
   const { id, skippedFrom } = node;
   const counter = paxosReport(node)?.ballotCounter ?? 0;
   if (skippedFrom === null || counter <= skippedFrom) return [];
-  const text = `${id} skips from ballot ${skippedFrom} to ${counter}, to never use one twice`;
+  const text = `${id} moves its counter from ${skippedFrom} to ${counter}, so no ballot repeats`;
   return [noted('restarted', id, timeMs, 'quiet', text)];
 }
 

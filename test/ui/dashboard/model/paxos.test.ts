@@ -114,7 +114,7 @@ describe('a restart', () => {
     expect(state.timeline.entries.map(sentenceOf)).toEqual([
       'n1 ended, and has a new process',
       'n1 started',
-      'n1 skips from ballot 9 to 100001, to never use one twice',
+      'n1 moves its counter from 9 to 100001, so no ballot repeats',
     ]);
   });
 

@@ -43,7 +43,7 @@ const PAGES: readonly RingPage[] = [
   },
   {
     title: 'Find the owner of a key',
-    text: 'Each server, or _node_, hashes its own name to get a position on the ring, its _ring token_. From the hash of a key, follow the arrows clockwise to the next ring token. That node stores the key: it is the _owner_. This rule is called _consistent hashing_.',
+    text: 'Each server, or _node_, here named kv1 to kv3, hashes its own name to get a position on the ring, its _ring token_. From the hash of a key, follow the arrows clockwise to the next ring token. That node stores the key: it is the _owner_. This rule is called _consistent hashing_.',
     scene: ringOf(3),
     panel: positionLines,
   },

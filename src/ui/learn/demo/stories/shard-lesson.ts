@@ -23,7 +23,7 @@ const RADIUS = 5;
 const LISTED_MAX = 12;
 
 const PRICE_OF_FAIRNESS =
-  'A node is also skipped if a later one needs the replica to reach its own fair share. Fair shares have a price. On a plain ring, only what a new node takes would move. Here, the new node also takes replicas off full nodes, which are then no longer skipped. So a few replicas move between old nodes too.';
+  '(Such a magnified line is zoomed to fit, so its scale varies.) A node is also skipped if a later one needs the replica to reach its own fair share. Fair shares have a price. On a plain ring, only what a new node takes would move. Here, the new node also takes replicas off full nodes, which are then no longer skipped. So a few replicas move between old nodes too.';
 
 const HANDOVER = legendPage(
   'Now with real processes',
@@ -33,7 +33,7 @@ const HANDOVER = legendPage(
     ['put, get', 'The commands that write and read a key.'],
     [
       'COMMIT',
-      'How many records a shard has committed: its writes, and notes of its own, such as one soon after each election.',
+      'How many records a shard has committed: its writes, an empty one soon after each election, and some for each change of its replicas.',
     ],
     ['commits', 'The same for all shards together, and in each second, also as bars.'],
     ['leads', 'How many shards each node leads.'],
@@ -41,11 +41,11 @@ const HANDOVER = legendPage(
     ['silent', 'This node has not answered just now.'],
     [
       'timeline',
-      'What has happened, newest last. A star marks a new leader, a triangle an election, a cross trouble, and a dot anything else.',
+      'What has happened, newest last. A star marks a new leader, a triangle an election, a cross trouble, and dots the rest.',
     ],
     ['views', 'Other pictures of the cluster. The tour opens those that it needs.'],
     ['FAIR', 'How many replicas a node should have.'],
-    ['arriving', 'A replica is being copied to this node. The old one is leaving.'],
+    ['moving', 'How many shards have a replica arriving at a node, or leaving one.'],
   ],
 );
 
@@ -58,7 +58,7 @@ export function shardLesson(sharding: Sharding): Lesson {
   const pages: Page[] = [
     {
       title: 'Sort the keys into shards',
-      text: 'It is cheaper to keep copies equal for a few groups of keys than for each key. So this program, conclave, forms groups. The _hash_ of a key, a number computed from its name, picks one of 16,384 numbered _slots_. A range of slots with its keys is a _shard_. Servers, or _nodes_, store whole shards.',
+      text: 'It is cheaper to keep copies equal for groups of keys than for each key, so this program, conclave, forms groups. The _hash_ of a key, a number computed from its name, picks one of 16,384 numbered _slots_. A range of slots with its keys is a _shard_. Five _nodes_, servers named n1 to n5, store whole shards.',
       picture: (context) => [chainLine(context), ...gridOf(placement, LISTED_MAX, [])(context).slice(1)],
     },
     {
