@@ -35,7 +35,7 @@ export function ballotNotes(
   const { earlier = [], floor = [], next = [], unseen = [] } = groups;
   const origins = [
     ...(earlier.length === 0 ? [] : [`earlier rows have scrolled away, those of ${listed(earlier)} too`]),
-    ...(next.length === 0 ? [] : [`promised in advance, and not used so far: ${listed(next)}`]),
+    ...(next.length === 0 ? [] : [`an earlier accept had ${listed(next)} promised in advance`]),
     ...(unseen.length === 0
       ? []
       : [`the requests for ${listed(unseen)} came while this table was not watching`]),

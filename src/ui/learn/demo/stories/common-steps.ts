@@ -20,7 +20,7 @@ export function whereNext(experiment: string, { readonlyCluster }: Viewer): Inst
     readonlyCluster === null
       ? [
           `Try "${experiment}", or type quit to find the other tours.`,
-          'After Esc, the keys 1 to 9 open other views, and ? explains their words.',
+          'Outside the prompt, 1 to 9 open other views, and ? explains their words.',
         ]
       : [inShell(experiment, readonlyCluster), 'Or press q, to find the other tours.'];
   return { next: lines.join('\n') };

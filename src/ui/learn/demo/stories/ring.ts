@@ -124,7 +124,7 @@ const PAGES: readonly RingPage[] = [
   },
   {
     title: 'Give each node 150 ring tokens',
-    text: 'With 150 virtual nodes each, every share is close to the fair one. The new ring tokens have given some keys another owner. They fill the whole circle, so the line below it magnifies the piece around the key.',
+    text: 'With 150 virtual nodes each, the largest and the smallest share are much closer together. The new ring tokens have given some keys another owner. They fill the whole circle, so the line below it magnifies the piece around the key.',
     scene: ringOf(4, UNCHANGED),
     panel: shareLines,
   },

@@ -23,7 +23,7 @@ const RADIUS = 5;
 const LISTED_MAX = 12;
 
 const PRICE_OF_FAIRNESS =
-  '(Such a magnified line is zoomed to fit, so its scale varies.) A node is also skipped if a later one needs the replica to reach its own fair share. Fair shares have a price. On a plain ring, only what a new node takes would move. Here, the new node also takes replicas off full nodes, which are then no longer skipped. So a few replicas move between old nodes too.';
+  'Like the circle, such a line shows only the order, and is not to scale. A node is also skipped if a later one needs the replica to reach its own fair share. Fair shares have a price. On a plain ring, only what a new node takes would move. Here, a new node makes the fair share smaller, and all shards are placed again. In a few of them, a node is then no longer skipped. It is nearer to the shard, clockwise, so it gets the replica of a later node. Thus a few replicas move between old nodes too.';
 
 const HANDOVER = legendPage(
   'Now with real processes',
@@ -33,11 +33,11 @@ const HANDOVER = legendPage(
     ['put, get', 'The commands that write and read a key.'],
     [
       'COMMIT',
-      'How many records a shard has committed: its writes, an empty one soon after each election, and some for each change of its replicas.',
+      'How many changes a shard has committed. Writes count, and so do a new leader, soon after its election, and each step of moving a replica.',
     ],
     ['commits', 'The same for all shards together, and in each second, also as bars.'],
     ['leads', 'How many shards each node leads.'],
-    ['[ ]', 'The selected node. A small arrow marks the selected row.'],
+    ['[ ]', 'The selected node, on which single keys such as K act. A small arrow marks the selected row.'],
     ['silent', 'This node has not answered just now.'],
     [
       'timeline',
