@@ -9,6 +9,7 @@ import { pageLines } from '../../../../src/ui/learn/demo/lesson-screen.js';
 import { runDemo } from '../../../../src/ui/learn/demo/run-demo.js';
 import { PlainStage } from '../../../../src/ui/learn/demo/stage.js';
 import { lessonOf, storyOf } from '../../../../src/ui/learn/demo/stories/story-of.js';
+import { UNCHANGED } from '../../../../src/ui/ring/what-if.js';
 import { termsIn } from '../../../../src/ui/terminal/glossary.js';
 import { UNICODE } from '../../../../src/ui/terminal/glyphs.js';
 import { isProblem } from '../../../../src/verify/sim/scenario/frame.js';
@@ -54,9 +55,14 @@ test('a word that a picture shows too early is found', async () => {
 
 test.each(TOURS)('every page of the lesson on %s fits 80 columns and 24 rows', async (name) => {
   const lesson = await lessonNamed(name);
-  for (const [page, { text, title }] of lesson.pages.entries()) {
+  for (const [page, { labels, picture, text, title }] of lesson.pages.entries()) {
     expect(textLines(text, SMALL.width).length, title).toBeLessThanOrEqual(TEXT_ROWS);
     const lines = pageLines(lesson, { page }, THEME, SMALL);
+    // A legend cannot give way to a small screen as the other pictures do.
+    if (labels)
+      expect(asText(lines)).toContain(
+        asText(picture({ ...SMALL, theme: THEME, whatIf: UNCHANGED, key: '' })),
+      );
     expect(Math.max(...lines.map((line) => widthOf([{ text: asText([line]) }]))), title).toBeLessThanOrEqual(
       80,
     );

@@ -131,7 +131,7 @@ export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
               line: `start ${leader}`,
             }
           : {
-              happened: `${leader} is back with its log. It may have forgotten what is committed.`,
+              happened: `${leader} starts with its log, and the leader tells it what is committed.`,
               next: `Wait: ${CATCHING_UP}.`,
             },
       advance({ leader }, state) {

@@ -83,7 +83,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         const rows = shardRows(state);
         return {
           happened: `${formatCount(state.shards ?? 0, 'shard')} on ${state.nodes.length} nodes.`,
-          next: `Wait: each shard elects a leader. Some then elect another, so that the leaders spread evenly. ${rows.filter(isLedAsPlanned).length} of ${state.shards} shards have their final leader.`,
+          next: `Wait: each shard elects a leader. Some then elect another, so that the leaders spread evenly. ${rows.filter(isLedAsPlanned).length} of ${state.shards} shards are done.`,
         };
       },
       advance({ electedMs }, state) {

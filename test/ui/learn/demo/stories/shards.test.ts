@@ -50,9 +50,7 @@ test('the tour begins once the leaders are spread, or have had their time for th
     await visit.see(...shardedReports({ nodes: 5, shards: 8, actual: crowded }));
     visit.nowMs += 25_000;
     expect(await visit.see()).toBeNull();
-    expect(visit.text).toMatch(
-      /^1 of 9: 8 shards.*leaders spread evenly\. \d of 8 shards have their final leader/s,
-    );
+    expect(visit.text).toMatch(/^1 of 9: 8 shards.*leaders spread evenly\. [0-7] of 8 shards are done/s);
     if (end === 'overdue') visit.nowMs += 5000;
     const reports = end === 'spread' ? shardedReports({ nodes: 5, shards: 8 }) : [];
     expect(await visit.see(...reports)).toBe('put user:1022 kim');
