@@ -180,7 +180,18 @@ test.skipIf(!hasProgram('redis-cli')).for(['', '--standalone', '--shards 2'])(
     let printed = '';
     for (const line of suggestions.trim().split('\n')) {
       const [program = '', ...words] = line.trim().split(' ');
-      printed += program === 'conclave' ? await cluster.output(...words) : execFileSync(program, words);
+      if (words[0] === 'dash') {
+        // It runs until it is ended.
+        const { child, outcome } = cluster.start(words);
+        let shown = '';
+        child.stdout?.on('data', (text) => {
+          shown += text;
+        });
+        await expect.poll(() => shown, { timeout: 60_000 }).toMatch(/\bn1\b/);
+        child.kill();
+        await outcome;
+      } else
+        printed += program === 'conclave' ? await cluster.output(...words) : execFileSync(program, words);
     }
     expect(printed).toMatch(/^OK\nhello\n.*killed/s);
   },
