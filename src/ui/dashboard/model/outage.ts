@@ -10,7 +10,7 @@ import {
   leaderOf,
   votesMissing,
 } from './cluster-state.js';
-import { shardRows } from './shards/shard-rows.js';
+import { isServing, shardRows } from './shards/shard-rows.js';
 import { noted } from './timeline/notes.js';
 import { addAccount } from './timeline/timeline.js';
 
@@ -25,7 +25,7 @@ export function withOutages(state: ClusterState): ClusterState {
   const stopped = (
     shards === null
       ? [{ id: shard?.id ?? 0, quorum: votesMissing(state) === 0, isLed }]
-      : shardRows(state).map(({ id, leader, quorum }) => ({ id, quorum, isLed: leader !== null }))
+      : shardRows(state).map((row) => ({ ...row, isLed: isServing(row) }))
   ).flatMap((group) => (!group.quorum || (!group.isLed && before.includes(group.id)) ? group.id : []));
   const isIntact = nodes.every((node) => node.process === 'running' && faultsOf(node).length === 0);
   // The nodes of a new cluster are still connecting.

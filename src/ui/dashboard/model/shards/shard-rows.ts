@@ -13,7 +13,7 @@ import {
   seenNow,
 } from '../cluster-state.js';
 
-export type ShardCondition = 'serving' | 'moving' | 'no leader' | 'no majority';
+export type ShardCondition = 'serving' | 'moving' | 'no leader' | 'cut off' | 'no majority';
 
 export interface ShardRow extends ShardState {
   readonly condition: ShardCondition;
@@ -64,8 +64,8 @@ function rowsOf(nodes: readonly NodeState[]): readonly ShardRow[] {
     const isLost = answers.some(
       (one) => one.id === shard.leader && isCutOff(one, answers, shard.electorates),
     );
-    const row = { ...shard, arriving, leaving, leader: isLost ? null : shard.leader };
-    return { ...row, condition: conditionOf(row) };
+    const row = { ...shard, arriving, leaving };
+    return { ...row, condition: isLost && row.quorum ? 'cut off' : conditionOf(row) };
   });
 }
 
@@ -80,8 +80,8 @@ export function isMoving({ arriving, leaving }: Pick<ShardRow, 'arriving' | 'lea
 }
 
 /** Whether it takes reads and writes. */
-export function isServing({ leader, quorum }: ShardRow): boolean {
-  return quorum && leader !== null;
+export function isServing({ condition }: ShardRow): boolean {
+  return condition === 'serving' || condition === 'moving';
 }
 
 /** Whether the node has a replica of the shard in any state, or is about to get one. */

@@ -41,6 +41,7 @@ const STATE_STYLES: Readonly<Record<ShardCondition, Omit<Span, 'text'>>> = {
   serving: { dim: true },
   moving: { colour: 'cyan', bold: true },
   'no leader': { colour: 'yellow', bold: true },
+  'cut off': { colour: 'yellow', bold: true },
   'no majority': { colour: 'red', bold: true },
 };
 

@@ -11,12 +11,15 @@ export const REPLAY_NOTE = 'A replay cannot open a shard; --text prints the step
 /** Which shards do not serve, and what else does not work; null if everything does. */
 export function shardTrouble(state: ClusterState): string | null {
   const rows = shardRows(state);
-  const sentence = (condition: ShardCondition, words: string): readonly string[] => {
-    const ids = rows.filter((row) => row.condition === condition).map(({ id }) => id);
+  const sentence = (words: string, ...among: ShardCondition[]): readonly string[] => {
+    const ids = rows.filter((row) => among.includes(row.condition)).map(({ id }) => id);
     if (ids.length === 0) return [];
     return [`${words} ${ids.length > LISTED_MAX ? `${ids.length} shards` : shardsText(ids)}.`];
   };
-  const failing = [...sentence('no majority', 'No majority for'), ...sentence('no leader', 'No leader for')];
+  const failing = [
+    ...sentence('No majority for', 'no majority'),
+    ...sentence('No leader for', 'no leader', 'cut off'),
+  ];
   const hasMajority = votesMissing(state) === 0;
   if (failing.length === 0 && hasMajority) return null;
   return [

@@ -1,7 +1,4 @@
-/**
- * Makes a lesson from a scenario in `examples/tours`, which the real code plays. Each explanation is a page. A picture leaves out
- * what no page has explained yet.
- */
+/** Plays a scenario of `examples/tours`, and makes a page of each explanation. A picture leaves out what no page has explained yet. */
 import { readFileSync } from 'node:fs';
 import { builtFile } from '../../../../base/system/built-file.js';
 import { BLANK, beside, fitted, type Line } from '../../../../base/text/span.js';
