@@ -37,7 +37,7 @@ const HANDOVER = legendPage(
     ],
     ['commits', 'The same for all shards together, and in each second, also as bars.'],
     ['leads', 'How many shards each node leads.'],
-    ['[ ]', 'The selected node, on which single keys such as K act. A small arrow marks the selected row.'],
+    ['[ ]', 'The selected node, on which keys such as K (kill) act. A small arrow marks the selected row.'],
     ['silent', 'This node has not answered just now.'],
     [
       'timeline',
