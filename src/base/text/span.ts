@@ -16,6 +16,12 @@ export interface Span {
 /** One row of the screen. */
 export type Line = readonly Span[];
 
+/** The room for some lines, in columns and rows. */
+export interface Size {
+  readonly width: number;
+  readonly height: number;
+}
+
 export const BLANK: Line = [{ text: ' ' }];
 
 export function widthOf(line: Line): number {

@@ -35,7 +35,7 @@ export function ballotNotes(
   const { earlier = [], floor = [], next = [], unseen = [] } = groups;
   const origins = [
     ...(earlier.length === 0 ? [] : [`earlier rows have scrolled away, those of ${listed(earlier)} too`]),
-    ...(next.length === 0 ? [] : [`an earlier accept had ${listed(next)} promised in advance`]),
+    ...(next.length === 0 ? [] : [`${unusedBy(next, acceptors)} in advance, and no request has used that`]),
     ...(unseen.length === 0
       ? []
       : [`the requests for ${listed(unseen)} came while this table was not watching`]),
@@ -53,4 +53,10 @@ export function ballotNotes(
     ),
     ...origins,
   ];
+}
+
+/** It names the acceptors that still hold these promises, since the reader finds the ballots in their rows. */
+function unusedBy(ballots: readonly string[], acceptors: BallotTable['acceptors']): string {
+  const holders = Object.keys(acceptors).filter((node) => ballots.includes(acceptors[node]?.promised ?? ''));
+  return `${holders.length === 0 ? 'acceptors' : listed(holders.sort())} had promised ${listed(ballots)}`;
 }

@@ -2,7 +2,7 @@
 
 import { useWindowSize } from 'ink';
 import { type ReactElement, useRef, useState } from 'react';
-import { BLANK, type Line, spread } from '../../../base/text/span.js';
+import { BLANK, type Line, type Size, spread } from '../../../base/text/span.js';
 import { withTextJoined } from '../../dashboard/control/key-names.js';
 import { type EditedLine, EMPTY_LINE, edit } from '../../dashboard/control/line-editor.js';
 import { openScreen } from '../../dashboard/open-screen.js';
@@ -13,7 +13,6 @@ import { useKeys } from '../../dashboard/view/use-keys.js';
 import { hintsOf } from '../../ring/scene-lines.js';
 import { UNCHANGED, WHAT_IF_KEYS, type WhatIf, whatIfAfter } from '../../ring/what-if.js';
 import { pastedBy } from '../../terminal/key-input.js';
-import type { Size } from '../play/node-table.js';
 import { ANSWER_KEYS, answerLines, questionLines } from '../play/question-lines.js';
 import { exactly } from '../play/screen-lines.js';
 import { type Lesson, type Page, TEXT_ROWS, textLines } from './lesson.js';

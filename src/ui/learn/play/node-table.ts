@@ -1,5 +1,14 @@
 /** The state of the nodes, beside the picture. With enough room, it has the names and numbers of the Raft paper. */
-import { BLANK, beside, cut, type Line, type Span, spread, widthOf } from '../../../base/text/span.js';
+import {
+  BLANK,
+  beside,
+  cut,
+  type Line,
+  type Size,
+  type Span,
+  spread,
+  widthOf,
+} from '../../../base/text/span.js';
 import { padText, textWidth } from '../../../base/text/text-width.js';
 import { type Frame, leaderIn, type NodeView } from '../../../verify/sim/scenario/frame.js';
 import type { ClusterState } from '../../dashboard/model/cluster-state.js';
@@ -23,11 +32,6 @@ const LOG_COLUMNS_MIN = 31;
 const OTHER_ROWS = 10;
 /** Commands get the first of these widths with which the logs fit. */
 const COMMAND_COLUMNS = [24, 12, 10, 8, 6, 0];
-
-export interface Size {
-  readonly width: number;
-  readonly height: number;
-}
 
 type Variables = readonly (typeof VARIABLES)[number][];
 

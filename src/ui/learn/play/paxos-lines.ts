@@ -1,18 +1,13 @@
 /** The state of Paxos in a scenario: what the acceptors hold of the key of the latest step, its ballots, and the other keys. */
 
 import { toPrintable } from '../../../base/text/printable.js';
-import { beside, cut, fitted, type Line, type Span, widthOf } from '../../../base/text/span.js';
+import { beside, cut, fitted, type Line, type Size, type Span, widthOf } from '../../../base/text/span.js';
 import { padText, textWidth } from '../../../base/text/text-width.js';
 import { type Acceptor, acceptorWords, valueWords } from '../../../contracts/trace/ballots/acceptor.js';
 import type { Frame, NodeView } from '../../../verify/sim/scenario/frame.js';
 import { ballotLines } from '../../dashboard/view/panels/ballot-lines.js';
 import { laneName } from '../../dashboard/view/panels/lane-lines.js';
 import type { Theme } from '../../dashboard/view/theme.js';
-
-interface Size {
-  readonly width: number;
-  readonly height: number;
-}
 
 const EMPTY: Acceptor = { promised: null, accepted: null, value: null };
 const VALUE_COLUMNS = 12;

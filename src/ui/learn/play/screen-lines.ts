@@ -1,5 +1,5 @@
 /** The screen of `conclave play`: the explanation, the picture beside the logs and the messages in flight, and what the last step did. */
-import { BLANK, beside, fitted, type Line, type Span, spread } from '../../../base/text/span.js';
+import { BLANK, beside, fitted, type Line, type Size, type Span, spread } from '../../../base/text/span.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { type Frame, isProblem } from '../../../verify/sim/scenario/frame.js';
 import type { ClusterState } from '../../dashboard/model/cluster-state.js';
@@ -8,7 +8,7 @@ import { pictureLines } from '../../dashboard/view/picture/picture-lines.js';
 import type { Theme } from '../../dashboard/view/theme.js';
 import { hintsOf } from '../../ring/scene-lines.js';
 import { STILL_MOMENT, stateOf } from './frame-state.js';
-import { nodeTable, type Size, tableLayout } from './node-table.js';
+import { nodeTable, tableLayout } from './node-table.js';
 import { ballotsAndKeys, paxosLines } from './paxos-lines.js';
 import { KEY_HELP, type PlayKeys } from './play-keys.js';
 import type { Playing } from './play-session.js';

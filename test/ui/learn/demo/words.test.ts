@@ -18,6 +18,7 @@ import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.
 import { ClustersInProcess } from '../../../cluster/api/in-process/clusters.js';
 import { leaderReport, paxosReport, report, reported } from '../../dashboard/cluster.js';
 import { Desk } from '../../dashboard/hand-fed-source.js';
+import { shardedReports } from '../../dashboard/sharded-cluster.js';
 import { Shown } from '../../dashboard/view/shown.js';
 import { Visit } from './visit.js';
 
@@ -108,3 +109,23 @@ describe.each(['raft', 'paxos'] as const)('the tour on %s', (engine) => {
     expect(unexplained(printed.join(''), await lessonNamed(engine))).toEqual([]);
   });
 });
+
+test.each([[[]], [['n3']]])(
+  'the tour on shards uses no new word in the dashboard, with %j down',
+  async (crashed) => {
+    const lesson = await lessonNamed('shards');
+    const story = storyOf(planOfTour('shards', 'slow')!);
+    const visit = new Visit(story, new Desk({ nodes: 5, shards: 12 }));
+    await visit.see(...shardedReports({ nodes: 5, shards: 12, crashed }));
+    const progress = { ...story.start, leader: 'n3' };
+    for (const [name, step] of Object.entries(story.steps)) {
+      const scene = step.caption?.(progress, visit.desk.store.current(), { key: 'k', readonlyCluster: null });
+      const view = step.view ?? 'overview';
+      visit.desk.controller.show(view);
+      const caption = { ...visit.caption, view: () => view };
+      const { text } = await Shown.open(visit.desk, { columns: 80, caption });
+      expect(text).toContain('shards serving');
+      expect(unexplained(`${text} ${Object.values(scene ?? {}).join(' ')}`, lesson), name).toEqual([]);
+    }
+  },
+);

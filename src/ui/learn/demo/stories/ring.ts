@@ -62,7 +62,7 @@ const PAGES: readonly RingPage[] = [
   },
   {
     title: 'Add a node',
-    text: 'The new node, kv4, takes the shaded stretch between the ring token before it and its own. Those keys now reach kv4 first, so they move there from kv2. All other keys stay where they are.',
+    text: 'The new node, kv4, takes the shaded stretch between the ring token before it and its own. Those keys now reach kv4 first, so they move there from kv2. All other keys stay where they are. The arrows cover a part of the shading.',
     scene: ringOf(3, { added: ['kv4'] }),
     panel: positionLines,
   },

@@ -22,8 +22,10 @@ const NAMES: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const RADIUS = 5;
 const LISTED_MAX = 12;
 
-const PRICE_OF_FAIRNESS =
-  'Like the circle, such a line shows only the order, and is not to scale. A node is also skipped if a later one needs the replica to reach its own fair share. Fair shares have a price. On a plain ring, only what a new node takes would move. Here, a new node makes the fair share smaller, and all shards are placed again. In a few of them, a node is then no longer skipped. It is nearer to the shard, clockwise, so it gets the replica of a later node. Thus a few replicas move between old nodes too.';
+type Walks = readonly ShardWalk[];
+
+const ON_THE_LINE =
+  'A node is also skipped if a later one needs the replica to reach its own fair share. Like the circle, this line shows only the order of the nodes.';
 
 const HANDOVER = legendPage(
   'Now with real processes',
@@ -31,19 +33,14 @@ const HANDOVER = legendPage(
   [
     ['demo raft', 'The name of this cluster, and the method that its shards use.'],
     ['put, get', 'The commands that write and read a key.'],
-    [
-      'COMMIT',
-      'How many changes a shard has committed. Writes count, and so do a new leader, soon after its election, and each step of moving a replica.',
-    ],
+    ['COMMIT', 'How many changes a shard has committed: writes, and records of new leaders and replicas.'],
     ['commits', 'The same for all shards together, and in each second, also as bars.'],
     ['leads', 'How many shards each node leads.'],
     ['[ ]', 'The selected node, on which keys such as K (kill) act. A small arrow marks the selected row.'],
     ['silent', 'This node has not answered just now.'],
-    [
-      'timeline',
-      'What has happened, newest last. A star marks a new leader, a triangle an election, a cross trouble, and dots the rest.',
-    ],
+    ['timeline', 'A star marks a new leader, a triangle an election, a cross trouble, and any dot the rest.'],
     ['views', 'Other pictures of the cluster. The tour opens those that it needs.'],
+    ['hash mod N', 'A simpler rule: the remainder of hash / number of nodes picks a node.'],
     ['FAIR', 'How many replicas a node should have.'],
     ['moving', 'How many shards have a replica arriving at a node, or leaving one.'],
   ],
@@ -52,6 +49,7 @@ const HANDOVER = legendPage(
 export function shardLesson(sharding: Sharding): Lesson {
   const nodes = NAMES.map((name) => ({ name, weight: 1 }));
   const walks = walksOf(nodes, sharding, PLACEMENT_ALGORITHM);
+  const grown = walksOf([...nodes, { name: 'n6', weight: 1 }], sharding, PLACEMENT_ALGORITHM);
   const placement = placeShards(nodes, sharding, PLACEMENT_ALGORITHM);
   const [leader = '', heir = ''] = placement[0] ?? [];
   const { min, max } = walks[0]?.stops[0]?.bounds ?? {};
@@ -92,6 +90,11 @@ export function shardLesson(sharding: Sharding): Lesson {
       text: `Each node really has ${UNCHANGED.virtualNodes} ring tokens, its _virtual nodes_; the pictures show only its first one after the shard. And each node must get its _fair share_ of the replicas, here ${min === max ? max : `${min} or ${max}`}. That can overrule the order on the ring: a node is then _skipped_, and a later one gets the replica.`,
       picture: (context) => skipLines(walks, context),
     },
+    {
+      title: 'The price of fair shares',
+      text: 'On a plain ring, only what a new node takes would move. Here, a full node loses several replicas to the new one, and so may have room for a shard that used to skip it. It is nearer to that shard, clockwise, and takes the replica from a later node. So a few replicas move between old nodes too.',
+      picture: (context) => returnLines(walks, grown, context),
+    },
     HANDOVER,
   ];
   return { name: 'SHARDS', next: 'real processes', printedRows: 16, pages };
@@ -102,7 +105,7 @@ function chainLine({ theme }: PictureContext, ...rest: readonly string[]): Line 
   return [{ text: links.join(` ${theme.glyphs.arrows[0]} `), bold: true }];
 }
 
-function wayLines(walks: readonly ShardWalk[], context: PictureContext): readonly Line[] {
+function wayLines(walks: Walks, context: PictureContext): readonly Line[] {
   const way = (walks[0]?.stops ?? []).filter(({ verdict }) => verdict === 'chosen').map(({ node }) => node);
   const drawing = { walks, shard: 0, names: NAMES, glyphs: context.theme.glyphs };
   const replicas = way.map((node, at) => [{ text: `${node} has replica ${at + 1}` }]);
@@ -113,15 +116,26 @@ function wayLines(walks: readonly ShardWalk[], context: PictureContext): readonl
 }
 
 /** The way of the first shard that skips a full node, which is the simplest reason. */
-function skipLines(
-  walks: readonly ShardWalk[],
-  { theme: { glyphs }, width }: PictureContext,
-): readonly Line[] {
+function skipLines(walks: Walks, { theme: { glyphs }, width }: PictureContext): readonly Line[] {
   const walk =
     walks.find(({ stops }) => stops.some(({ verdict }) => verdict === 'full')) ?? (walks[0] as ShardWalk);
   const lines = walkLines({ walks, shard: walks.indexOf(walk), names: NAMES, glyphs }, () => null, width);
-  const rows = wrapWords(`${skipText(walk)} ${PRICE_OF_FAIRNESS}`, width);
+  const rows = wrapWords(`${skipText(walk)} ${ON_THE_LINE}`, width);
   return [BLANK, ...lines, ...rows.map((text) => [{ text }])];
+}
+
+/** The first shard that a full node gets when n6 joins, before and after. Some numbers of shards have none. */
+function returnLines(before: Walks, after: Walks, { theme, width }: PictureContext): readonly Line[] {
+  const having = (walks: Walks, at: number, wanted: string): ReadonlySet<string> =>
+    new Set(walks[at]?.stops.flatMap(({ node, verdict }) => (verdict === wanted ? node : [])));
+  const shard = before.findIndex(
+    (_, at) => !having(before, at, 'full').isDisjointFrom(having(after, at, 'chosen')),
+  );
+  const way = (text: string, walks: Walks): readonly Line[] => [
+    [{ text, bold: true }],
+    ...walkLines({ walks, shard, names: NAMES, glyphs: theme.glyphs }, () => null, width),
+  ];
+  return shard < 0 ? [] : [...way('With five nodes:', before), BLANK, ...way('After n6 has joined:', after)];
 }
 
 /** The first rows of the dashboard's grid, without its figures. */

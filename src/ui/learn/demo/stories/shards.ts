@@ -3,7 +3,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../../base/errors/user-error.js';
 import { keySlot } from '../../../../base/resp/key-slot.js';
 import { formatCount } from '../../../../base/text/count.js';
-import { wrapWords } from '../../../../base/text/text-width.js';
 import { controlOf } from '../../../../cluster/api/backend.js';
 import type { ClusterStatus, ShardStatus } from '../../../../cluster/api/status.js';
 import { newestSharding } from '../../../../contracts/report/shard-state.js';
@@ -16,7 +15,6 @@ import { isServing, type ShardRow, shardRows } from '../../../dashboard/model/sh
 import { type MoveFigures, moveFiguresOf, moveFiguresText } from '../../../ring/move-figures.js';
 import { type DemoCluster, since } from '../demo-cluster.js';
 import { putLine, remedyFor, VALUE } from '../instructions.js';
-import { TEXT_COLUMNS } from '../stage.js';
 import type { Story, Viewer } from '../story.js';
 import { askToGet, askToKill, whereNext } from './common-steps.js';
 import { SHARD_KEY } from './shard-lesson.js';
@@ -56,10 +54,6 @@ const STEP_TIMEOUT_MS = 60_000;
 const SPREAD_TIMEOUT_MS = 30_000;
 const SPREAD_POLL_MS = 100;
 const RETRY_MS = 20;
-const MODULO =
-  'the simple rule that divides a hash by the number of nodes, and lets the remainder pick the node.';
-const WHY_BETWEEN_OLD =
-  'The fair shares change too, and with them who is skipped. So a few replicas may move between old nodes.';
 
 export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
   start: { step: 'elect', shard: 0, leader: '', before: [], electedMs: null, holders: 0 },
@@ -219,12 +213,11 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
           stage.say([`shard ${shard} moved from ${namesOf(from)} to ${namesOf(to)}`, ...reasons].join(': '));
         const figures = moveFiguresOf(relocation);
         for (const line of moveFiguresText(figures, 'moved')) stage.say(line);
-        for (const line of wrapWords(`Hash mod N is ${MODULO}`, TEXT_COLUMNS)) stage.say(line);
         return { addedNode, movedReplicas: figures.replicasMoved };
       },
       caption: ({ leader }) => ({
         happened: `${leader} is back. Now add a node, and watch how few replicas move.`,
-        next: `You can then compare the ring with hash mod N: ${MODULO}`,
+        next: 'You can then compare the ring with hash mod N.',
         line: 'node add',
       }),
       advance: ({ holders }, state) => (holdersIn(state) > holders ? { step: 'move' } : null),
@@ -236,7 +229,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
           electedMs === null
             ? 'Wait: the new node takes its fair share of the replicas.'
             : 'The replicas have moved. Wait while the leaders spread evenly again.',
-        next: WHY_BETWEEN_OLD,
+        next: 'A shard pauses for an election whenever its leader moves to another node.',
       }),
       advance({ electedMs, holders }, state) {
         // A node that could not be added is taken back.

@@ -58,8 +58,9 @@ test('the example of shards skips no node, however many shards there are', () =>
 test('the lesson on shards has nodes on its circle, and shows a skipped node only after the rule', () => {
   const screens = screensOf(lessonWith(12));
   expect(screens[1]).toMatch(/n2 ●.*key user:1022 → slot 81 → shard 0 → on n3, n2, n1/s);
-  expect(screens.findIndex((screen) => screen.includes('skipped'))).toBe(screens.length - 2);
-  expect(screens.at(-2)).toContain('n3 is skipped: it has its full share');
+  expect(screens.findIndex((screen) => screen.includes('skipped'))).toBe(screens.length - 3);
+  expect(screens.at(-3)).toContain('n3 is skipped: it has its full share');
+  expect(screens.at(-2)).toMatch(/shard 10 .* n3 skipped .*After n6 has joined.*shard 10 .* n3 replica/s);
 });
 
 test('every text and every picture fits the screen', () => {

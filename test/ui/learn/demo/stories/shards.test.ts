@@ -67,7 +67,7 @@ test('the handovers after a move are no setback', async () => {
   );
   visit.nowMs += 25_000;
   await visit.see();
-  expect(visit.text).toMatch(/^8 of 9: The replicas have moved\. Wait while.*move between old nodes/s);
+  expect(visit.text).toMatch(/^8 of 9: The replicas have moved\. Wait while.*pauses for an election/s);
 });
 
 test('Enter opens no shard while a command runs out of sight', async () => {
