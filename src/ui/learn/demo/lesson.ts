@@ -36,12 +36,11 @@ export interface Lesson {
   readonly pages: readonly Page[];
   /** Where Enter leads from the last page, such as `real processes`. */
   readonly next: string;
-  /** The height of its pictures in print. */
-  readonly printedRows: number;
 }
 
 /** Every text gets this many rows, so that the picture stays in place. */
 export const TEXT_ROWS = 4;
+const PRINTED_ROWS = 17;
 
 /** The words that a text explains. */
 export function explainedIn(text: string): readonly string[] {
@@ -76,7 +75,7 @@ export function legendPage(
 
 /** Throws as `Stage.next` does. On a terminal, the viewer can skip the rest if a live part follows. */
 export async function printLesson(
-  { pages, printedRows }: Lesson,
+  { pages }: Lesson,
   stage: Stage,
   look: { readonly theme: Theme; readonly paint: Paint; readonly isSkippable: boolean },
 ): Promise<void> {
@@ -87,7 +86,7 @@ export async function printLesson(
     const blocks = [
       answered ? answerLines(answered, undefined, TEXT_COLUMNS) : [],
       textLines(text, TEXT_COLUMNS),
-      picture({ width: TEXT_COLUMNS, height: printedRows, theme, whatIf, key: '' }),
+      picture({ width: TEXT_COLUMNS, height: PRINTED_ROWS, theme, whatIf, key: '' }),
       question ? questionLines(question, TEXT_COLUMNS, Number.POSITIVE_INFINITY) : [],
     ];
     const lines = blocks.filter(({ length }) => length > 0).flatMap((block) => [BLANK, ...block]);

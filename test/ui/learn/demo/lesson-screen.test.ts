@@ -11,7 +11,6 @@ const question = { prompt: 'How many?', choices: ['One', 'Two'], answer: 1, reas
 const LESSON: Lesson = {
   name: 'COUNT',
   next: 'practice',
-  printedRows: 1,
   pages: [
     { title: 'First', text: 'A _majority_ decides.', question, picture: () => [[{ text: 'drawing' }]] },
     { title: 'Second', text: 'That is all.', picture: () => [] },

@@ -139,7 +139,6 @@ const PAGES: readonly RingPage[] = [
 export const RING_LESSON: Lesson = {
   name: 'RING',
   next: 'the next tour',
-  printedRows: 17,
   pages: PAGES.map((page, at) => ({
     ...page,
     picture: (context) => (at === 0 ? hashLines(page.scene, context) : pictureOf(page, context)),

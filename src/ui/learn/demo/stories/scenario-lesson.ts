@@ -28,7 +28,6 @@ export async function scenarioPages(engine: OwnEngineName): Promise<readonly Pag
   const pages: Page[] = [];
   const legend: [string, string][] = [];
   let steps = 0;
-  let explained: readonly string[] = [];
   for (const [at, statement] of scenario.statements.entries()) {
     if (isAction(statement)) steps += 1;
     if (statement.type !== 'explain') continue;
@@ -38,8 +37,7 @@ export async function scenarioPages(engine: OwnEngineName): Promise<readonly Pag
       continue;
     }
     const [frame, following] = [frames[steps] as Frame, scenario.statements[at + 1]];
-    explained = [...explained, ...explainedIn(text)];
-    const known = explained;
+    const known = [...pages, { text }].flatMap((page) => explainedIn(page.text));
     pages.push({
       title,
       text,

@@ -97,7 +97,7 @@ export function shardLesson(sharding: Sharding): Lesson {
     },
     HANDOVER,
   ];
-  return { name: 'SHARDS', next: 'real processes', printedRows: 16, pages };
+  return { name: 'SHARDS', next: 'real processes', pages };
 }
 
 function chainLine({ theme }: PictureContext, ...rest: readonly string[]): Line {

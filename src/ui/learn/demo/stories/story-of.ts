@@ -23,12 +23,7 @@ export async function lessonOf(plan: DemoPlan | null): Promise<Lesson> {
   if (plan === null) return RING_LESSON;
   if (plan.sharding) return shardLesson(plan.sharding);
   const idea = ENGINES[plan.engine].hasLeader ? 'raft' : 'paxos';
-  return {
-    name: idea.toUpperCase(),
-    next: 'real processes',
-    printedRows: 13,
-    pages: await scenarioPages(idea),
-  };
+  return { name: idea.toUpperCase(), next: 'real processes', pages: await scenarioPages(idea) };
 }
 
 export function storyOf({ engine, sharding }: DemoPlan): Story {
