@@ -79,7 +79,7 @@ export const PAXOS_STORY: Story<PaxosProgress, PaxosResult> = {
         demo.stage.say('OK');
       },
       caption: (_, _state, { key }) => ({
-        happened: 'A read is a ballot too. Its proposer adopts the value that it finds.',
+        happened: 'A read needs a ballot too. Its proposer adopts the value that it finds.',
         next: 'Now change the key, which makes its next version.',
         line: `${lineFor('put', key ?? KEY)} ${NEW_VALUE}`,
       }),

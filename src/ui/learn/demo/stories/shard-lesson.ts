@@ -33,7 +33,7 @@ const HANDOVER = legendPage(
   [
     ['demo raft', 'The name of this cluster, and the method that its shards use.'],
     ['put, get', 'The commands that write and read a key.'],
-    ['COMMIT', 'How many changes a shard has committed: writes, and records of new leaders and replicas.'],
+    ['COMMIT', 'How many changes are committed. Writes count, and so do new leaders and moved replicas.'],
     ['commits', 'The same for all shards together, and in each second, also as bars.'],
     ['leads', 'How many shards each node leads.'],
     ['[ ]', 'The selected node, on which keys such as K (kill) act. A small arrow marks the selected row.'],
@@ -92,7 +92,7 @@ export function shardLesson(sharding: Sharding): Lesson {
     },
     {
       title: 'The price of fair shares',
-      text: 'On a plain ring, only what a new node takes would move. Here, a full node loses several replicas to the new one, and so may have room for a shard that used to skip it. It is nearer to that shard, clockwise, and takes the replica from a later node. So a few replicas move between old nodes too.',
+      text: 'On a plain ring, only what a new node takes would move. Here, it also changes who is skipped. For example, a full node loses replicas to the new one, and has room again. If it is nearer to a shard, clockwise, it takes the replica from a later node. So a few replicas move between old nodes too.',
       picture: (context) => returnLines(walks, grown, context),
     },
     HANDOVER,
@@ -135,7 +135,13 @@ function returnLines(before: Walks, after: Walks, { theme, width }: PictureConte
     [{ text, bold: true }],
     ...walkLines({ walks, shard, names: NAMES, glyphs: theme.glyphs }, () => null, width),
   ];
-  return shard < 0 ? [] : [...way('With five nodes:', before), BLANK, ...way('After n6 has joined:', after)];
+  return shard < 0
+    ? []
+    : [
+        ...way('With five nodes:', before),
+        BLANK,
+        ...way('After n6 has joined, elsewhere on the ring:', after),
+      ];
 }
 
 /** The first rows of the dashboard's grid, without its figures. */
