@@ -33,7 +33,7 @@ const HANDOVER = legendPage(
   [
     ['demo raft', 'The name of this cluster, and the method that its shards use.'],
     ['put, get', 'The commands that write and read a key.'],
-    ['COMMIT', 'How many changes are committed. Writes count, and so do new leaders and moved replicas.'],
+    ['COMMIT', 'How many changes are committed. A write or a new leader is one, and a move several.'],
     ['commits', 'The same for all shards together, and in each second, also as bars.'],
     ['leads', 'How many shards each node leads.'],
     ['[ ]', 'The selected node, on which keys such as K (kill) act. A small arrow marks the selected row.'],
