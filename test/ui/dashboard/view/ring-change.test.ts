@@ -65,6 +65,6 @@ test('with shards, the moves have a key and their reasons, and a node that repor
     );
   expect(shown.text).toMatch(new RegExp(`n5 joined:\n.* ${moves.length} of 48 replicas moved`));
   await shown.type('\u001b');
-  await expect.poll(() => shown.text).toContain('try rings, in the picture only');
+  await expect.poll(() => shown.text).toContain('change the picture, not the cluster');
   expect(shown.text).not.toContain('joined:');
 });

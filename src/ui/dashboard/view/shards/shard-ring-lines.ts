@@ -80,7 +80,7 @@ export function shardRingLines(
   const hints = hintsOf([
     ['/', 'key'],
     ['Up Down', 'shard'],
-    ring.change === null ? ['v + -', 'try rings, in the picture only'] : ['Esc', 'hide moves'],
+    ring.change === null ? ['v + -', 'change the picture, not the cluster'] : ['Esc', 'hide moves'],
   ]);
   return [chainLine(row, ui.key, glyphs, width), ...middle, ...way, ...(hasHints ? [hints] : [])];
 }

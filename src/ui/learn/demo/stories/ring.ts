@@ -106,7 +106,7 @@ const PAGES: readonly RingPage[] = [
   },
   {
     title: 'The shares are uneven',
-    text: 'Back to one copy of each key. Ring tokens fall at random places, so the stretches between them differ in length. kv4 owns twice as many keys as kv3. An equal part would be the _fair share_.',
+    text: 'Back to one copy of each key. Ring tokens fall at places that look random, so the stretches between them differ in length. kv4 owns twice as many keys as kv3. An equal part would be the _fair share_.',
     scene: ringOf(4),
     panel: shareLines,
     question: {

@@ -135,13 +135,7 @@ function returnLines(before: Walks, after: Walks, { theme, width }: PictureConte
     [{ text, bold: true }],
     ...walkLines({ walks, shard, names: NAMES, glyphs: theme.glyphs }, () => null, width),
   ];
-  return shard < 0
-    ? []
-    : [
-        ...way('With five nodes:', before),
-        BLANK,
-        ...way('After n6 has joined, elsewhere on the ring:', after),
-      ];
+  return shard < 0 ? [] : [...way('With five nodes:', before), BLANK, ...way('With n6, further on:', after)];
 }
 
 /** The first rows of the dashboard's grid, without its figures. */

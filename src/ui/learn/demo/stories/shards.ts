@@ -102,7 +102,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
       },
       caption: () => ({
         happened: 'Every shard has a leader, and the nodes share that work.',
-        next: 'Put the key from the lesson, and watch the COMMIT of shard 0.',
+        next: 'Put a key of shard 0, and watch the COMMIT of that shard.',
         line: putLine(SHARD_KEY),
       }),
       advance: followLeader,
@@ -216,8 +216,8 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         return { addedNode, movedReplicas: figures.replicasMoved };
       },
       caption: ({ leader }) => ({
-        happened: `${leader} is back. Now add a node, and watch how few replicas move.`,
-        next: 'You can then compare the ring with hash mod N.',
+        happened: `${leader} is back, and will soon lead shards again.`,
+        next: 'Now add a node, and watch how few replicas move.',
         line: 'node add',
       }),
       advance: ({ holders }, state) => (holdersIn(state) > holders ? { step: 'move' } : null),
