@@ -135,7 +135,8 @@ function returnLines(before: Walks, after: Walks, { theme, width }: PictureConte
     [{ text, bold: true }],
     ...walkLines({ walks, shard, names: NAMES, glyphs: theme.glyphs }, () => null, width),
   ];
-  return shard < 0 ? [] : [...way('With five nodes:', before), BLANK, ...way('With n6, further on:', after)];
+  const joined = 'After a sixth node has joined, outside this piece of the ring:';
+  return shard < 0 ? [] : [...way('With five nodes:', before), BLANK, ...way(joined, after)];
 }
 
 /** The first rows of the dashboard's grid, without its figures. */

@@ -60,7 +60,7 @@ test('the lesson on shards has nodes on its circle, and shows a skipped node onl
   expect(screens[1]).toMatch(/n2 ●.*key user:1022 → slot 81 → shard 0 → on n3, n2, n1/s);
   expect(screens.findIndex((screen) => screen.includes('skipped'))).toBe(screens.length - 3);
   expect(screens.at(-3)).toContain('n3 is skipped: it has its full share');
-  expect(screens.at(-2)).toMatch(/shard 10 .* n3 skipped .*With n6.*shard 10 .* n3 replica/s);
+  expect(screens.at(-2)).toMatch(/shard 10 .* n3 skipped .*a sixth node has joined.*shard 10 .* n3 replica/s);
 });
 
 test('every text and every picture fits the screen', () => {
