@@ -33,10 +33,10 @@ const HANDOVER = legendPage(
   [
     ['demo raft', 'The name of this cluster, and the method that its shards use.'],
     ['put, get', 'The commands that write and read a key.'],
-    ['COMMIT', 'How many changes are committed. A write or a new leader is one, and a move several.'],
+    ['COMMIT', 'How many changes are committed, such as writes and changes of the leader or the replicas.'],
     ['commits', 'The same for all shards together, and in each second, also as bars.'],
     ['leads', 'How many shards each node leads.'],
-    ['[ ]', 'The selected node, on which keys such as K (kill) act. A small arrow marks the selected row.'],
+    ['[ ]', 'The selected node, on which K (kill) and p (pause) act. A small arrow marks the selected row.'],
     ['silent', 'This node has not answered just now.'],
     ['timeline', 'A star marks a new leader, a triangle an election, a cross trouble, and any dot the rest.'],
     ['views', 'Other pictures of the cluster. The tour opens those that it needs.'],
