@@ -18,15 +18,15 @@ import { exactly } from '../play/screen-lines.js';
 import { type Lesson, type Page, TEXT_ROWS, textLines } from './lesson.js';
 import { LESSON_MEMBERS } from './stories/ring.js';
 
-/** Resolves once the terminal is restored: with `next` if the tour is to continue, with the signal that ended it, or with null if the user quit. */
-export async function openLesson(
-  lesson: Lesson,
-  signal: AbortSignal,
-): Promise<NodeJS.Signals | 'next' | null> {
-  let end: 'next' | null = null;
+/** `next` if the tour is to continue, the signal that ended it, or null if the user quit. */
+type End = NodeJS.Signals | 'next' | null;
+
+/** Resolves once the terminal is restored. */
+export async function openLesson(lesson: Lesson, signal: AbortSignal): Promise<End> {
+  let end: End = null;
   const endedBy = await openScreen(signal, ({ leave, suspend }) => {
-    const onEnd = (continues: boolean): void => {
-      end = continues ? 'next' : null;
+    const onEnd = (chosen: End): void => {
+      end = chosen;
       leave();
     };
     return <LessonScreen lesson={lesson} onEnd={onEnd} suspend={suspend} />;
@@ -47,6 +47,7 @@ export interface Reading {
 }
 
 const STEP_KEYS: Readonly<Record<string, number>> = { return: 1, ' ': 1, right: 1, left: -1, backspace: -1 };
+const TOO_SMALL: Line = [{ text: 'The rest needs a terminal of 80x24.', colour: 'yellow' }];
 const TEXT_COLUMNS_MAX = 100;
 /** A question with three choices has a row for each. */
 const QUESTION_ROWS = 4;
@@ -75,7 +76,7 @@ function afterKey({ pages }: Lesson, state: Reading, key: string): Reading {
 
 interface LessonProps {
   readonly lesson: Lesson;
-  readonly onEnd: (continues: boolean) => void;
+  readonly onEnd: (end: End) => void;
   readonly suspend: () => void;
 }
 
@@ -86,10 +87,11 @@ export function LessonScreen({ lesson, onEnd, suspend }: LessonProps): ReactElem
   const newest = useRef(shown);
   useKeys((names) => {
     for (const name of withTextJoined(names, () => newest.current.isTyping === true)) {
-      if (name === 'ctrl-c' || (name === 'q' && !newest.current.isTyping)) return onEnd(false);
+      if (name === 'ctrl-c') return onEnd('SIGINT');
+      if (name === 'q' && !newest.current.isTyping) return onEnd(null);
       if (name === 'ctrl-z') suspend();
       const next = afterKey(lesson, newest.current, name);
-      if (next.page === lesson.pages.length) return onEnd(true);
+      if (next.page === lesson.pages.length) return onEnd('next');
       newest.current = next;
     }
     show(newest.current);
@@ -129,8 +131,11 @@ export function pageLines(
   const room = Math.max(0, height - top.length - below.length - 1);
   const drawn = picture({ width, height: room, theme, whatIf: state.whatIf ?? whatIf, key: line.text });
   // On a tall screen, a question stays close to the picture that it is about.
-  const gap = drawn.length < room ? [BLANK] : [];
-  const body = exactly([...top, ...drawn.slice(0, room), ...gap, ...below], height - 1);
+  const shown =
+    drawn.length > room
+      ? [...drawn.slice(0, Math.max(0, room - 1)), TOO_SMALL]
+      : [...drawn, BLANK].slice(0, room);
+  const body = exactly([...top, ...shown, ...below], height - 1);
   return [...body, state.isTyping ? editedLine('/', line.text, line.cursor, width) : hintsLine(lesson, page)];
 }
 
@@ -141,8 +146,8 @@ function hintsLine({ next, pages }: Lesson, page: number): Line {
     ...(question ? [[ANSWER_KEYS.slice(0, question.choices.length).join(' '), 'answer'] as const] : []),
     ['Enter', isLast ? next : 'next'],
     ...(page > 0 ? [['Left', 'back'] as const] : []),
-    ...(isLast ? [] : [['s', `skip to ${next}`] as const]),
     ['q', 'quit'],
+    ...(isLast ? [] : [['s', `skip to ${next}`] as const]),
     ...(whatIf && !question ? [['v + - /', 'experiment'] as const] : []),
   ]);
 }

@@ -39,14 +39,14 @@ test('an answer is judged on the next page, and Left returns to the question', a
 });
 
 test.each([
-  ['s', true],
-  ['\r\r\r\r', true],
-  ['\rq', false],
-  ['\u0003', false],
-])('%j ends the lesson once; whether the tour continues: %s', async (keys, continues) => {
+  ['s', 'next'],
+  ['\r\r\r\r', 'next'],
+  ['\rq', null],
+  ['\u0003', 'SIGINT'],
+])('%j ends the lesson once, with %s', async (keys, end) => {
   const { onEnd, stdin } = await open();
   stdin.write(keys);
-  await expect.poll(() => onEnd.mock.calls).toEqual([[continues]]);
+  await expect.poll(() => onEnd.mock.calls).toEqual([[end]]);
 });
 
 test('an explained word is bold, also where a line breaks in it', () => {

@@ -9,7 +9,6 @@ import { pageLines } from '../../../../src/ui/learn/demo/lesson-screen.js';
 import { runDemo } from '../../../../src/ui/learn/demo/run-demo.js';
 import { PlainStage } from '../../../../src/ui/learn/demo/stage.js';
 import { lessonOf, storyOf } from '../../../../src/ui/learn/demo/stories/story-of.js';
-import { UNCHANGED } from '../../../../src/ui/ring/what-if.js';
 import { termsIn } from '../../../../src/ui/terminal/glossary.js';
 import { UNICODE } from '../../../../src/ui/terminal/glyphs.js';
 import { isProblem } from '../../../../src/verify/sim/scenario/frame.js';
@@ -48,6 +47,12 @@ test.each(TOURS)('the lesson on %s explains each word where it first shows it', 
   expect(earlyWords(await lessonNamed(name))).toEqual([]);
 });
 
+test('the lesson for etcd ends with the words of its members', async () => {
+  const lesson = await lessonOf({ engine: 'etcd', tempo: 'slow' });
+  expect(earlyWords(lesson)).toEqual([]);
+  expect(unexplained('MEMBER APPLIED gateway', lesson)).toEqual([]);
+});
+
 test('a word that a picture shows too early is found', async () => {
   const lesson = await lessonNamed('paxos');
   const pages = lesson.pages.map((page) => ({ ...page, text: page.text.replace('_ballot_', 'number') }));
@@ -56,14 +61,10 @@ test('a word that a picture shows too early is found', async () => {
 
 test.each(TOURS)('every page of the lesson on %s fits 80 columns and 24 rows', async (name) => {
   const lesson = await lessonNamed(name);
-  for (const [page, { labels, picture, text, title }] of lesson.pages.entries()) {
+  for (const [page, { text, title }] of lesson.pages.entries()) {
     expect(textLines(text, SMALL.width).length, title).toBeLessThanOrEqual(TEXT_ROWS);
     const lines = pageLines(lesson, { page }, THEME, SMALL);
-    // A legend cannot give way to a small screen as the other pictures do.
-    if (labels)
-      expect(asText(lines)).toContain(
-        asText(picture({ ...SMALL, theme: THEME, whatIf: UNCHANGED, key: '' })),
-      );
+    expect(asText(lines), title).not.toContain('The rest needs');
     expect(Math.max(...lines.map((line) => widthOf([{ text: asText([line]) }]))), title).toBeLessThanOrEqual(
       80,
     );
@@ -129,3 +130,11 @@ test.each([[[]], [['n3']]])(
     }
   },
 );
+
+test('a small terminal shows the roles in place of the circles, and says what it leaves out', async () => {
+  const lesson = await lessonNamed('raft');
+  const shown = (page: number) => asText(pageLines(lesson, { page }, THEME, { width: 60, height: 19 }));
+  const twoLeaders = shown(lesson.pages.findIndex(({ title }) => title === 'Two leaders'));
+  expect(twoLeaders).toMatch(/n1 .*leader t4\n.*n2 .*leader t3\n.*q quit/s);
+  expect(shown(lesson.pages.length - 1)).toContain('The rest needs a terminal of 80x24.');
+});

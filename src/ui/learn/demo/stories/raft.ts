@@ -13,7 +13,7 @@ import {
 } from '../../../dashboard/model/cluster-state.js';
 import { lagOf } from '../../../dashboard/model/lag.js';
 import { since } from '../demo-cluster.js';
-import { PUT_LINE } from '../instructions.js';
+import { PUT_LINE, remedyFor } from '../instructions.js';
 import type { Story, Viewer } from '../story.js';
 import { askToGet, askToKill, whereNext } from './common-steps.js';
 
@@ -66,8 +66,8 @@ export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
         return demo.put();
       },
       caption: ({ leader }) => ({
-        happened: `${leader} is the leader, and its empty entry is the first.`,
-        next: 'Put a key, and watch its entry reach the logs.',
+        happened: `${leader} is the leader: a majority voted for it.`,
+        next: 'Put a key, and watch COMMIT rise.',
         line: PUT_LINE,
       }),
       advance: (progress, state, viewer) =>
@@ -99,7 +99,7 @@ export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
       perform: (demo, { leader, newLeader = '' }) =>
         demo.get(demo.backend.nodes.find(({ id }) => id !== leader && id !== newLeader)?.id ?? newLeader),
       caption: (_, state, viewer) => ({
-        happened: `${leaderOf(state)?.id ?? 'Another node'} took over in term ${newestTerm(state)}. Two of three are a majority.`,
+        happened: `${leaderOf(state)?.id ?? 'Another node'} has won term ${newestTerm(state)}. Two of three votes are enough.`,
         ...askToGet(viewer),
       }),
       endsWith: 'read',
@@ -123,17 +123,12 @@ export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
       advance: ({ leader }, state) => (wentDown(leader, state) ? null : { step: 'catch up' }),
     },
     'catch up': {
-      caption: ({ leader }, state) =>
-        wentDown(leader, state)
-          ? {
-              happened: `${leader} went down again before it had caught up.`,
-              next: 'Start it again.',
-              line: `start ${leader}`,
-            }
-          : {
-              happened: `${leader} starts with its log, and the leader tells it what is committed.`,
-              next: `Wait: ${CATCHING_UP}.`,
-            },
+      caption({ leader }, state) {
+        const remedy = remedyFor(state);
+        if (remedy !== null) return { happened: `${leader} has not caught up yet.`, ...remedy };
+        const happened = `${leader} starts with its log, and the leader tells it what is committed.`;
+        return { happened, next: `Wait: ${CATCHING_UP}.` };
+      },
       advance({ leader }, state) {
         const back = state.nodes.filter(isPresent).find(({ id }) => id === leader);
         return back && leaderOf(state) && lagOf(state, back) === 0 ? { step: 'done' } : null;

@@ -1,7 +1,7 @@
 /** Plays a scenario of `examples/tours`, and makes a page of each explanation. A picture leaves out what no page has explained yet. */
 import { readFileSync } from 'node:fs';
 import { builtFile } from '../../../../base/system/built-file.js';
-import { BLANK, beside, fitted, type Line } from '../../../../base/text/span.js';
+import { BLANK, beside, type Line, widthOf } from '../../../../base/text/span.js';
 import type { OwnEngineName } from '../../../../contracts/report/engines.js';
 import type { Frame } from '../../../../verify/sim/scenario/frame.js';
 import { parseScenario } from '../../../../verify/sim/scenario/language/parse-scenario.js';
@@ -10,6 +10,7 @@ import { playScenario } from '../../../../verify/sim/scenario/play-scenario.js';
 import { laneLines } from '../../../dashboard/view/panels/lane-lines.js';
 import { pictureLines } from '../../../dashboard/view/picture/picture-lines.js';
 import { STILL_MOMENT, stateOf } from '../../play/frame-state.js';
+import { nodeTable } from '../../play/node-table.js';
 import { acceptorLines, ballotsAndKeys } from '../../play/paxos-lines.js';
 import { exactly } from '../../play/screen-lines.js';
 import { explainedIn, legendPage, type Page, type PictureContext } from '../lesson.js';
@@ -52,40 +53,32 @@ export async function scenarioPages(engine: OwnEngineName): Promise<readonly Pag
 function raftPicture(whole: Frame, known: readonly string[], context: PictureContext): readonly Line[] {
   const messages = whole.messages.filter(({ kind }) => kind !== 'append' || known.includes('append'));
   const frame = { ...whole, messages };
-  const lanes = laneLines(stateOf(frame, 'raft', -1), '', context.theme, SIDE_COLUMNS, false);
+  const state = stateOf(frame, 'raft', -1);
+  const lanes = laneLines(state, '', context.theme, SIDE_COLUMNS, false);
   const side = known.includes('log') ? [...lanes, BLANK, ...clientLines(frame)] : [];
-  return besideCircles(frame, 'raft', side, context);
+  const table = nodeTable(frame, state, '', context.theme, { width: context.width, height: 0 });
+  return besideCircles(frame, 'raft', side, context) ?? [...table, ...clientLines(frame)];
 }
 
 function paxosPicture(frame: Frame, known: readonly string[], context: PictureContext): readonly Line[] {
   const { height, theme, width } = context;
   const acceptors = known.includes('promised') ? acceptorLines(frame, '', theme) : [];
-  if (frame.ballots.length === 0) return besideCircles(frame, 'paxos', acceptors, context);
+  if (frame.ballots.length === 0) return besideCircles(frame, 'paxos', acceptors, context) ?? acceptors;
   const top = beside(acceptors, clientLines(frame), CIRCLES.width - 4);
   return [...top, ...ballotsAndKeys(frame, theme, { width, height: height - top.length })];
 }
 
-/** Where both do not fit, the side matters more. */
+/** Null if they do not fit. */
 function besideCircles(
   frame: Frame,
   engine: OwnEngineName,
   side: readonly Line[],
   { height, theme, width }: PictureContext,
-): readonly Line[] {
-  const size = {
-    width: Math.min(CIRCLES.width, width - SIDE_COLUMNS - 1),
-    height: Math.min(CIRCLES.height, height),
-  };
-  const circles = pictureLines(
-    stateOf(frame, engine, -1),
-    { selected: '', group: null },
-    STILL_MOMENT,
-    theme,
-    size,
-  );
-  if (circles === null) return side;
-  const left = exactly(circles, size.height).map((line) => fitted(line, size.width, theme.glyphs.ellipsis));
-  return beside(left, side, size.width + 1);
+): readonly Line[] | null {
+  if (height < CIRCLES.height || width < CIRCLES.width + 1 + Math.max(0, ...side.map(widthOf))) return null;
+  const selection = { selected: '', group: null };
+  const circles = pictureLines(stateOf(frame, engine, -1), selection, STILL_MOMENT, theme, CIRCLES);
+  return circles && beside(exactly(circles, CIRCLES.height), side, CIRCLES.width + 1);
 }
 
 function clientLines({ requests }: Frame): readonly Line[] {

@@ -101,7 +101,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         demo.stage.say(`the key is in shard ${shard}, of which ${other} has no replica`);
       },
       caption: () => ({
-        happened: 'Every shard has a leader, and the nodes share that work.',
+        happened: 'Every shard has a leader.',
         next: 'Put a key of shard 0, and watch the COMMIT of that shard.',
         line: putLine(SHARD_KEY),
       }),
@@ -136,7 +136,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         happened: `Shard ${shard} has committed the write.`,
         ...askToKill(
           leader,
-          `Now kill its leader, ${leader}. Shards with another leader will keep serving.`,
+          `Now kill its leader, ${leader}. Only the shards that it leads will pause.`,
           state,
         ),
       }),

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../../../../src/ui/dashboard/model/observation.js';
 import { lineFor } from '../../../../../src/ui/learn/demo/instructions.js';
-import { RAFT_STORY } from '../../../../../src/ui/learn/demo/stories/raft.js';
+import { RAFT_STORY, type RaftProgress } from '../../../../../src/ui/learn/demo/stories/raft.js';
 import { leaderReport, report, reported } from '../../../dashboard/cluster.js';
 import { Desk } from '../../../dashboard/hand-fed-source.js';
 import { Visit } from '../visit.js';
@@ -59,7 +59,7 @@ describe('the tour', () => {
     expect(visit.ran('read')).toBe('start n1');
     expect(await visit.see(...STARTED)).toBeNull();
     expect(await visit.see(...KILLED)).toBe('start n1');
-    expect(visit.text).toContain('7 of 8: n1 went down again');
+    expect(visit.text).toContain('7 of 8: n1 has not caught up yet');
     expect(await visit.see(...CAUGHT_UP)).toBeNull();
     expect(visit.text).toMatch(/^8 of 8: Only a leader with a majority.*type quit/s);
     expect(visit.tour.keepsEnter).toBe(false);
@@ -77,6 +77,13 @@ describe('the tour', () => {
     const visit = new Visit(RAFT_STORY);
     await visit.see(...LED);
     expect(await visit.see(...KILLED, ...FAILED_OVER)).toBe(PUT);
+  });
+
+  it('does not wait for a node to catch up while it is cut off', async () => {
+    const visit = new Visit({ ...RAFT_STORY, start: { step: 'catch up', leader: 'n1' } as RaftProgress });
+    const isolated = reported('n1', report({ faults: ['isolated'] }));
+    expect(await visit.see(isolated, reported('n3', report()), ...FAILED_OVER)).toBe('fault heal');
+    expect(visit.text).not.toContain('Wait');
   });
 
   it('follows a transfer of leadership', async () => {
