@@ -61,7 +61,7 @@ export function shardLesson(sharding: Sharding): Lesson {
     },
     {
       title: 'Place a shard on the ring',
-      text: 'The _ring_ is the circle of all hashes, on which each node has a position, a _ring token_. It now places whole shards instead of single keys. From the hash of the name of a shard, go clockwise: the first three nodes each store a copy, a _replica_. The picture shows their order, not their true places.',
+      text: 'The _ring_ is the circle of all hashes, on which each node has a position, a _ring token_. It now places whole shards instead of single keys. From a hash of the number of a shard, go clockwise: the first three nodes each store a copy, a _replica_. The picture shows their order, not their true places.',
       picture: (context) => wayLines(walks, context),
     },
     {
