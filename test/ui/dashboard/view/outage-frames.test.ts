@@ -1,5 +1,6 @@
 /** What the screens say while nodes are down, paused or cut off. */
 import { expect, test } from 'vitest';
+import type { HeldRegister } from '../../../../src/contracts/report/paxos-report.js';
 import { keyInShard, shardOfKey } from '../../../../src/contracts/shards/slots.js';
 import { VIEW_NAMES } from '../../../../src/ui/dashboard/control/views.js';
 import { NOTHING_KNOWN } from '../../../../src/ui/dashboard/model/coordination.js';
@@ -204,4 +205,35 @@ test('nodes that were down from the start are called down, and get no commit ind
   const { lines } = await open(await deskAfter({}, ...TWO_CRASHES, reported('n3', null, 'stopped')));
   expect(lines[0]).toContain('commit -');
   expect(lines[1]).toBe(' The cluster is down.');
+});
+
+const CHOSEN = { accepted: '3.n2', value: 'z', isChosen: true };
+const UNCHOSEN = { accepted: '5.n1', value: 'y' };
+const SILENT = { hasAnswered: false };
+
+test.each([
+  ['only an isolated node has a later value', [UNCHOSEN, CHOSEN, CHOSEN], '○ 5.n1 ● 3.n2 ● 3.n2 "z"'],
+  ['a majority answers', [SILENT, CHOSEN, CHOSEN], '? no answer ● 3.n2 ● 3.n2 "z"'],
+  [
+    'a silent node may complete a majority',
+    [UNCHOSEN, CHOSEN, SILENT],
+    '○ 5.n1 ○ 3.n2 ? no answer maybe "y"',
+  ],
+  ['a lone node has accepted it', [UNCHOSEN, SILENT, SILENT], '○ 5.n1 ? no answer ? no answer maybe "y"'],
+  ['the others may have replaced it', [CHOSEN, SILENT, SILENT], '● 3.n2 ? no answer ? no answer maybe "z"'],
+  ['nothing was chosen', [UNCHOSEN, {}, {}], '○ 5.n1 nothing nothing maybe "y"'],
+] as const)('the registers claim no more of a value than is known if %s', async (_, held, row) => {
+  const empty = { hasAnswered: true, promised: null, accepted: null, value: null };
+  const acceptors = held.map(
+    (own, at): HeldRegister => ({
+      node: `n${at + 1}`,
+      ...empty,
+      isChosen: false,
+      isTombstone: false,
+      ...own,
+    }),
+  );
+  const desk = await deskAfter({ engine: 'paxos', registers: [{ key: 'a', acceptors }] }, ...LEADERLESS);
+  const shown = await open(desk, '2');
+  await expect.poll(() => shown.text.replaceAll(/ +/g, ' ')).toContain(`\na ${row}\n`);
 });

@@ -119,7 +119,10 @@ describe('the registers', () => {
   it('show long ballots whole at 80 columns, even under a long caption, and mark those that are cut', async () => {
     const long = { accepted: '1073841827.n2', promised: '1073841828.n2' };
     const acceptors = ['n1', 'n2', 'n3'].map((node) => held(node, long));
-    const desk = await leaderless({ registers: [{ key: 'duel', acceptors }] });
+    // The long key leaves the least room for the ballots.
+    const desk = await leaderless({
+      registers: ['duel', 'a-key-with-a-long-name'].map((key) => ({ key, acceptors })),
+    });
     const shown = await Shown.open(desk, { columns: 80, caption: Array(8).fill('text') });
     await shown.type('2');
     await expect

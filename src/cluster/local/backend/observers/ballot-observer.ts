@@ -13,7 +13,7 @@ import { followFeed } from '../../../client/follow-feed.js';
 import { parseBallotFact } from '../../../client/parse-event.js';
 import type { ClusterRecord, MemberAddress } from '../../registry/cluster-record.js';
 import { clientPassword } from '../../registry/password.js';
-import { heldByNode, heldOfNewestKey } from './inspect-node.js';
+import { heldByNode, heldOfNewestKey } from './inspect-registers.js';
 
 const RECONNECT_PAUSE_MS = 250;
 /** Most answers arrive within this time, and make a question needless. */

@@ -125,7 +125,7 @@ export class LocalObserver implements Observer {
   }
 
   async inspectRegisters(key: string): Promise<readonly RegisterInspection[]> {
-    const { inspectRegisters } = await import('./inspect-node.js');
+    const { inspectRegisters } = await import('./inspect-registers.js');
     return inspectRegisters(this.currentRecord(), key);
   }
 

@@ -1,14 +1,16 @@
 /** The registers of a Paxos cluster: one row per key, with the accepted and promised ballots by acceptor. */
 
+import { visibleWidth } from '../../../../base/text/paint.js';
 import { BLANK, cut, type Line, padded, plainText, type Span } from '../../../../base/text/span.js';
 import type { RegisterInspection } from '../../../../cluster/api/observation.js';
 import type { HeldRegister } from '../../../../contracts/report/paxos-report.js';
 import { acceptorWords, valueWords } from '../../../../contracts/trace/ballots/acceptor.js';
-import { isLaterBallot } from '../../../../contracts/trace/ballots/ballot-text.js';
+import { type RegisterValue, registerValue } from '../../../../contracts/trace/ballots/register-value.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { Theme } from '../theme.js';
 
-const KEY_COLUMNS = 20;
+const KEY_COLUMNS_MIN = 10;
+const KEY_COLUMNS_MAX = 20;
 const CELL_COLUMNS = 18;
 const CELL_COLUMNS_MIN = 8;
 /** Cells grow for long ballots only while this much is left for the value. */
@@ -25,21 +27,23 @@ export function registerLines(
   width: number,
   rows: number,
 ): readonly Line[] {
-  const share = (columns: number): number => Math.floor((columns - KEY_COLUMNS) / Math.max(1, nodes.length));
+  const keyWidths = (registers ?? []).map(({ key }) => visibleWidth(plainText(key)) + 2);
+  const keyColumns = Math.min(KEY_COLUMNS_MAX, Math.max(KEY_COLUMNS_MIN, ...keyWidths));
+  const share = (columns: number): number => Math.floor((columns - keyColumns) / Math.max(1, nodes.length));
   const held = (registers ?? []).flatMap(({ acceptors }) => acceptors);
   const needed = Math.max(CELL_COLUMNS, ...held.map((acceptor) => wholeText(acceptor, glyphs).length + 2));
   const cell =
     needed <= share(width - VALUE_COLUMNS_MIN)
       ? needed
       : Math.min(CELL_COLUMNS, Math.max(CELL_COLUMNS_MIN, share(width)));
-  const valueColumns = Math.max(0, width - KEY_COLUMNS - cell * nodes.length);
+  const valueColumns = Math.max(0, width - keyColumns - cell * nodes.length);
   const heading: Line = [
-    { text: 'REGISTER'.padEnd(KEY_COLUMNS), dim: true },
+    { text: 'REGISTER'.padEnd(keyColumns), dim: true },
     ...nodes.map((node) => ({ text: node.padEnd(cell), dim: true })),
     { text: valueColumns < 5 ? '' : 'VALUE', dim: true },
   ];
   const lines = (registers ?? [])
-    .flatMap((register) => linesOf(register, glyphs, cell, valueColumns))
+    .flatMap((register) => linesOf(register, glyphs, keyColumns, cell, valueColumns))
     .slice(0, Math.max(0, rows - 1 - LEGEND_ROWS));
   return [heading, ...noteOn(registers, glyphs), ...lines, BLANK, ...legend(glyphs)];
 }
@@ -53,64 +57,55 @@ function noteOn(registers: readonly RegisterInspection[] | null, glyphs: Glyphs)
 function linesOf(
   { key, acceptors }: RegisterInspection,
   glyphs: Glyphs,
+  keyColumns: number,
   cell: number,
   valueColumns: number,
 ): readonly Line[] {
-  const newest = newestOf(acceptors);
-  const holders = acceptors.filter(({ accepted }) => accepted === newest?.accepted);
-  // A majority has chosen the value even if no acceptor knows that, as after a restart.
-  const isChosen = holders.some((each) => each.isChosen) || holders.length > acceptors.length / 2;
+  const value = registerValue(acceptors);
   const cellOf = (span: Span): Span =>
     padded({ ...span, text: cut(span.text, cell - 1, glyphs.ellipsis) }, cell, '');
   const isStacked = acceptors.some(
     (acceptor) => wholeText(acceptor, glyphs).length >= cell && promiseText(acceptor, glyphs) !== '',
   );
   const first: Line = [
-    padded({ text: `${cut(plainText(key), KEY_COLUMNS - 1, glyphs.ellipsis)} ` }, KEY_COLUMNS, ''),
+    padded({ text: `${cut(plainText(key), keyColumns - 1, glyphs.ellipsis)} ` }, keyColumns, ''),
     ...acceptors.map((acceptor) => {
-      const span = acceptedSpan({ ...acceptor, isChosen }, holders.includes(acceptor), glyphs);
+      const span = acceptedSpan(acceptor, value, glyphs);
       return cellOf(isStacked ? span : { ...span, text: span.text + promiseText(acceptor, glyphs) });
     }),
-    valueSpan(newest, valueColumns, glyphs),
+    valueSpan(value, valueColumns, glyphs),
   ];
   if (!isStacked) return [first];
   const promises = acceptors.map((acceptor) => cellOf({ text: promiseText(acceptor, glyphs), dim: true }));
-  return [first, [{ text: ' '.repeat(KEY_COLUMNS) }, ...promises]];
+  return [first, [{ text: ' '.repeat(keyColumns) }, ...promises]];
 }
 
 /** As in `● 17.n2 ▲18.n2`: ballot 17.n2 accepted and known to be chosen, ballot 18.n2 promised. */
 function wholeText(acceptor: HeldRegister, glyphs: Glyphs): string {
-  return `${acceptedSpan(acceptor, false, glyphs).text}${promiseText(acceptor, glyphs)}`;
+  return `${acceptedSpan(acceptor, null, glyphs).text}${promiseText(acceptor, glyphs)}`;
 }
 
 function promiseText({ accepted, hasAnswered, promised }: HeldRegister, glyphs: Glyphs): string {
   return !hasAnswered || promised === null || promised === accepted ? '' : ` ${glyphs.pointer}${promised}`;
 }
 
-function acceptedSpan(acceptor: HeldRegister, isNewest: boolean, glyphs: Glyphs): Span {
-  const { accepted, hasAnswered, isChosen } = acceptor;
+function acceptedSpan(acceptor: HeldRegister, value: RegisterValue | null, glyphs: Glyphs): Span {
+  const { accepted, hasAnswered } = acceptor;
   if (!hasAnswered) return { text: `${acceptorWords(undefined).accepted} no answer`, dim: true };
   if (accepted === null) return { text: acceptorWords(acceptor).accepted, dim: true };
   // An older value may have been chosen too, but a later ballot has replaced it.
-  const sign = isChosen && isNewest ? glyphs.running : glyphs.stopped;
-  const colour = isNewest ? (isChosen ? 'green' : undefined) : 'yellow';
-  return { text: `${sign} ${accepted}`, colour };
+  if (accepted !== value?.holder.accepted) return { text: `${glyphs.stopped} ${accepted}`, colour: 'yellow' };
+  return value.isChosen
+    ? { text: `${glyphs.running} ${accepted}`, colour: 'green' }
+    : { text: `${glyphs.stopped} ${accepted}` };
 }
 
-/** The register with the highest accepted ballot; null if no acceptor has accepted anything. */
-function newestOf(acceptors: readonly HeldRegister[]): HeldRegister | null {
-  return acceptors.reduce<HeldRegister | null>((newest, one) => {
-    if (one.accepted === null) return newest;
-    return newest?.accepted == null || isLaterBallot(one.accepted, newest.accepted) ? one : newest;
-  }, null);
-}
-
-function valueSpan(newest: HeldRegister | null, columns: number, glyphs: Glyphs): Span {
-  if (newest === null) return { text: '' };
-  return {
-    text: cut(plainText(valueWords(newest.value)), columns, glyphs.ellipsis),
-    dim: newest.isTombstone,
-  };
+/** The doubt comes first, since a narrow screen cuts off the end. */
+function valueSpan(value: RegisterValue | null, columns: number, glyphs: Glyphs): Span {
+  if (value === null) return { text: '' };
+  const { holder, isCertain } = value;
+  const text = `${isCertain ? '' : 'maybe '}${plainText(valueWords(holder.value))}`;
+  return { text: cut(text, columns, glyphs.ellipsis), dim: holder.isTombstone };
 }
 
 function legend(glyphs: Glyphs): readonly Line[] {

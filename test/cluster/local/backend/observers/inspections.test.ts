@@ -4,13 +4,13 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { ErrorReply, MapReply, OK } from '../../../../../src/base/resp/reply.js';
+import { findWrite, inspectNode } from '../../../../../src/cluster/local/backend/observers/inspect-node.js';
 import {
-  findWrite,
-  inspectNode,
+  heldOfNewestKey,
   inspectRegisters,
-} from '../../../../../src/cluster/local/backend/observers/inspect-node.js';
+} from '../../../../../src/cluster/local/backend/observers/inspect-registers.js';
 import { realHome } from '../../../../../src/cluster/local/real-machine/real-machine.js';
 import type { ClusterRecord } from '../../../../../src/cluster/local/registry/cluster-record.js';
 import { type Behaviour, deadAddress, greeting, ListeningNode } from '../../../client/listening-node.js';
@@ -135,4 +135,37 @@ it('without a majority, lists the keys of one node, and waits for the acceptors 
     return [acceptorReply('n1'), ...missing];
   });
   expect((await inspectRegisters(record, '')).map(({ key }) => key)).toEqual(['a', 'b']);
+});
+
+/** Each node reaches only those of its group, and one in no group is paused. Only n1 has accepted "y". */
+async function partitioned(...groups: readonly (readonly string[])[]): Promise<ClusterRecord> {
+  const ids = ['n1', 'n2', 'n3'];
+  const start = async (id: string): Promise<ListeningNode> => {
+    const group = groups.find((one) => one.includes(id)) ?? [];
+    const acceptors = ids.map((other) =>
+      group.includes(other)
+        ? acceptorReply(other, { value: other === 'n1' ? 'y' : 'z' })
+        : acceptorReply(other, { accepted: null, value: null, answered: false }),
+    );
+    const keys = group.length > 1 ? ['a', 'b'] : ['a'];
+    const behaviour = greeting(([name]) => (name === 'SCAN' ? ['0', keys] : acceptors));
+    const node = await ListeningNode.start(id, group.length === 0 ? () => undefined : behaviour);
+    onTestFinished(() => node.stop());
+    return node;
+  };
+  const members = (await Promise.all(ids.map(start))).map(({ address }) => address);
+  return clusterRecord(members, { engine: 'paxos' });
+}
+
+it('during a partition, lists the keys of the majority, and shows the acceptors of both sides', async () => {
+  const record = await partitioned(['n1'], ['n2', 'n3']);
+  const registers = await inspectRegisters(record, '');
+  expect(registers.map(({ key }) => key)).toEqual(['a', 'b']);
+  expect(registers[0]?.acceptors.map(({ value }) => value)).toEqual(['y', 'z', 'z']);
+  expect((await heldOfNewestKey(record)).map(({ node }) => node)).toEqual(['n1', 'n2', 'n3']);
+});
+
+it('shows the acceptors that answer, although no group has a majority and one node is paused', async () => {
+  const [register] = await inspectRegisters(await partitioned(['n1'], ['n3']), '');
+  expect(register?.acceptors.map(({ value }) => value)).toEqual(['y', null, 'z']);
 });
