@@ -5,7 +5,7 @@ import { type ClusterState, isDown, isPresent, type NodeState, raftReport } from
 
 /**
  * `ok`: connected. `slow`, `lossy`, `cut`: an injected fault delays messages, or drops some or all of them.
- * `silent`: connected, but one of the nodes does not answer. `lost`: not connected, though both nodes run.
+ * `silent`: one of the nodes is paused or does not answer. `lost`: not connected, though both nodes run.
  * `down`: one of the nodes is down. `unknown`: no report from the sender.
  */
 export type LinkState = 'self' | 'ok' | 'slow' | 'lossy' | 'silent' | 'cut' | 'lost' | 'down' | 'unknown';
@@ -51,7 +51,7 @@ function stateOf(from: NodeState, to: NodeState, replication: FollowerProgress |
   if (peer === undefined) return 'unknown';
   const condition = isPresent(to) ? linkCondition(from.report, to.report) : peer.sending;
   if (condition === 'cut') return 'cut';
-  if (!peer.connected) return 'lost';
+  if (!peer.connected) return to.process === 'paused' ? 'silent' : 'lost';
   if (condition !== 'ok') return condition;
   const isSilent = to.process === 'paused' || replication?.recentlyActive === false;
   return isSilent ? 'silent' : 'ok';

@@ -237,3 +237,15 @@ test.each([
   const shown = await open(desk, '2');
   await expect.poll(() => shown.text.replaceAll(/ +/g, ' ')).toContain(`\na ${row}\n`);
 });
+
+test('a link to a paused node is silent, even after its peer has given up the connection', async () => {
+  const peers = report().peers.map((peer) => ({ ...peer, connected: peer.id !== 'n1' }));
+  const desk = await deskAfter({}, ...HEALTHY, reported('n2', report({ peers })));
+  const shown = await open(desk, '3');
+  expect(shown.text).toMatch(/n2 +✗ lost /);
+  await desk.feed(reported('n1', null, 'paused'));
+  expect(shown.text).toMatch(/n2 +~ silent /);
+  expect(shown.text).not.toContain('both nodes are running');
+  await shown.type('6');
+  expect(shown.text).not.toContain('no link');
+});

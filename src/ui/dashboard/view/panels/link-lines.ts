@@ -14,7 +14,7 @@ const MEANINGS: Readonly<Record<LinkState, string>> = {
   ok: 'connected',
   slow: 'injected fault: messages are delayed',
   lossy: 'injected fault: some messages are dropped',
-  silent: 'connected, but one of the nodes does not answer',
+  silent: 'one of the nodes is paused or does not answer',
   cut: 'injected fault: all messages are dropped',
   lost: 'not connected, though both nodes are running',
   down: 'one of the nodes is down',
