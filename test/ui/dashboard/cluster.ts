@@ -3,6 +3,7 @@
 import type { ClusterEvent } from '../../../src/contracts/trace/events.js';
 import { type ClusterState, emptyState, raftReport } from '../../../src/ui/dashboard/model/cluster-state.js';
 import type {
+  EtcdReport,
   Membership,
   NodeReport,
   Observation,
@@ -133,6 +134,26 @@ export function reported(
 ): Observation {
   const own = nodeReport === null ? null : { ...nodeReport, id: node };
   return { type: 'report', node, timeMs, process, pid: 4242, report: own };
+}
+
+/** The report of a gateway to an etcd that n1 leads. The members in `failing` answer, but serve no reads. */
+export function gateway(id: string, failing: readonly string[] = []): Observation {
+  const member = (name: string) => ({
+    ...{ id: name, name, endpoint: `unix://${name}`, reachable: true, leader: 'n1', term: 3 },
+    health: failing.includes(name) ? 'failing' : 'healthy',
+    ...{ raftIndex: 17, raftAppliedIndex: 17, dbSizeBytes: 1, isLearner: false, version: '3.5.16' },
+    ...{ alarms: [], alarmsKnown: true, quotaBytes: 100 },
+  });
+  const own = {
+    engine: 'etcd',
+    quorum: 'confirmed',
+    version: '3.5.16',
+    endpoint: `unix://${id}`,
+    alarms: [],
+    warnings: [],
+  };
+  const base = report({ role: id === 'n1' ? 'leader' : 'follower' });
+  return reported(id, { ...base, ...own, etcdMembers: base.voters.map(member) } as unknown as EtcdReport);
 }
 
 type EventFields = Omit<ClusterEvent, 'time' | 'sequence'>;

@@ -7,7 +7,7 @@ import { NOTHING_KNOWN } from '../../../../src/ui/dashboard/model/coordination.j
 import type { Observation } from '../../../../src/ui/dashboard/model/observation.js';
 import { sentenceOf } from '../../../../src/ui/dashboard/model/timeline/timeline.js';
 import { statusLine } from '../../../../src/ui/dashboard/plain/status-line.js';
-import { event, HEALTHY, LEADERLESS, leaderReport, report, reported } from '../cluster.js';
+import { event, gateway, HEALTHY, LEADERLESS, leaderReport, report, reported } from '../cluster.js';
 import { disturbances, split } from '../faults.js';
 import { Desk, type DeskOptions } from '../hand-fed-source.js';
 import { shardedReports } from '../sharded-cluster.js';
@@ -248,4 +248,13 @@ test('a link to a paused node is silent, even after its peer has given up the co
   expect(shown.text).not.toContain('both nodes are running');
   await shown.type('6');
   expect(shown.text).not.toContain('no link');
+});
+
+test.each(['1', '2'])('on etcd, view %s says why a member that leads is called failing', async (view) => {
+  const ids = ['n1', 'n2', 'n3'];
+  const desk = await deskAfter({ engine: 'etcd' }, ...ids.map((id) => gateway(id, ['n1'])));
+  const shown = await open(desk, view);
+  expect(shown.text).toMatch(/^n1 +failing .*\nn2 .*\nn3 .*\nfailing: serves no reads, .* an election\.$/m);
+  await desk.feed(...ids.map((id) => gateway(id)));
+  await expect.poll(() => shown.text).not.toContain('failing');
 });

@@ -1,6 +1,5 @@
 /** The help explains the words on each view, for the kind of cluster that is shown. */
 import { describe, expect, it } from 'vitest';
-import type { EtcdReport } from '../../../../src/contracts/report/etcd-report.js';
 import type { Observation } from '../../../../src/ui/dashboard/model/observation.js';
 import { HEADER_WORDS, VIEW_WORDS } from '../../../../src/ui/dashboard/view/panels/word-lines.js';
 import { glossary, termsIn } from '../../../../src/ui/terminal/glossary.js';
@@ -8,7 +7,7 @@ import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
 import { Watcher } from '../../../../src/verify/sim/transcript/watcher.js';
 import { busyDesk } from '../busy-desk.js';
-import { HEALTHY, LEADERLESS, NOON_MS, report, reported } from '../cluster.js';
+import { gateway, HEALTHY, LEADERLESS, NOON_MS, report, reported } from '../cluster.js';
 import { Desk, type DeskOptions } from '../hand-fed-source.js';
 import { shardedReports } from '../sharded-cluster.js';
 import { Shown } from './shown.js';
@@ -40,39 +39,13 @@ const ACCEPTED = ['n1', 'n2'].map(
   }),
 );
 
-function gateway(id: string): Observation {
-  const member = (name: string) => ({
-    ...{
-      id: name,
-      name,
-      endpoint: `unix://${name}`,
-      reachable: true,
-      health: 'healthy',
-      leader: 'n1',
-      term: 3,
-    },
-    ...{ raftIndex: 17, raftAppliedIndex: 17, dbSizeBytes: 1, isLearner: false, version: '3.5.16' },
-    ...{ alarms: [], alarmsKnown: true, quotaBytes: 100 },
-  });
-  const own = {
-    engine: 'etcd',
-    quorum: 'confirmed',
-    version: '3.5.16',
-    endpoint: `unix://${id}`,
-    alarms: [],
-    warnings: [],
-  };
-  const base = report({ role: id === 'n1' ? 'leader' : 'follower' });
-  return reported(id, { ...base, ...own, etcdMembers: base.voters.map(member) } as unknown as EtcdReport);
-}
-
 const KINDS: Record<string, readonly [DeskOptions, readonly Observation[]]> = {
   raft: [{}, HEALTHY],
   paxos: [
     { engine: 'paxos', registers: [{ key: 'greeting', acceptors: [{ ...HELD, node: 'n1' }] }] },
     [...LEADERLESS, ...ACCEPTED],
   ],
-  etcd: [{ engine: 'etcd' }, ['n1', 'n2', 'n3'].map(gateway)],
+  etcd: [{ engine: 'etcd' }, ['n1', 'n2', 'n3'].map((id) => gateway(id))],
   shards: [{ nodes: 5, shards: 6 }, shardedReports({ nodes: 5, shards: 6 })],
 };
 

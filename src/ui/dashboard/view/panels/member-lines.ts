@@ -3,6 +3,7 @@
 import { formatNumber, megabytes } from '../../../../base/text/count.js';
 import type { Line, Span } from '../../../../base/text/span.js';
 import { type FixedColumn, rowLine, tableWidth, titleLine } from '../../../../base/text/table.js';
+import { wrapWords } from '../../../../base/text/text-width.js';
 import { quotaPercent, quotaWarnings } from '../../../../contracts/report/etcd-storage.js';
 import { type ClusterState, isPresent } from '../../model/cluster-state.js';
 import type { EtcdReport } from '../../model/observation.js';
@@ -27,13 +28,17 @@ const COLUMNS: readonly FixedColumn<Member>[] = [
   { title: 'ENDPOINT', width: 24, cell: ({ endpoint }) => ({ text: endpoint, dim: true }) },
 ];
 
-/** Titles first. Empty until a gateway has reported. */
+/** Even a new leader of etcd 3.4 can hold back reads until one that it took during the election has timed out. */
+const FAILING_REASON = 'failing: serves no reads, as without a majority or just after an election.';
+
+/** Titles first, and last why members are called failing. Empty until a gateway has reported. */
 export function memberLines(state: ClusterState, theme: Theme, width: number): readonly Line[] {
   const columns = COLUMNS.filter((_, place) => tableWidth(COLUMNS.slice(0, place + 1)) <= width);
-  return [
-    titleLine(columns),
-    ...membersIn(state).map((member) => rowLine(columns, member, theme.glyphs.ellipsis)),
-  ];
+  const members = membersIn(state);
+  const rows = members.map((member) => rowLine(columns, member, theme.glyphs.ellipsis));
+  const isFailing = members.some(({ health, reachable }) => reachable && health === 'failing');
+  const reason = isFailing ? wrapWords(FAILING_REASON, width) : [];
+  return [titleLine(columns), ...rows, ...reason.map((text): Line => [{ text, dim: true }])];
 }
 
 /** Why etcd accepts no writes, or soon will not. */
