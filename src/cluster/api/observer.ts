@@ -82,8 +82,11 @@ export interface FollowedCommands {
   /** For each node. It counts the others as missed, except for errors and slow commands. Default: no limit. */
   readonly perSecondMax?: number;
   readonly onSeen: (seen: SeenCommand | MissedCommands) => void;
-  /** Gets a sentence when a node can no longer be followed, or can again. */
-  readonly onNotice: (text: string) => void;
+  /**
+   * Gets a sentence when a node can no longer be followed, or can again. `gap` says it in the past tense, for a list of
+   * commands in which it stays after the node is back.
+   */
+  readonly onNotice: (text: string, gap?: string) => void;
   /** Called after each attempt to follow a node, and when its connection ends. */
   readonly onState?: (node: string, isFollowed: boolean) => void;
 }

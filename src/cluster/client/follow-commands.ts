@@ -13,6 +13,12 @@ const ANSWER_TIMEOUT_MS = 1000;
 /** A node that has restarted is followed again before it serves, which needs a leader. */
 const RECONNECT_PAUSE_MS = 100;
 
+/** See `FollowedCommands.onNotice`. */
+interface Notice {
+  readonly text: string;
+  readonly gap: string;
+}
+
 /** Nodes that are down join when they are back. Ends only with `close`, or if a password is wrong. */
 export class ClusterCommands implements EventStream {
   readonly ended: Promise<void>;
@@ -61,12 +67,12 @@ export class ClusterCommands implements EventStream {
     tried: () => void,
   ): Promise<void> {
     const { id } = member;
-    let notice: string | null = null;
-    const note = (problem: string | null): void => {
-      if (problem !== notice && !signal.aborted)
-        this.options.onNotice(problem ?? `${id} answers, and its commands are shown.`);
+    let last: Notice | null = null;
+    const note = (problem: Notice | null): void => {
+      const { text, gap } = problem ?? resumptionOf(id);
+      if (problem?.text !== last?.text && !signal.aborted) this.options.onNotice(text, gap);
       if (!signal.aborted) this.options.onState?.(id, problem === null);
-      notice = problem;
+      last = problem;
       tried();
     };
     while (!signal.aborted) {
@@ -77,11 +83,7 @@ export class ClusterCommands implements EventStream {
           throw error;
         },
       );
-      note(
-        refusal === null
-          ? `${id} does not answer. Its commands are shown when it does.`
-          : `${id} does not report its commands: ${refusal.message}`,
-      );
+      note(problemOf(id, refusal));
       await pause(access.host, refusal === null ? RECONNECT_PAUSE_MS : ANSWER_TIMEOUT_MS, signal);
     }
   }
@@ -102,4 +104,20 @@ export class ClusterCommands implements EventStream {
     const options = { cluster, host, password, signal, timeoutMs: ANSWER_TIMEOUT_MS };
     return followFeed(member, options, ['TRACE', 'COMMANDS', ...rate], push, began);
   }
+}
+
+function problemOf(id: string, refusal: ErrorReply | null): Notice {
+  if (refusal === null)
+    return {
+      text: `${id} does not answer. Its commands are shown when it does.`,
+      gap: `${id} did not answer.`,
+    };
+  return {
+    text: `${id} does not report its commands: ${refusal.message}`,
+    gap: `${id} did not report its commands: ${refusal.message}`,
+  };
+}
+
+function resumptionOf(id: string): Notice {
+  return { text: `${id} answers, and its commands are shown.`, gap: `${id} was silent until here.` };
 }

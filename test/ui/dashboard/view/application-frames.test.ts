@@ -182,6 +182,23 @@ test('a row marks where commands are missing', async () => {
   await sees(/GET before.*\n +gap: n1 left out 7 commands.\n.*GET after/);
 });
 
+test('a gap keeps the wording that stays true after its node is back', async () => {
+  const { listeners, report, screen, sees } = await open();
+  for (const { onNotice } of listeners) {
+    onNotice('n1 does not answer.', 'n1 did not answer.');
+    onNotice('n1 answers.', 'n1 was silent until here.');
+  }
+  report(seen('SET after 1'));
+  await sees(/gap: n1 did not answer\.\n.*SET after/);
+  expect(screen.text).not.toContain('does not answer');
+});
+
+test.each([80, 160])('at %d columns, the code of an error is shown whole', async (columns) => {
+  const { report, sees } = await open(new Data(), columns);
+  report(seen('SET a 1', { isError: true, reply: 'UNKNOWNOUTCOME the write may or may not have happened' }));
+  await sees(/SET a 1 +\(error\) UNKNOWNOUTCOME /);
+});
+
 test('in the keys, / starts a new filter, and Esc never leaves the view', async () => {
   const { desk } = await open();
   desk.press('8', '/', 'a', 'return', '/', 'b', 'return');

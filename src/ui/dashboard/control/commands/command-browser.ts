@@ -120,8 +120,8 @@ export class CommandBrowser {
     this.identity ??= identity;
     this.stopFollowing ??= this.followCommands({
       onSeen: (seen) => this.add(seen),
-      onNotice: (text) => {
-        this.commands.addGap(text);
+      onNotice: (text, gap = 'the cluster could not be followed.') => {
+        this.commands.addGap(gap);
         this.lastNotice = { text, timeMs: performance.now() };
         this.hasNews = true;
       },

@@ -34,7 +34,8 @@ interface Place {
 type Field<Row> = readonly [title: string, width: number | null, cell: (row: Row) => Span | string];
 
 export function listLines(listing: Listing, place: Place, glyphs: Glyphs): readonly Line[] {
-  if (listing.list === 'commands') return table(listing.rows, commandFields(place.width), place, glyphs);
+  if (listing.list === 'commands')
+    return table(listing.rows, commandFields(listing.rows, place), place, glyphs);
   if (listing.list === 'clients')
     return table(listing.rows, clientFields(listing.rows, place.width), place, glyphs);
   return table(listing.rows, groupFields(listing.rows, place.width), place, glyphs);
@@ -58,7 +59,13 @@ function table<Row>(
   return tableLines(columns, cells, selected === null ? null : selected - top, glyphs);
 }
 
-function commandFields(width: number): readonly Field<CommandRow>[] {
+function commandFields(
+  all: readonly CommandRow[],
+  { rows, top, width }: Place,
+): readonly Field<CommandRow>[] {
+  const errors = all.slice(top, top + rows).filter(({ command }) => command.isError);
+  // An error in sight takes room from the commands, since its code says whether a write may have happened.
+  const errorColumns = Math.max(0, ...errors.map(({ command }) => answerText(command).length + 1));
   const isNarrow = width < NARROW_COLUMNS;
   const isWide = width >= WIDE_COLUMNS;
   const own =
@@ -81,7 +88,7 @@ function commandFields(width: number): readonly Field<CommandRow>[] {
     ['COMMAND', null, (row) => commandCell(row, isWide)],
     [
       'REPLY',
-      Math.floor(width / 7),
+      Math.max(Math.floor(width / 7), Math.min(errorColumns, Math.floor(width / 3))),
       own((command) => ({ text: answerText(command), colour: command.isError ? 'red' : undefined })),
     ],
     ['TOOK', 9, own((command) => timeCell(workMs(command)))],
