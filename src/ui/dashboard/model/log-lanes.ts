@@ -66,22 +66,30 @@ export function logLanes(state: ClusterState, width: number): LogLanes {
       report: raftReport(node),
       isPast: !node.isReachable,
       cells: Array.from({ length: Math.min(width, newest) }, (_, column) =>
-        cellAt(node, firstIndex + column, state.nowMs),
+        cellAt(node, firstIndex + column, state),
       ),
       missing: newest - (raftReport(node)?.lastLogIndex ?? 0),
     })),
   };
 }
 
-function cellAt(node: NodeState, index: number, nowMs: number): Cell {
+function cellAt(node: NodeState, index: number, state: ClusterState): Cell {
   const report = raftReport(node);
   if (isUnknown(node, 'lastLogIndex')) return { kind: 'uncommitted', term: null, isReplaced: false };
-  const isReplaced = wasDiscarded(node, index, nowMs);
+  const isReplaced = wasDiscarded(node, index, state.nowMs);
   if (report === null || index > report.lastLogIndex) {
     return { kind: isReplaced ? 'overwritten' : 'absent', term: null, isReplaced: false };
   }
   if (index < report.firstLogIndex) return { kind: 'snapshot', term: null, isReplaced: false };
-  return { kind: kindOf(report, index), term: termAt(report, index), isReplaced };
+  const isShared = state.shard !== null && index <= report.commitIndex;
+  const term = termAt(report, index) ?? (isShared ? committedTermAt(state, index) : null);
+  return { kind: kindOf(report, index), term, isReplaced };
+}
+
+/** The summary of a replica has only the term of its last entry, but a committed entry is the same in every log. */
+function committedTermAt({ nodes }: ClusterState, index: number): number | null {
+  const reports = nodes.flatMap((node) => raftReport(node) ?? []).filter((one) => index <= one.commitIndex);
+  return reports.map((report) => termAt(report, index)).find((term) => term !== null) ?? null;
 }
 
 function kindOf(report: RaftReport, index: number): CellKind {

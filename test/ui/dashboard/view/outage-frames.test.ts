@@ -258,3 +258,23 @@ test.each(['1', '2'])('on etcd, view %s says why a member that leads is called f
   await desk.feed(...ids.map((id) => gateway(id)));
   await expect.poll(() => shown.text).not.toContain('failing');
 });
+
+test.each(['crashed', 'paused'] as const)(
+  'a shard that is opened later shows the log of a %s replica',
+  async (process) => {
+    const desk = await deskAfter(SHARDED, ...WHOLE, reported('n2', null, process));
+    const shown = await open(desk, '2');
+    const termRuns = [
+      { term: 1, firstIndex: 1 },
+      { term: 2, firstIndex: 4 },
+    ];
+    const log = { term: 2, termRuns, commitIndex: 12, lastApplied: 12, lastLogIndex: 12, lastLogTerm: 2 };
+    desk.source.opened?.feed(reported('n1', report(log)));
+    desk.source.opened?.feed(reported('n2', null, process));
+    await expect.poll(() => shown.text).toMatch(/n2 +AAABBBBBBB·· +ends at 10\n.*through 10\n/);
+    // After a restart, a node may know less than it has reported before.
+    const restarted = report({ ...log, commitIndex: 3, lastApplied: 3, uptimeMs: 1 });
+    desk.source.opened?.feed(reported('n2', restarted));
+    await expect.poll(() => shown.text).toMatch(/n2 +AAAbbbbbbbbb +9 uncommitted/);
+  },
+);
