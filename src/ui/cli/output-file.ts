@@ -5,6 +5,7 @@ import { attempt, errorMessage, systemErrorCode } from '../../base/errors/user-e
 import { KEPT_FILES_MAX, type KeptFile, keepBeside } from '../../base/output/keep-beside.js';
 import { isStream, writeTextFile } from '../../base/output/write-text-file.js';
 import type { Progress } from '../../base/system/progress.js';
+import { toBytes } from '../../base/text/binary-text.js';
 import { sizeText } from '../../base/text/figures.js';
 import { visible } from '../../base/text/printable.js';
 import { isBeginning, isWithoutKeys } from '../../contracts/archive/format.js';
@@ -13,7 +14,7 @@ const START_BYTES = 1024;
 
 /** Each kind of file that conclave writes, and how such a file begins. */
 const KINDS = {
-  'a backup': (start) => isBeginning(bytesOf(start)),
+  'a backup': (start) => isBeginning(toBytes(start)),
   // A file that begins in another way, such as with a comment, was written by hand.
   'an export': (start) => /^(?:SELECT|SET|DEL) /.test(start),
   'an SVG picture': (start) => /^(?:<[?!][^>]*>\s*)*<svg\b/.test(start),
@@ -64,7 +65,7 @@ export class OutputFile {
   static async choose(name: string, kind: FileKind, dialogue: Dialogue): Promise<OutputFile> {
     const start = bytesIn(name) > 0 ? attempt(() => startOf(name)) : '';
     // A compressed export of no keys has no beginning.
-    const hasOldKeys = start !== '' && !(kind === 'a backup' && isWithoutKeys(bytesOf(start ?? '')));
+    const hasOldKeys = start !== '' && !(kind === 'a backup' && isWithoutKeys(toBytes(start ?? '')));
     const file = new OutputFile(name, dialogue, hasOldKeys);
     if (!start || isOfKind(start, kind)) return file;
     file.doubt = `, which did not look like ${kind}`;
@@ -129,10 +130,6 @@ export class OutputFile {
 /** 0 if nothing can be lost. A name that cannot be examined fails when it is written. */
 function bytesIn(name: string): number {
   return attempt(() => (isStream(name) ? 0 : statSync(name).size)) ?? 0;
-}
-
-function bytesOf(start: string): Buffer {
-  return Buffer.from(start, 'latin1');
 }
 
 function isOfKind(start: string, kind: FileKind): boolean {

@@ -26,19 +26,11 @@ import type { Glyphs } from '../../terminal/glyphs.js';
 import { withRingErrors } from './ring-errors.js';
 import { shardWalks } from './shard-lookup.js';
 
-export interface ShownRing {
+export interface ShownRing extends Omit<Balance, 'nodes'> {
   readonly hash: string;
   readonly virtualNodes: number;
   readonly tokens: number;
-  readonly nodes: ReadonlyArray<{
-    readonly name: string;
-    readonly weight: number;
-    readonly tokens: number;
-    readonly share: number;
-    readonly load: number;
-  }>;
-  readonly coefficientOfVariation: number;
-  readonly maxOverMean: number;
+  readonly nodes: readonly Pick<Balance['nodes'][number], 'name' | 'weight' | 'tokens' | 'share' | 'load'>[];
 }
 
 /** Throws a usage error if the ring has no nodes. */
@@ -55,7 +47,7 @@ export function showRing(ring: Ring): ShownRing {
 }
 
 /** Further nodes are only counted; `--json` lists all. */
-const LISTED_MAX = 100;
+export const LISTED_MAX = 100;
 const BAR_COLUMNS_MAX = 30;
 
 const COLUMNS = 79;

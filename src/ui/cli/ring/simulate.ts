@@ -10,6 +10,7 @@ import { BoundedLoads, type Ring } from '../../../protocols/ring/index.js';
 import { type Spread, spread } from './loads.js';
 import { withRingErrors } from './ring-errors.js';
 import { keyBatches } from './sample-keys.js';
+import { LISTED_MAX } from './show-text.js';
 
 export interface Simulation {
   readonly keys: number;
@@ -69,9 +70,6 @@ export function simulate(ring: Ring, keys: number, excess: number): Simulation {
     forwarded: forwarded / keys,
   };
 }
-
-/** Further nodes are only counted; `--json` lists all. */
-const LISTED_MAX = 100;
 
 export function formatSimulation(simulation: Simulation, paint: Paint): string {
   const { nodes, keys, excess, plain, bounded, forwarded } = simulation;

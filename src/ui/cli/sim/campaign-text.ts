@@ -78,17 +78,13 @@ export function formatViolation(
 }
 
 /** The output of `conclave sim --json`, described in docs/internals/simulator.md. */
-export interface SimReport {
-  readonly seed: number;
-  readonly runs: number;
+export interface SimReport
+  extends Pick<
+    CampaignResult,
+    'seed' | 'runs' | 'digest' | 'steps' | 'operations' | 'unchecked' | 'shardCounts'
+  > {
   readonly simulatedSeconds: number;
   readonly elapsedSeconds: number;
-  readonly digest: string;
-  readonly steps: number;
-  readonly operations: number;
-  readonly unchecked: number;
-  /** Only with shards. */
-  readonly shardCounts?: ShardCounts;
   readonly violations: readonly ReportedViolation[];
 }
 

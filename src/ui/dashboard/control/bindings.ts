@@ -13,6 +13,13 @@ function inGrid(help: string): NonNullable<Binding['withShards']> {
   return { closed: { help }, elsewhere: { help }, fixed: { help } };
 }
 
+const EVENT_KEYS: Omit<ViewBinding, 'hint'> = {
+  keys: ['[', ']'],
+  label: '[ ]',
+  help: 'jump to the previous or next event',
+  run: ({ freezing }, key) => freezing.stepToEvent(key === '[' ? -1 : 1),
+};
+
 const BINDINGS: readonly Binding[] = [
   {
     ...viewKeys({ engine: 'raft' }),
@@ -146,14 +153,7 @@ const BINDINGS: readonly Binding[] = [
       else showNext(controller, step);
     },
   },
-  {
-    keys: ['[', ']'],
-    label: '[ ]',
-    hint: null,
-    group: 'time',
-    help: 'jump to the previous or next event',
-    run: ({ freezing }, key) => freezing.stepToEvent(key === '[' ? -1 : 1),
-  },
+  { ...EVENT_KEYS, hint: null, group: 'time' },
   {
     keys: [' '],
     label: 'Space',
@@ -170,14 +170,7 @@ const BINDINGS: readonly Binding[] = [
     help: 'step back and forth, like Left and Right',
     run: ({ freezing }, key) => freezing.step(key === '>' || key === 'right' ? 1 : -1),
   },
-  {
-    keys: ['[', ']'],
-    label: '[ ]',
-    hint: 'event',
-    group: 'replay',
-    help: 'jump to the previous or next event',
-    run: ({ freezing }, key) => freezing.stepToEvent(key === '[' ? -1 : 1),
-  },
+  { ...EVENT_KEYS, hint: 'event', group: 'replay' },
   {
     keys: ['v'],
     label: 'v',

@@ -5,7 +5,7 @@ import { toText } from '../../../base/text/binary-text.js';
 import type { KeyUse } from '../../../cluster/api/key-use.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
 import { UNCHANGED, whatIfAfter } from '../../ring/what-if.js';
-import type { DashboardActions } from '../actions.js';
+import type { OpenedCluster } from '../cluster-choice.js';
 import type { AnsweredLine, CommandLine } from '../command-line.js';
 import { type ClusterState, focusOf, logNodeOf, raftReport, ringMembersOf } from '../model/cluster-state.js';
 import { Observable } from '../observable.js';
@@ -37,12 +37,8 @@ import {
   type ViewState,
 } from './view-state.js';
 
-export interface ControllerParts {
+export interface ControllerParts extends Pick<OpenedCluster, 'actions' | 'commandLine'> {
   readonly store: DashboardStore;
-  /** Null: the dashboard is read-only. */
-  readonly actions: DashboardActions | null;
-  /** Null: no command line. */
-  readonly commandLine: CommandLine | null;
   /** Omitted if there is no other cluster to switch to. */
   readonly switching?: Switching | undefined;
   /** Null or omitted: the dashboard shows a live cluster. */

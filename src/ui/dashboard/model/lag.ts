@@ -1,7 +1,6 @@
 /** How far a node is behind its leader, computed from both logs as they are shown, so that number and lanes agree. */
 
 import { isLedReport } from '../../../contracts/report/engines.js';
-import type { TermRun } from '../../../contracts/report/raft-report.js';
 import {
   type ClusterState,
   isPresent,
@@ -11,6 +10,7 @@ import {
   type NodeState,
   raftReport,
 } from './cluster-state.js';
+import { runAt } from './log-lanes.js';
 import type { RaftReport } from './observation.js';
 
 /** How many of the leader's entries the node lacks. Null without a leader or a current report. */
@@ -40,10 +40,6 @@ function agreedIndex(one: RaftReport, other: RaftReport): number {
     index = Math.max(run.firstIndex, otherRun.firstIndex) - 1;
   }
   return committed;
-}
-
-function runAt({ termRuns }: RaftReport, index: number): TermRun | undefined {
-  return termRuns.findLast(({ firstIndex }) => firstIndex <= index);
 }
 
 /**

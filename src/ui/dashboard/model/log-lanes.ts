@@ -1,5 +1,6 @@
 /** The newest entries of every log as a grid: one lane per node, one column per index. */
 import type { EntryPosition } from '../../../cluster/api/observation.js';
+import type { TermRun } from '../../../contracts/report/raft-report.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import { type ClusterState, isUnknown, type NodeState, raftReport } from './cluster-state.js';
 import type { RaftReport } from './observation.js';
@@ -49,7 +50,7 @@ export function entryIn(state: ClusterState, entry: OwnEntry | null): OwnEntry |
 
 /** Whether the log ends before the entry, or has another one in its place. */
 export function lacksEntry(report: RaftReport, { index, term }: EntryPosition): boolean {
-  return index > report.lastLogIndex || (termAt(report, index) ?? term) !== term;
+  return index > report.lastLogIndex || (runAt(report, index)?.term ?? term) !== term;
 }
 
 /** How long an overwritten suffix stays marked. */
@@ -82,14 +83,14 @@ function cellAt(node: NodeState, index: number, state: ClusterState): Cell {
   }
   if (index < report.firstLogIndex) return { kind: 'snapshot', term: null, isReplaced: false };
   const isShared = state.shard !== null && index <= report.commitIndex;
-  const term = termAt(report, index) ?? (isShared ? committedTermAt(state, index) : null);
+  const term = runAt(report, index)?.term ?? (isShared ? committedTermAt(state, index) : null);
   return { kind: kindOf(report, index), term, isReplaced };
 }
 
 /** The summary of a replica has only the term of its last entry, but a committed entry is the same in every log. */
 function committedTermAt({ nodes }: ClusterState, index: number): number | null {
   const reports = nodes.flatMap((node) => raftReport(node) ?? []).filter((one) => index <= one.commitIndex);
-  return reports.map((report) => termAt(report, index)).find((term) => term !== null) ?? null;
+  return reports.flatMap((report) => runAt(report, index) ?? [])[0]?.term ?? null;
 }
 
 function kindOf(report: RaftReport, index: number): CellKind {
@@ -102,6 +103,6 @@ function wasDiscarded({ discarded }: NodeState, index: number, nowMs: number): b
   return index >= discarded.fromIndex && index <= discarded.toIndex;
 }
 
-function termAt({ termRuns }: RaftReport, index: number): number | null {
-  return termRuns.findLast((run) => run.firstIndex <= index)?.term ?? null;
+export function runAt({ termRuns }: RaftReport, index: number): TermRun | undefined {
+  return termRuns.findLast(({ firstIndex }) => firstIndex <= index);
 }

@@ -3,36 +3,26 @@
  * batches and the command line of the dashboard can share it.
  */
 
-import type { EngineName } from '../../../contracts/report/engines.js';
 import type { Completion } from '../prompt/candidates.js';
 import { completeLine } from '../prompt/complete.js';
 import { hintFor } from '../prompt/hint.js';
 import { LeaderWatch, lookForLeader } from '../prompt/leader-watch.js';
 import { lookUpNames, searchOn } from '../prompt/lookups.js';
 import type { NameSearch } from '../prompt/name-search.js';
-import { leaderlessShards } from './leader-news.js';
+import { leaderlessShards, type SeenLeader } from './leader-news.js';
 import { type Answer, LineRunner, type RunOptions } from './line-runner.js';
 import { type Quoting, quotingOf } from './parse-line.js';
 import type { SessionOptions } from './session-options.js';
 import type { SettingValues } from './settings.js';
 import { Verbs } from './verbs.js';
 
-/** What the prompt shows. */
-export interface PromptFacts {
+/** What the prompt shows. The leader is that of the last poll. */
+export interface PromptFacts extends Omit<SeenLeader, 'sharding' | 'shards'> {
   readonly cluster: string;
   /** Whether the cluster exists, as of the last poll. */
   readonly exists: boolean;
   /** Present while the first answers of the cluster are awaited: `exists` says nothing yet. */
   readonly isPending?: true;
-  /** Null if the cluster does not exist. Paxos clusters never have a leader. */
-  readonly engine: EngineName | null;
-  /** A majority of the nodes answered. */
-  readonly quorum: boolean;
-  /** Null if there was no leader at the last poll. */
-  readonly leader: string | null;
-  /** Present if an attached etcd does not show who leads it. */
-  readonly leaderUnknown?: true;
-  readonly term: number | null;
   /** Present if the cluster has shards: their number, and how many had no leader at the last poll. */
   readonly shards?: { readonly all: number; readonly leaderless: number };
   /** The database chosen with SELECT; 0 by default. */

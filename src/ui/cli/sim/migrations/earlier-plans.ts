@@ -1,5 +1,7 @@
 /** Converts the plan files of earlier releases. The results are still unchecked. */
 
+import { isObject } from '../../../../base/text/json.js';
+
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Before this version, each node, the network and each kind of client had a single random stream. */
@@ -23,7 +25,7 @@ export function migratePlanFile(content: unknown): {
 } {
   const converted = convertFirstReleasePlan(content);
   const file: Fields = converted ?? Object(content);
-  if (!isFields(file.plan)) return { current: content, isConverted: false };
+  if (!isObject(file.plan)) return { current: content, isConverted: false };
   const sharesStreams = Number(file.version) < OWN_STREAMS_FROM;
   const plan = { ...withoutOlderNodes(file.plan), ...(sharesStreams && { sharesStreams }) };
   return { current: { ...file, plan }, isConverted: converted !== null };
@@ -32,13 +34,9 @@ export function migratePlanFile(content: unknown): {
 /** Plans could ask for nodes that acted like those of earlier releases. They get today's nodes instead. */
 function withoutOlderNodes({ lacksEvenPlacement, lacksReceipts, ...plan }: Fields): Fields {
   const { connections } = plan;
-  if (!isFields(connections) || !isFields(connections.peers)) return plan;
+  if (!isObject(connections) || !isObject(connections.peers)) return plan;
   const { olderNodes, olderOffer, ...peers } = connections.peers;
   return { ...plan, connections: { ...connections, peers: { floorNodes: [], ...peers } } };
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /**
