@@ -195,7 +195,7 @@ function proposalText(proposer: string, request: BallotRequest, say: Say): strin
   const applies = `${proposer} applies its command to ${say(found)}`;
   if (value === null) return `${applies}, and proposes to delete the key`;
   if (say(found) === say(value)) return `${applies}, and proposes a change that is not shown`;
-  return `${applies}, and proposes ${say(value)} as the key's next value`;
+  return `${applies}, and proposes ${say(value)} as the key's next version`;
 }
 
 function unchangedText(proposer: string, { purpose, value }: BallotRequest, say: Say): string | null {

@@ -95,11 +95,11 @@ describe('the table says what a command has done', () => {
     ['a write after a deletion', ['n1 SET k A', 'n2 DEL k', 'n3 SET k 5'], /n3 must adopt the deletion/],
     ['a deletion of a missing key', ['n1 DEL k'], /accept \(no key\) .*\n.*this write has nothing to change/],
     ['a failed condition', ['n1 SET k A', 'n2 SET k B NX'], /nothing to change, so n2 proposes "A" again/],
-    ['a change', ['n1 SET k A', 'n2 APPEND k B'], /to "A", and proposes "AB" as the key's next value/],
+    ['a change', ['n1 SET k A', 'n2 APPEND k B'], /to "A", and proposes "AB" as the key's next version/],
     [
       'a change in one round',
       ['n1 SET k A', 'n1 SET k B'],
-      /to "A", and proposes "B" as the key's next value/,
+      /to "A", and proposes "B" as the key's next version/,
     ],
     ['a new time to live', ['n1 SET k A', 'n2 EXPIRE k 9'], /a change that is not\s+shown/],
     ['a collection of the same size', ['n1 RPUSH k a', 'n2 LSET k 0 b'], /a change that is not\s+shown/],
