@@ -278,3 +278,31 @@ test.each(['crashed', 'paused'] as const)(
     await expect.poll(() => shown.text).toMatch(/n2 +AAAbbbbbbbbb +9 uncommitted/);
   },
 );
+
+test.each([
+  ['its own', 5, 12, 'AAABB????b'],
+  ['the other', 10, 5, 'AAABB????B'],
+])(
+  'a replica that is down borrows no term beyond the commit index of %s log',
+  async (_, own, other, lane) => {
+    const change = () => ({ commitIndex: own, lastApplied: own, lastLogTerm: 2 });
+    const whole = shardedReports({ ...SHARDED, change });
+    const desk = await deskAfter(SHARDED, ...whole, reported('n2', null, 'crashed'));
+    const shown = await open(desk, '2');
+    const termRuns = [
+      { term: 1, firstIndex: 1 },
+      { term: 2, firstIndex: 4 },
+    ];
+    const log = {
+      term: 2,
+      termRuns,
+      commitIndex: other,
+      lastApplied: other,
+      lastLogIndex: 12,
+      lastLogTerm: 2,
+    };
+    desk.source.opened?.feed(reported('n1', report(log)));
+    desk.source.opened?.feed(reported('n2', null, 'crashed'));
+    await expect.poll(() => shown.text).toContain(`n2   ${lane}`);
+  },
+);
