@@ -56,6 +56,7 @@ function raftPicture(whole: Frame, known: readonly string[], context: PictureCon
   const state = stateOf(frame, 'raft', -1);
   const lanes = laneLines(state, '', context.theme, SIDE_COLUMNS, false);
   const side = known.includes('log') ? [...lanes, BLANK, ...clientLines(frame)] : [];
+  // Without rows to spare, the table of nodes has one for each, with its log and its role.
   const table = nodeTable(frame, state, '', context.theme, { width: context.width, height: 0 });
   return besideCircles(frame, 'raft', side, context) ?? [...table, ...clientLines(frame)];
 }
