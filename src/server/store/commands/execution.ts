@@ -19,6 +19,8 @@ import {
 } from '../keyspace/key-record.js';
 import type { Databases, Keys } from '../keyspace/keys.js';
 import type { Keyspace } from '../keyspace/keyspace.js';
+import { LongString } from '../keyspace/long-string.js';
+import { LONG_VALUE_BYTES_MIN } from '../keyspace/record-memory.js';
 import { SingleRecord } from '../keyspace/single-record.js';
 import { StoredKeys } from '../keyspace/stored-keys.js';
 import { refuse } from '../refusal.js';
@@ -113,6 +115,13 @@ export class Execution {
   /** Stores a string of which parts were changed, and keeps the expiry time of its key. */
   saveString(key: BinaryString, content: StringContent): void {
     this.put(key, content, this.find(key)?.expiresAtMs ?? null, Encoding.Raw);
+  }
+
+  /** Replaces any value and its expiry time by a string that a command has computed. The caller must not change the bytes afterwards. */
+  putBytes(key: BinaryString, bytes: Buffer): void {
+    // An overlay would take a long string for a changed part of the old one, and not count its memory.
+    const isTakenOver = bytes.length >= LONG_VALUE_BYTES_MIN && this.keys instanceof StoredKeys;
+    this.put(key, isTakenOver ? LongString.takeOver(bytes) : bytes.toString('latin1'), null, Encoding.Raw);
   }
 
   /** The collection at a key, or null. Refuses the command if the key holds another type. */

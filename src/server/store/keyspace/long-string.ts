@@ -46,6 +46,11 @@ export class LongString {
     return new LongString(bytes, value.length);
   }
 
+  /** The caller must not change the bytes afterwards. */
+  static takeOver(bytes: Buffer): LongString {
+    return new LongString(bytes, bytes.length);
+  }
+
   /** All bytes, which must not be changed. The buffer replaces the pages, so only the first call after a write copies. */
   join(): Buffer {
     if (!Array.isArray(this.root)) return this.root;
