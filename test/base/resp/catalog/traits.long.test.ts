@@ -8,7 +8,7 @@ import { flatReply } from '../../../../src/base/resp/flat-reply.js';
 import { ErrorReply, NULL_ARRAY, type Reply } from '../../../../src/base/resp/reply.js';
 import { mayBlock } from '../../../../src/server/replica/services/blocking/parse-wait.js';
 import { commandTable, longHandlerOf } from '../../../../src/server/store/commands/command-table.js';
-import { DENSE_BYTES } from '../../../../src/server/store/commands/hyperloglog/counter.js';
+import { DENSE_BYTES } from '../../../../src/server/store/commands/hyperloglog/dense.js';
 import { CASES, commandOf, requestsIn } from '../../../benchmarks/complexity/cases.js';
 import { Machine, plain } from '../../../server/store/machine.js';
 

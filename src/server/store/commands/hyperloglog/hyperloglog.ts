@@ -6,7 +6,7 @@ import { upToZero } from '../../errors.js';
 import type { LongTask } from '../../long-task.js';
 import { refuse } from '../../refusal.js';
 import { ReplyBudget } from '../elements/reply-budget.js';
-import { countInSlices } from '../elements/slices.js';
+import { countInSlices, inSlices } from '../elements/slices.js';
 import { WorkBudget } from '../elements/work-budget.js';
 import type { Execution, Handlers } from '../execution.js';
 import { atOnce } from '../long-handlers.js';
@@ -45,14 +45,22 @@ function* pfmerge(execution: Execution, [, ...keys]: readonly BinaryString[]): L
   const counters = readCounters(execution, keys);
   const registers = yield* union(counters);
   const merged = readCounter(execution, destination) ?? new Counter();
-  if (counters.some(({ runs }) => runs === null)) merged.makeDense();
-  yield* countInSlices(
-    [...registers.keys()],
-    (at) => registers[at] !== 0 && merged.raise(at, registers[at] ?? 0),
-  );
+  // The destination is one of the counters, so no register becomes lower.
+  if (counters.some(({ runs }) => runs === null)) merged.setDense(registers);
+  else yield* raiseAll(merged, registers);
   merged.invalidateCache();
   execution.saveString(destination, merged.value);
   return OK;
+}
+
+/** One register after the other, since that decides the bytes of a sparse counter. */
+function* raiseAll(counter: Counter, registers: Uint8Array): LongTask<void> {
+  const own = counter.registers;
+  if (Buffer.compare(own, registers) === 0) return;
+  yield* inSlices(REGISTER_COUNT, (from, to) => {
+    for (let at = from; at < to; at += 1)
+      if (registers[at] !== own[at]) counter.raise(at, registers[at] as number);
+  });
 }
 
 function pfdebug(execution: Execution, [, subcommand = '', key = '']: readonly BinaryString[]): Reply {
@@ -101,5 +109,6 @@ function readCounters(execution: Execution, keys: readonly BinaryString[]): read
 }
 
 function readCounter(execution: Execution, key: BinaryString): Counter | null {
-  return readCounters(execution, [key])[0] ?? null;
+  const record = execution.findString(key);
+  return record === null ? null : new Counter(record.string);
 }

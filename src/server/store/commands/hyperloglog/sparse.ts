@@ -21,6 +21,17 @@ const CORRUPTED = new ErrorReply('INVALIDOBJ Corrupted HLL object detected');
 
 export type RunVisit = (value: number, first: number, length: number, isLong: boolean) => void;
 
+/** Where a run begins, and its first register. It lets a search for a later register skip the runs before. */
+export interface Bookmark {
+  at: number;
+  first: number;
+}
+
+/** The length of a run by its only byte, or 0 if it has two. A table spares the processor a branch that it cannot predict. */
+const SHORT_LENGTHS = Uint8Array.from({ length: 256 }, (_, code) =>
+  code < LONG_ZEROS ? code + 1 : code < VALUES ? 0 : (code & 3) + 1,
+);
+
 export function encodeRun(value: number, length: number): BinaryString {
   if (length === 0) return '';
   if (value > 0) return String.fromCharCode(VALUES | ((value - 1) << 2) | (length - 1));
@@ -49,16 +60,28 @@ export function raiseInRuns(
   register: number,
   value: number,
   bytesMax: number,
+  bookmark: Bookmark,
 ): BinaryString | null {
   if (runs.length > 2 * REGISTER_COUNT) refuse(CORRUPTED);
-  let at = 0;
+  // The run before the register's own is needed, so the search must not begin with that.
+  const isAhead = bookmark.first + lengthAt(runs, bookmark.at) <= register;
+  let at = isAhead ? bookmark.at : 0;
+  let first = isAhead ? bookmark.first : 0;
   let previous = 0;
-  let first = 0;
-  for (; at < runs.length && first + lengthAt(runs, at) <= register; at += bytesAt(runs, at)) {
+  let previousFirst = 0;
+  while (at < runs.length) {
+    const short = SHORT_LENGTHS[runs.charCodeAt(at)] as number;
+    const next = first + (short === 0 ? lengthAt(runs, at) : short);
+    if (next > register) break;
     previous = at;
-    first += lengthAt(runs, at);
+    previousFirst = first;
+    first = next;
+    at += short === 0 ? 2 : 1;
   }
   if (at >= runs.length) refuse(CORRUPTED);
+  // No change moves the start of the previous run.
+  bookmark.at = previous;
+  bookmark.first = previousFirst;
   const old = valueAt(runs, at);
   if (old >= value) return runs;
   const after = first + lengthAt(runs, at) - register - 1;
@@ -91,6 +114,5 @@ function valueAt(runs: BinaryString, at: number): number {
 /** As in Redis, a missing last byte counts as zero. */
 function lengthAt(runs: BinaryString, at: number): number {
   const code = runs.charCodeAt(at);
-  if (code < LONG_ZEROS) return code + 1;
-  return code < VALUES ? (((code & 63) << 8) | runs.charCodeAt(at + 1)) + 1 : (code & 3) + 1;
+  return SHORT_LENGTHS[code] || (((code & 63) << 8) | runs.charCodeAt(at + 1)) + 1;
 }
