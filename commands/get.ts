@@ -2,7 +2,7 @@
 
 import { string } from '@oclif/core/args';
 import { UserError } from '../src/base/errors/user-error.js';
-import { toBinary, toBytes, toJsonField } from '../src/base/text/binary-text.js';
+import { toBinary, toJsonField } from '../src/base/text/binary-text.js';
 import { formatNumber } from '../src/base/text/count.js';
 import { type FormatValue, toPrintable } from '../src/base/text/printable.js';
 import { shellWord } from '../src/base/text/shell-word.js';
@@ -15,6 +15,7 @@ import { KeyCommand, type KeyFlags, readingFlags } from '../src/ui/cli/keys/key-
 import { getAnyKey } from '../src/ui/cli/keys/key-operations.js';
 import { clusterWords } from '../src/ui/cli/keys/literal-pattern.js';
 import { collectionToJson, type ShownCollection } from '../src/ui/cli/keys/shown-collection.js';
+import { stringToJson, writeString } from '../src/ui/cli/keys/string-value.js';
 import { momentToJson } from '../src/ui/cli/points/point.js';
 import { valueFormat } from '../src/ui/cli/value-format.js';
 
@@ -61,12 +62,8 @@ Exits with code 1 if the key does not exist.`;
     const formatValue = await valueFormat(this.context);
     if (typeof value !== 'string')
       return { ...toJsonField('key', key), ...this.show(value, limit, formatValue), ...asOf };
-    if (!this.jsonEnabled()) {
-      const { showsValues, endsValues } = this.context;
-      this.context.write(showsValues ? formatValue(value) : toBytes(value));
-      if (showsValues || endsValues) this.context.write('\n');
-    }
-    return { ...toJsonField('key', key), ...toJsonField('value', value), ...asOf };
+    if (!this.jsonEnabled()) writeString(this.context, value, formatValue);
+    return { ...stringToJson(key, value), ...asOf };
   }
 
   /** Tells a person where to find out why a key is missing. */

@@ -66,6 +66,26 @@ test.each([
   expect(codes?.trim()).toMatch(/^exit codes (141 |0 )*0$/);
 });
 
+test('no line of a script runs after the one that finds its output closed', async () => {
+  // The script begins only once the reader has closed its end.
+  const gate = join(conclave.home.folder, 'gate');
+  const script = `{ cat ${gate}; printf 'INCR unread\\nINCR unread\\nINCR unread\\n'; }`;
+  await shell(`mkfifo ${gate}; ${script} | conclave repl | { exec <&-; : > ${gate}; }`);
+  expect(await conclave.output('get', 'unread')).toBe('1');
+  await conclave.output('del', 'unread');
+});
+
+test('a script waits for a slow reader, which gets answers and errors in their order', async () => {
+  await conclave.output('exec', 'SETRANGE', 'wide', '999999', 'x');
+  const script = `printf 'get wide\\nINCR passed\\nget missing\\nget wide\\nget missing\\n'`;
+  const reader = `head -c 1 >/dev/null; conclave exec --raw EXISTS passed; tr -d '\\0'`;
+  const { stdout } = await shell(`${script} | conclave repl -k 2>&1 | { ${reader}; }`);
+  const error = (line: number): string =>
+    `Error: There is no key missing.\nThe error is in line ${line} of standard input.\n`;
+  expect(stdout).toBe(`0\nx\n(integer) 1\n${error(3)}x\n${error(5)}`);
+  await conclave.output('del', 'wide', 'passed');
+});
+
 test('an earlier error still sets the exit code when the pipe is closed', async () => {
   const { stdout } = await shell(
     `{ echo get nothing; yes PING; } | conclave repl -k 2>/dev/null | head -1; echo "\${PIPESTATUS[1]}"`,

@@ -9,6 +9,7 @@ const SETUP = [
   ...['AUTH', 'HELLO', 'READONLY', 'READWRITE', 'SHARD SELECT', 'SHARD DEFAULT'],
   ...['CLIENT SETNAME', 'CLIENT SETINFO', 'CLIENT NO-EVICT', 'CLIENT NO-TOUCH'],
 ];
+const STATEFUL = [...SETUP, 'SELECT', 'MULTI', 'WATCH', 'RESET'];
 /** These show or change what a node knows of its own clients, or make the connection one that they count. */
 const ABOUT_CLIENTS = [
   'CLIENT',
@@ -118,7 +119,7 @@ export function isScriptKill(words: Words): boolean {
 
 /** Whether the command changes what later commands on its connection do. */
 export function leavesState(words: Words): boolean {
-  return commandAmong([...SETUP, 'SELECT', 'MULTI', 'WATCH', 'RESET'], words) !== undefined;
+  return commandAmong(STATEFUL, words) !== undefined;
 }
 
 /** For a caller that takes exactly one reply. Throws a usage error with `hint` if more would follow. */
@@ -134,8 +135,11 @@ export function refuseUnanswered(words: Words): void {
   }
 }
 
+/** Every command passes here several times, and nearly all are ruled out by their name. */
 function commandAmong(starts: readonly string[], words: Words): string | undefined {
-  return starts.find((start) =>
-    start.split(' ').every((word, place) => words[place]?.toUpperCase() === word),
+  const name = nameOf(words);
+  return starts.find(
+    (start) =>
+      start.startsWith(name) && start.split(' ').every((word, place) => words[place]?.toUpperCase() === word),
   );
 }

@@ -127,6 +127,11 @@ export interface Keys {
    * does not stop those behind it. The commands must not block, and `watcher` and `settings` do not see them.
    */
   pipeline(commands: readonly (readonly BinaryString[])[]): Promise<readonly Outcome[]>;
+  /**
+   * The replies to the first few commands, as if each had waited for the one before it. They end before the first command that does not
+   * only read, blocks or fails, and there may be none. Use `send` for the next one. No other call or transaction may be open.
+   */
+  readAhead(commands: Iterable<readonly BinaryString[]>): Promise<readonly Reply[]>;
   /** Runs a command only if the fence holds. Otherwise it does nothing, and rejects with FENCED. */
   fenced(fence: Fence, command: readonly BinaryString[]): Promise<Reply>;
   /**

@@ -7,7 +7,7 @@
 import type { ClientHost } from '../../base/host/client-host.js';
 import { settlesWithin } from '../../base/host/waiting.js';
 import { blockingMsOf } from '../../base/resp/blocking-time.js';
-import { type BinaryString, ErrorReply, OK, type Reply } from '../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, OK, type Reply, type Words } from '../../base/resp/reply.js';
 import { shardOfKey } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import type { ChangesRequest, KeyChange } from '../api/changes.js';
@@ -30,6 +30,7 @@ import { IdentifiedWrites, LostWrite } from './identified-writes.js';
 import { type Lane, Lanes } from './lanes.js';
 import type { NodeConnection } from './node-connection.js';
 import { QuorumCheck } from './quorum-check.js';
+import type { ReadPipeline } from './read-pipeline.js';
 import { clusterError, refusedBy } from './translate-errors.js';
 import { watchChanges } from './watch/watch-changes.js';
 
@@ -177,8 +178,7 @@ export class ClusterClient {
     if (lane.order.mustRepeat(call)) return undefined;
     if (call.kind !== 'read') return sent;
     // Once the client has moved on, the reads behind the first need not wait as long again.
-    const slowMs = READ_HEDGE_MS + READ_MESSAGES_MAX * (this.options.messageDelayMs ?? 0);
-    const hedgeMs = lane.connections.current === connection ? slowMs : 0;
+    const hedgeMs = lane.connections.current === connection ? this.slowReadMs : 0;
     if (await settlesWithin(this.host, sent, hedgeMs)) return sent;
     if (hedgeMs > 0) request.letPass?.();
     return firstAnswer(sent, this.askOther(request, connection));
@@ -265,6 +265,22 @@ export class ClusterClient {
         ? (clusterError(reply, connection.address) ?? refusedBy(reply, commands[place]?.[0] ?? ''))
         : reply,
     );
+  }
+
+  /** See `Keys.readAhead`. It waits no longer than a single read does before it tries another node. */
+  async readAhead(pipeline: ReadPipeline, commands: Iterable<Words>): Promise<readonly Reply[]> {
+    const reads = pipeline.take(commands);
+    if (reads.length === 0) return [];
+    const attempt = new Attempt({
+      ...this.options,
+      timeoutMs: Math.min(this.options.timeoutMs, this.slowReadMs),
+    });
+    const connection = await this.connections.connect(attempt, false).catch(unanswered);
+    return connection?.isOpen === true ? pipeline.send(connection, reads, attempt.remainingMs()) : [];
+  }
+
+  private get slowReadMs(): number {
+    return READ_HEDGE_MS + READ_MESSAGES_MAX * (this.options.messageDelayMs ?? 0);
   }
 
   /** See `Keys.follow`. */

@@ -24,6 +24,7 @@ import { deleteBySlot } from './delete-by-slot.js';
 import type { ClusterClientOptions } from './failover.js';
 import { ClusterLocks } from './locks/cluster-locks.js';
 import { sendFenced } from './locks/send-fenced.js';
+import { orderingOf, ReadPipeline } from './read-pipeline.js';
 import { KEYS_AT_ONCE, scanPages } from './scan-pages.js';
 import { refusedBy } from './translate-errors.js';
 
@@ -33,6 +34,7 @@ export class ClusterKeys implements Keys {
   readonly locks: ClusterLocks;
   private readonly client: ClusterClient;
   private readonly hasShards: boolean;
+  private readonly reads: ReadPipeline | null;
 
   constructor(
     options: ClusterClientOptions,
@@ -40,6 +42,8 @@ export class ClusterKeys implements Keys {
   ) {
     this.client = new ClusterClient(options);
     this.hasShards = Boolean(options.sharding);
+    const ordering = orderingOf(traits, this.hasShards);
+    this.reads = ordering && new ReadPipeline(options.host, ordering);
     this.locks = new ClusterLocks(options);
   }
 
@@ -113,6 +117,10 @@ export class ClusterKeys implements Keys {
 
   pipeline(commands: readonly (readonly BinaryString[])[]): Promise<readonly Outcome[]> {
     return this.client.pipeline(commands);
+  }
+
+  async readAhead(commands: Iterable<readonly BinaryString[]>): Promise<readonly Reply[]> {
+    return this.reads === null ? [] : this.client.readAhead(this.reads, commands);
   }
 
   async fenced(fence: Fence, command: readonly BinaryString[]): Promise<Reply> {

@@ -29,6 +29,8 @@ const INQUIRY_PAUSE_MS = 50;
 const SENDER_BYTES = 6;
 const SENDER_MAX = 2 ** 48 - 2;
 const PREPARE_MS_MAX = 200;
+/** Adding a node takes longer than this. */
+const COUNT_MS_MAX = 50;
 
 /** Connects to one of `nodes`, with the settings of the client. Rejects with `ClientError`. */
 type Connect = (nodes: readonly NodeAddress[], timeoutMs: number) => Promise<NodeConnection>;
@@ -64,6 +66,7 @@ export class LostWrite extends ClientError {
 export class IdentifiedWrites {
   private readonly sender: number;
   private lastNumber = 0;
+  private counted: { readonly atMs: number; readonly members: number } | null = null;
   /** In rising order. */
   private readonly open = new Map<number, { readonly connection: NodeConnection; doubt(): void }>();
   private readonly doubted = new WeakSet<NodeConnection>();
@@ -146,7 +149,15 @@ export class IdentifiedWrites {
       isBound || connection.isInTransaction
         ? transaction !== undefined && nameOf(command) === 'EXEC'
         : describedCommand(command[0] ?? '')?.kind === 'write';
-    return isWrite && blockingMsOf(command) === 0 && this.options.members().length > 1;
+    return isWrite && blockingMsOf(command) === 0 && this.hasOtherNodes();
+  }
+
+  /** Asking for the members reads a file, which costs more than the rest of a write. */
+  private hasOtherNodes(): boolean {
+    const nowMs = this.options.host.nowMs();
+    if (this.counted === null || nowMs - this.counted.atMs > COUNT_MS_MAX)
+      this.counted = { atMs: nowMs, members: this.options.members().length };
+    return this.counted.members > 1;
   }
 
   private withId(verb: string, number: number, command: Words): Words {

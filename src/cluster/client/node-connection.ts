@@ -52,6 +52,9 @@ export class NodeConnection {
   /** Whether MULTI was sent, and WATCH, and nothing since that ends them. */
   isInTransaction = false;
   isWatching = false;
+  receivedBytes = 0;
+  /** The connection ends if it receives more than this. */
+  private receivedBytesMax = Number.POSITIVE_INFINITY;
   private noteClosed = (): void => undefined;
   /** Resolves when the connection has ended, whichever side closed it. */
   readonly closed: Promise<void> = new Promise((resolve) => {
@@ -160,12 +163,17 @@ export class NodeConnection {
     });
   }
 
-  /** Like `call` for each command on an open connection, with one write and one timer. A timeout ends the connection. */
+  /**
+   * Like `call` for each command on an open connection, with one write and one timer. A timeout ends the connection, and so do
+   * replies of more than `bytesMax` together.
+   */
   callAll(
     commands: readonly (readonly BinaryString[])[],
     timeoutMs: number,
+    bytesMax = Number.POSITIVE_INFINITY,
   ): Promise<readonly (Reply | ClientError)[]> {
     if (commands.length === 0) return Promise.resolve([]);
+    this.receivedBytesMax = this.receivedBytes + bytesMax;
     return new Promise((resolve) => {
       const timer = replyTimeout(this.host, timeoutMs, () =>
         this.endWith((isRead) => this.late(isRead, timeoutMs)),
@@ -174,6 +182,7 @@ export class NodeConnection {
       const take = (outcome: Reply | ClientError): void => {
         if (outcomes.push(outcome) < commands.length) return;
         timer.cancel();
+        this.receivedBytesMax = Number.POSITIVE_INFINITY;
         resolve(outcomes);
       };
       const call: PendingCall = { isRead: false, timer: undefined, resolve: take, reject: take };
@@ -232,11 +241,13 @@ export class NodeConnection {
 
   private receive(chunk: Buffer): void {
     this.receivedMs = this.host.nowMs();
+    this.receivedBytes += chunk.length;
     this.decoder.push(chunk);
     try {
       for (let reply = this.decoder.next(); reply !== undefined && !this.ended; reply = this.decoder.next()) {
         this.deliver(reply);
       }
+      if (this.receivedBytes > this.receivedBytesMax) this.end('the replies are too large');
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       this.endWith((isRead) => (isRead ? notANode(this.address, error.detail) : this.lost(error.message)));

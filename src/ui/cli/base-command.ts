@@ -172,7 +172,9 @@ export abstract class BaseCommand extends Command {
 
   /** The chosen cluster, for work on its data. */
   protected async wokenBackend(flags: GlobalFlags): Promise<Backend> {
-    await this.wake(this.clusterName(flags), flags);
+    const name = this.clusterName(flags);
+    if (this.context.wokenBackend?.name === name) return this.context.wokenBackend;
+    await this.wake(name, flags);
     return this.backend(flags);
   }
 

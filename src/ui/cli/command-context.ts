@@ -40,6 +40,8 @@ export interface CommandContext {
   readonly embedsJson?: boolean;
   /** The words that the REPL added to the command line for its settings. */
   readonly presetFlags?: readonly string[];
+  /** The cluster that the REPL has just woken and opened for this command, unless that names another. */
+  readonly wokenBackend?: Backend | undefined;
   /** Colours data. */
   readonly paint: Paint;
   /** Colours messages. */

@@ -4,6 +4,9 @@
 import { inputChunks, inputName, type LineSource, lineText, splitLines } from '../../base/input/lines.js';
 import { REQUEST_BYTES_MAX } from '../../base/resp/limits.js';
 import { interruptionOf } from '../../base/system/interruption.js';
+import { toText } from '../../base/text/binary-text.js';
+import { GatheringSink } from './gathering-sink.js';
+import { ArrivedLines } from './session/arrived-lines.js';
 import type { Sink } from './session/run.js';
 import type { ReplSession } from './session/session.js';
 
@@ -11,10 +14,13 @@ export interface BatchLine {
   readonly text: string;
   /** For example `line 3 of FILE`; null for lines of `-e`. */
   readonly place: string | null;
+  readonly arrived?: ArrivedLines;
 }
 
 export interface BatchOptions {
   readonly sink: Sink;
+  /** Resolves once the output has left, or has failed. The next line waits for that, so that none piles up. */
+  readonly flushed?: (signal: AbortSignal) => Promise<void>;
   /** Continue after an error. */
   readonly keepsGoing: boolean;
   readonly signal: AbortSignal;
@@ -29,17 +35,26 @@ const EXIT_FAILED = 1;
 export async function runBatch(
   session: ReplSession,
   lines: AsyncIterable<BatchLine>,
-  { sink, keepsGoing, signal }: BatchOptions,
+  options: BatchOptions,
 ): Promise<number> {
+  const { flushed, keepsGoing, signal } = options;
   let exitCode = 0;
-  for await (const { text, place } of lines) {
-    const answer = await session.run(text, { sink, signal });
+  let current: ArrivedLines | undefined;
+  const sink = new GatheringSink(options.sink, () => current?.isAhead === true);
+  for await (const { arrived, place, text } of lines) {
+    current = arrived;
+    const answer = await session.run(text, { sink, signal, arrived });
     if (answer.leaves || signal.aborted) break;
-    if (answer.ok) continue;
-    exitCode = EXIT_FAILED;
-    if (place !== null && session.settings.mode !== 'json') sink.writeMessage(`The error is in ${place}.\n`);
-    if (!keepsGoing) break;
+    if (!answer.ok) {
+      exitCode = EXIT_FAILED;
+      if (place !== null && session.settings.mode !== 'json')
+        sink.writeMessage(`The error is in ${place}.\n`);
+      if (!keepsGoing) break;
+    }
+    await flushed?.(signal);
+    if (signal.aborted) break;
   }
+  sink.release();
   // If the reader of the output has closed it, earlier failures still count.
   return interruptionOf(signal)?.exitCode || exitCode;
 }
@@ -50,9 +65,8 @@ export async function* batchLines(
   file: string | null,
   signal?: AbortSignal,
 ): AsyncGenerator<BatchLine> {
-  for (const text of executed) {
-    for (const line of text.split(/\r\n?|\n/)) yield { text: line, place: null };
-  }
+  const given = executed.flatMap((text) => text.split(/\r\n?|\n/));
+  for (const [text, arrived] of together(given, (line) => line)) yield { text, place: null, arrived };
   if (file === null) return;
   const source: LineSource = {
     name: inputName(file),
@@ -65,13 +79,32 @@ export async function* batchLines(
   let count = 0;
   try {
     for await (const { lines } of splitLines(inputChunks(file, signal), source)) {
-      for (const line of lines) {
+      for (const [line, arrived] of together(lines, toText)) {
         count += 1;
         if (line !== '')
-          yield { text: lineText(line, count, source), place: `line ${count} of ${source.name}` };
+          yield { text: lineText(line, count, source), place: `line ${count} of ${source.name}`, arrived };
       }
     }
   } catch (error) {
     if (signal?.aborted !== true) throw error;
+  }
+}
+
+/** Lets each line see those after it, up to one for which `textOf` gives null. */
+function* together(
+  lines: readonly string[],
+  textOf: (line: string) => string | null,
+): Generator<readonly [string, ArrivedLines]> {
+  let next = 0;
+  const arrived = new ArrivedLines(function* () {
+    for (let at = next; at < lines.length; at += 1) {
+      const text = textOf(lines[at] ?? '');
+      if (text === null) return;
+      yield text;
+    }
+  });
+  for (const line of lines) {
+    next += 1;
+    yield [line, arrived];
   }
 }

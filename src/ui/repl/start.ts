@@ -5,6 +5,7 @@ import { painter, painterFor } from '../../base/text/paint.js';
 import { readSwitch, type SwitchName } from '../../cluster/api/settings.js';
 import { processContext } from '../cli/command-context.js';
 import { withInterrupt } from '../terminal/interrupt.js';
+import { outputFlushed } from '../terminal/standard-streams.js';
 import { batchLines, runBatch } from './batch.js';
 import { History } from './prompt/history.js';
 import { runInteractive, runPlain } from './prompt/interactive.js';
@@ -45,9 +46,10 @@ async function startBatch(basis: ReplBasis, request: ReplRequest): Promise<numbe
     progressStream: null,
   });
   const { executed, file, keepsGoing } = request;
+  const options = { sink: processContext, flushed: outputFlushed, keepsGoing };
   try {
     return await withInterrupt((signal) =>
-      runBatch(session, batchLines(executed, file, signal), { sink: processContext, keepsGoing, signal }),
+      runBatch(session, batchLines(executed, file, signal), { ...options, signal }),
     );
   } finally {
     session.close();

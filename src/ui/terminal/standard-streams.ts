@@ -1,5 +1,5 @@
 /** Writes to standard output and error, and handles closed pipes and full disks. */
-import { once } from 'node:events';
+import { addAbortListener, once } from 'node:events';
 import { fstatSync, type Stats, writeSync } from 'node:fs';
 import { attempt, errorMessage, systemErrorCode } from '../../base/errors/user-error.js';
 import { Interruption } from '../../base/system/interruption.js';
@@ -51,6 +51,20 @@ export async function outputDrained(signal: AbortSignal): Promise<void> {
   if (ended.signal.aborted || !process.stdout.writableNeedDrain) return;
   // `endOutput` reports a failure, and the caller sees the signal.
   await once(process.stdout, 'drain', { signal }).catch(() => undefined);
+}
+
+/** Waits until all output and messages have left this process, so that `outputEnded` is up to date and the two keep their order in one pipe. */
+export async function outputFlushed(signal: AbortSignal): Promise<void> {
+  for (const stream of [process.stdout, process.stderr]) {
+    if (stream.writableLength === 0 || signal.aborted) continue;
+    const { promise, resolve } = Promise.withResolvers<unknown>();
+    using _ = addAbortListener(signal, resolve);
+    stream.write('', resolve);
+    const error = await promise;
+    if (stream === process.stdout && error instanceof Error) endOutput(error);
+  }
+  // The stream reports a failure only later, when the next command could be under way.
+  if (process.stdout.errored !== null) endOutput(process.stdout.errored);
 }
 
 /** On a nearly full disk, a single write may be partial, which Node's own stream ignores. */

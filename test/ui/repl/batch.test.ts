@@ -1,38 +1,10 @@
-/** Batches from `-e`, files and pipes: when they stop, and their exit codes. */
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Interruption } from '../../../src/base/system/interruption.js';
-import { type BatchLine, batchLines, runBatch } from '../../../src/ui/repl/batch.js';
-import { Capture } from '../../../src/ui/repl/session/capture.js';
+import { type BatchLine, batchLines } from '../../../src/ui/repl/batch.js';
 import { temporaryFolder } from '../../temporary-folder.js';
-import { openTestSession, type TestSession } from './open-test-session.js';
-
-interface BatchOutcome {
-  readonly exitCode: number;
-  readonly output: string;
-  readonly messages: string;
-}
-
-async function run(
-  { session }: TestSession,
-  lines: AsyncIterable<BatchLine>,
-  { keepsGoing = false, signal = new AbortController().signal } = {},
-): Promise<BatchOutcome> {
-  const [answers, messages] = [new Capture(), new Capture()];
-  const sink = {
-    write: (chunk: string | Uint8Array) => answers.write(chunk),
-    writeMessage: (text: string) => messages.write(text),
-  };
-  const exitCode = await runBatch(session, lines, { sink, keepsGoing, signal });
-  return { exitCode, output: answers.text, messages: messages.text };
-}
-
-function fileOf(text: string): string {
-  const file = join(temporaryFolder(), 'lines');
-  writeFileSync(file, text);
-  return file;
-}
+import { openTestSession } from './open-test-session.js';
+import { fileOf, run } from './run-script.js';
 
 test('the lines of -e come first, then those of the file', async () => {
   const outcome = await run(

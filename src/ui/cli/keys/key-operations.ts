@@ -22,8 +22,12 @@ export async function putKey(
 /** Throws `KEY_NOT_FOUND` if the key does not exist. */
 export async function getKey(keys: KeyReader, key: BinaryString): Promise<BinaryString> {
   const value = await keys.get(key);
-  if (value !== null) return value;
-  throw new UserError('KEY_NOT_FOUND', `There is no key ${toPrintable(key)}.`);
+  if (value === null) throw keyNotFound(key);
+  return value;
+}
+
+export function keyNotFound(key: BinaryString): UserError {
+  return new UserError('KEY_NOT_FOUND', `There is no key ${toPrintable(key)}.`);
 }
 
 /** Like `getKey`, but also reads a collection. */

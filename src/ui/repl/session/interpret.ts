@@ -23,6 +23,11 @@ export type Request =
   | { readonly kind: 'verb'; readonly entry: CommandEntry; readonly argv: readonly string[] }
   | { readonly kind: 'redis'; readonly words: readonly BinaryString[] };
 
+export interface Understood {
+  readonly request: Request;
+  readonly repetitions: number;
+}
+
 interface Origin {
   readonly isScript?: boolean | undefined;
   /** The line began with `conclave`, so a name that Redis has too means conclave's command. */
@@ -95,6 +100,10 @@ export function interpret(
     `"${isOwn ? 'conclave ' : ''}${first}" cannot be part of a transaction.`,
     'Use a Redis command such as SET, or end the transaction with EXEC or DISCARD.',
   );
+}
+
+export function isOnKeys(request: Request): boolean {
+  return request.kind === 'redis' || (request.kind === 'verb' && worksOnKeys(request.entry));
 }
 
 function notAVerb(

@@ -44,12 +44,18 @@ export async function withLeaderNews<T>(
   report: (sentence: string) => void,
 ): Promise<T> {
   const news = new LeaderNews(look, report);
-  const done = new AbortController();
-  const following = news.follow(done.signal);
+  // Nearly all commands end before this timer, and aborting a signal would cost more than they do.
+  let done: AbortController | undefined;
+  let following: Promise<void> | undefined;
+  const quiet = setTimeout(() => {
+    done = new AbortController();
+    following = news.follow(done.signal);
+  }, QUIET_MS);
   try {
     return await work;
   } finally {
-    done.abort();
+    clearTimeout(quiet);
+    done?.abort();
     if (news.isWaiting) {
       await following;
       await news.printNewest();
@@ -68,9 +74,7 @@ class LeaderNews {
   ) {}
 
   async follow(signal: AbortSignal): Promise<void> {
-    for (let pauseMs = QUIET_MS; ; pauseMs = REFRESH_MS) {
-      await pause(pauseMs, signal);
-      if (signal.aborted) return;
+    for (; !signal.aborted; await pause(REFRESH_MS, signal)) {
       const seen = await this.look();
       const { engine } = seen;
       // On engines without leaders, the command is not waiting for one.

@@ -5,26 +5,30 @@ import { attempt } from '../../../base/errors/user-error.js';
 import { blockingMsOf } from '../../../base/resp/blocking-time.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { seconds } from '../../../base/text/figures.js';
+import { toPrintable } from '../../../base/text/printable.js';
 import { replyToJson, withLines } from '../../../base/text/reply-text.js';
-import { resolveOne } from '../../../cluster/api/backend.js';
+import { type Backend, resolveOne } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
 import { isFollowed, nameOf } from '../../../cluster/api/connection-commands.js';
 import { type KeyUse, keyUseOf } from '../../../cluster/api/key-use.js';
 import type { Access } from '../../cli/cluster-access.js';
 import type { LastDiffs } from '../../cli/command-context.js';
-import { worksOnKeys } from '../../cli/command-entry.js';
 import { replyTable } from '../../cli/keys/collection-table.js';
 import { followReplies } from '../../cli/keys/follow-replies.js';
+import { keyNotFound } from '../../cli/keys/key-operations.js';
+import { stringToJson, writeString } from '../../cli/keys/string-value.js';
 import { lookForLeader } from '../prompt/leader-watch.js';
 import { answerFileBefore } from './answer-file.js';
+import type { AnsweredLine, ArrivedLines, ReadLine } from './arrived-lines.js';
 import { Capture } from './capture.js';
 import { changeSetting } from './change-setting.js';
 import { type ClusterChange, clusterChangeOf } from './cluster-change.js';
 import { describeHelp } from './help.js';
-import { interpret, type Request } from './interpret.js';
+import { interpret, isOnKeys, type Request, type Understood } from './interpret.js';
 import { OpenKeys } from './open-keys.js';
 import { PagedSink } from './paged-sink.js';
 import { parseLine } from './parse-line.js';
+import { plainGetKey, readAhead, readOf } from './read-ahead.js';
 import { RedisLine, type Route } from './redis-line.js';
 import { formatRedisReply } from './redis-reply-text.js';
 import { Run, type Sink, type UserTerminal } from './run.js';
@@ -44,6 +48,8 @@ export interface RunOptions {
   readonly sink?: Sink;
   readonly signal?: AbortSignal;
   readonly terminal?: UserTerminal;
+  /** The lines of a script that have arrived with this one. Each of them must be run, in their order. */
+  readonly arrived?: ArrivedLines | undefined;
 }
 
 /** The result of a line. */
@@ -73,22 +79,22 @@ export class LineRunner {
     private readonly verbs: Verbs,
   ) {}
 
-  async run(line: string, { sink, signal, terminal }: RunOptions): Promise<Answer> {
+  async run(line: string, { arrived, sink, signal, terminal }: RunOptions): Promise<Answer> {
     const capture = new Capture();
-    const { isScript, settings } = this.options;
+    const { settings } = this.options;
+    const startedMs = performance.now();
     const paged = new PagedSink(sink ?? capture);
     const run = this.begin(paged, signal ?? new AbortController().signal, terminal);
     run.isConfirmed = line === this.unconfirmed;
-    let leaves = false;
+    let request: Request | null = null;
     let change: ClusterChange | null = null;
     try {
-      const { namesProgram, repetitions, words } = parseLine(
-        line,
-        this.verbs,
-        !isScript && settings.mode !== 'json',
-      );
-      const request = interpret(words, this.verbs, this.redis.inTransaction, { isScript, namesProgram });
-      leaves = request.kind === 'leave';
+      let answered = arrived?.take(line);
+      const understood = answered ? { request: answered.request, repetitions: 1 } : this.understand(line);
+      request = understood.request;
+      const { repetitions } = understood;
+      if (answered === undefined && repetitions === 1 && arrived?.mayReadAhead && !run.signal.aborted)
+        answered = await this.readAhead(run, { line, request }, arrived);
       if (request.kind === 'clear') sink?.clear?.();
       if (request.kind === 'verb' && CHRONOLOGICAL_VERBS.includes(request.entry.name)) sink?.showEnd?.();
       if (
@@ -106,7 +112,8 @@ export class LineRunner {
         change = clusterChangeOf(request.entry.name, request.argv, settings.cluster);
       if (change !== null) terminal?.onClusterChange?.(change);
       for (let left = repetitions; left > 0 && run.exitCode === 0 && !run.signal.aborted; left -= 1) {
-        await this.timed(run, request);
+        if (answered === undefined) await this.timed(run, request, arrived);
+        else this.showRead(run, answered);
       }
     } catch (error) {
       run.fail(error);
@@ -116,9 +123,11 @@ export class LineRunner {
     const notice = this.redis.takeLossNotice();
     if (notice !== null) run.remark(notice);
     run.end();
+    arrived?.noteEnd(request, run.exitCode === 0, performance.now() - startedMs);
     this.unconfirmed = run.awaitsRepetition ? line : null;
     if (terminal !== undefined && !run.signal.aborted) await paged.page(terminal);
     paged.release();
+    const leaves = request?.kind === 'leave';
     return { ok: run.exitCode === 0, exitCode: run.exitCode, output: capture.text, leaves };
   }
 
@@ -155,10 +164,22 @@ export class LineRunner {
     });
   }
 
-  private async timed(run: Run, request: Request): Promise<void> {
+  /** Throws usage errors. */
+  private understand(line: string): Understood {
+    const { isScript, settings } = this.options;
+    const { namesProgram, repetitions, words } = parseLine(
+      line,
+      this.verbs,
+      !isScript && settings.mode !== 'json',
+    );
+    const request = interpret(words, this.verbs, this.redis.inTransaction, { isScript, namesProgram });
+    return { request, repetitions };
+  }
+
+  private async timed(run: Run, request: Request, arrived: ArrivedLines | undefined): Promise<void> {
     await run.loadFormats();
     const startedMs = performance.now();
-    await run.finish(this.carryOut(run, request));
+    await run.finish(this.carryOut(run, request, arrived));
     const isTimed = request.kind === 'verb' || request.kind === 'redis';
     if (!isTimed || run.hasWaitedForUser || run.signal.aborted) return;
     const text = elapsedText(performance.now() - startedMs, this.options.settings.timer);
@@ -171,10 +192,46 @@ export class LineRunner {
     return this.verbs.fitting(attempt(() => clusters.find(settings.cluster)) ?? null);
   }
 
-  private async carryOut(run: Run, request: Request): Promise<void> {
-    const { settings, table, wake } = this.options;
-    if (request.kind === 'redis' || (request.kind === 'verb' && worksOnKeys(request.entry)))
-      await wake?.(settings.cluster);
+  /** Undefined if the line has to run alone. */
+  private async readAhead(
+    run: Run,
+    first: ReadLine,
+    arrived: ArrivedLines,
+  ): Promise<AnsweredLine | undefined> {
+    const { at, timer } = this.options.settings;
+    if (readOf(first.request) === null || timer !== 'off' || run.showsTables) return undefined;
+    const backend = await this.wake(arrived);
+    // A selector such as `random` chooses anew for each line.
+    if (backend === undefined || (at !== null && !backend.nodes.some(({ id }) => id === at)))
+      return undefined;
+    run.wokenBackend = backend;
+    const route = await this.route(run);
+    const understand = (line: string): Understood => this.understand(line);
+    arrived.keep(await readAhead(first, arrived, { run, redis: this.redis, route, understand }));
+    return arrived.take(first.line);
+  }
+
+  private showRead(run: Run, { reply, request }: AnsweredLine): void {
+    const key = plainGetKey(request);
+    if (key === null) this.show(run, withLines(readOf(request) ?? [], reply));
+    else if (typeof reply !== 'string') throw keyNotFound(key);
+    else if (this.options.settings.mode === 'json') run.writeJson(stringToJson(key, reply));
+    else writeString(run, reply, toPrintable);
+  }
+
+  /** Returns the cluster if the lines of a script share it. One that cannot be opened is left to the command, which may name another. */
+  private async wake(arrived: ArrivedLines | undefined): Promise<Backend | undefined> {
+    const { clusters, settings, wake } = this.options;
+    const known = arrived?.backend;
+    if (known !== undefined) return known;
+    await wake?.(settings.cluster);
+    if (arrived !== undefined) arrived.backend = attempt(() => clusters.open(settings.cluster));
+    return arrived?.backend;
+  }
+
+  private async carryOut(run: Run, request: Request, arrived: ArrivedLines | undefined): Promise<void> {
+    const { settings, table } = this.options;
+    if (isOnKeys(request)) run.wokenBackend = await this.wake(arrived);
     switch (request.kind) {
       case 'nothing':
       case 'leave':
@@ -262,7 +319,7 @@ export class LineRunner {
     const { clusters, settings, timeoutMs } = this.options;
     const { cluster, at, consistency, timeout } = settings;
     return {
-      backend: clusters.open(cluster),
+      backend: run.wokenBackend ?? clusters.open(cluster),
       at: at ?? undefined,
       consistency,
       timeoutMs: timeout ?? timeoutMs,

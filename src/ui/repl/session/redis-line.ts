@@ -59,6 +59,17 @@ export class RedisLine {
     return reply;
   }
 
+  /** See `Keys.readAhead`. */
+  async readAhead(route: Route, commands: Iterable<Words>): Promise<readonly Reply[]> {
+    const isPlain = !this.inTransaction && !this.isWatching && this.lost === null;
+    return isPlain ? (await this.keysFor(route)).readAhead(commands) : [];
+  }
+
+  /** Whether commands have set options such as READONLY, which conclave's commands do not follow. */
+  get hasSetup(): boolean {
+    return this.settings.commands.length > 0;
+  }
+
   get database(): number {
     return this.settings.database;
   }

@@ -79,6 +79,7 @@ const NO_CLUSTER: SeenLeader = { leader: null, term: null, quorum: false, engine
 export class Run implements CommandContext {
   exitCode = 0;
   presetFlags: readonly string[] = [];
+  wokenBackend: Backend | undefined;
   readonly clusters: Clusters;
   readonly paint: Paint;
   readonly showsValues: boolean;
@@ -96,6 +97,7 @@ export class Run implements CommandContext {
   /** The duration of the line then says nothing about the cluster. */
   hasWaitedForUser = false;
   private isOver = false;
+  private lastNews: string | null = null;
 
   constructor(private readonly scene: RunContext) {
     this.clusters = scene.clusters;
@@ -256,7 +258,7 @@ export class Run implements CommandContext {
     const look = async (): Promise<SeenLeader> =>
       asSeenBy([...commands], (await this.scene.look()) ?? NO_CLUSTER);
     try {
-      return await withLeaderNews(work(), look, (sentence) => this.remark(sentence));
+      return await withLeaderNews(work(), look, (sentence) => this.tellNews(sentence));
     } catch (error) {
       const isOpen = error instanceof ClientError && error.code === 'UNKNOWN_OUTCOME';
       if (this.signal.aborted && !isOpen)
@@ -267,14 +269,20 @@ export class Run implements CommandContext {
     }
   }
 
+  /** A read that was sent ahead in vain waits for the leader a second time. */
+  private tellNews(sentence: string): void {
+    if (sentence !== this.lastNews) this.remark(sentence);
+    this.lastNews = sentence;
+  }
+
   /** Waits for `work`, but only briefly after an interruption. */
   async finish(work: Promise<unknown>): Promise<void> {
     let timer: NodeJS.Timeout | undefined;
     let onAbort = (): void => {};
     const tooLong = new Promise<never>((_, reject) => {
-      const error = new InterruptedError('Interrupted; the command is still finishing in the background.');
+      const message = 'Interrupted; the command is still finishing in the background.';
       onAbort = () => {
-        timer = setTimeout(() => reject(error), ENDING_MS_MAX);
+        timer = setTimeout(() => reject(new InterruptedError(message)), ENDING_MS_MAX);
       };
     });
     if (this.signal.aborted) onAbort();

@@ -19,6 +19,10 @@ const SHORT_COMMANDS = ['ring lookup', 'fault isolate', 'fault partition', 'faul
 const DEFAULT_COMMAND = 'show';
 
 export class Verbs {
+  /** The first words of commands with two words, such as `config`, `leader` and `node`. */
+  readonly topics: readonly string[];
+  /** Every word that a line can start with. */
+  readonly firstWords: readonly string[];
   private readonly byName: ReadonlyMap<string, CommandEntry>;
   private readonly short = new Map<string, CommandEntry>();
 
@@ -27,12 +31,17 @@ export class Verbs {
     readonly cluster: ClusterKind = null,
   ) {
     this.byName = new Map(table.entries.map((entry) => [entry.name, entry]));
+    const names = [...this.byName.keys()].map((name) => name.split(' '));
+    this.topics = [
+      ...new Set(names.flatMap(([topic = '', command]) => (command === undefined ? [] : topic))),
+    ];
     for (const entry of table.entries) {
       const [topic = '', command] = entry.name.split(' ');
       const isShort = SHORT_TOPICS.includes(topic) || SHORT_COMMANDS.includes(entry.name);
       if (command === undefined || command === DEFAULT_COMMAND || !isShort) continue;
       if (!this.byName.has(command) && !this.topics.includes(command)) this.short.set(command, entry);
     }
+    this.firstWords = [...new Set([...names.map(([first = '']) => first), ...this.short.keys()])].sort();
   }
 
   /** The commands and flags to suggest for a cluster. A line is still interpreted with all of them. */
@@ -75,21 +84,9 @@ export class Verbs {
     return [...this.byName.values()];
   }
 
-  /** The first words of commands with two words, such as `config`, `leader` and `node`. */
-  get topics(): readonly string[] {
-    const names = [...this.byName.keys()].filter((name) => name.includes(' '));
-    return [...new Set(names.map((name) => name.split(' ')[0] ?? ''))];
-  }
-
   /** The commands of a topic. */
   commandsOf(topic: string): readonly CommandEntry[] {
     return this.entries.filter((entry) => entry.name.startsWith(`${topic} `));
-  }
-
-  /** Every word that a line can start with. */
-  get firstWords(): readonly string[] {
-    const alone = [...this.byName.keys()].filter((name) => !name.includes(' '));
-    return [...new Set([...alone, ...this.topics, ...this.short.keys()])].sort();
   }
 
   /** The short names and their commands. */
