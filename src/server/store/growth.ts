@@ -2,7 +2,7 @@
 
 import { COMMAND_NAMES, describedWrite } from '../../base/resp/catalog/catalog.js';
 import { calledIn } from '../../base/resp/catalog/specification.js';
-import { commandName, openCommand, type StoredCommand } from './codec/command-codec.js';
+import { hasCommandNamed, openCommand, type StoredCommand } from './codec/command-codec.js';
 import type { SingleCommand } from './command.js';
 import { commandTable } from './commands/command-table.js';
 
@@ -11,9 +11,6 @@ export const MEMORY_PER_LOG_BYTE = 4;
 
 /** The commands that can add much more than their own size. */
 const EXPANDING: ReadonlySet<string> = new Set(COMMAND_NAMES.filter((name) => describedWrite(name)?.growth));
-
-/** A transaction is searched for these. Names with a common part share one search. */
-const NAME_PARTS = [...new Set([...EXPANDING].map((name) => /BIT|GEO|PF|STORE/.exec(name)?.[0] ?? name))];
 
 /** Whether Redis rejects the command when its memory is full. */
 export function mayGrow(command: StoredCommand): boolean {
@@ -30,7 +27,7 @@ export function isGrowing(words: readonly string[]): boolean {
 /** A generous estimate of the bytes that an encoded command adds. Most commands need no decoding for it. */
 export function estimateGrowth(payload: Uint8Array): number {
   let bytes = MEMORY_PER_LOG_BYTE * payload.length;
-  if (!mayExpand(payload)) return bytes;
+  if (!hasCommandNamed(payload, isExpanding)) return bytes;
   for (const { arguments: words } of singlesOf(openCommand(payload).command)) {
     bytes += describedWrite(words[0] ?? '')?.growth?.(words) ?? 0;
   }
@@ -40,13 +37,6 @@ export function estimateGrowth(payload: Uint8Array): number {
 /** Whether a command of this name can add much more than its own size. */
 export function isExpanding(name: string): boolean {
   return EXPANDING.has(name);
-}
-
-function mayExpand(payload: Uint8Array): boolean {
-  const name = commandName(payload);
-  if (name !== null) return EXPANDING.has(name);
-  const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.length);
-  return NAME_PARTS.some((each) => bytes.includes(each));
 }
 
 function singlesOf(command: StoredCommand): Iterable<SingleCommand> {

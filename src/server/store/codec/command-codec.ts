@@ -12,6 +12,7 @@
 import { readList } from '../../../base/bytes/composite-fields.js';
 import { PayloadReader } from '../../../base/bytes/payload-reader.js';
 import { PayloadWriter } from '../../../base/bytes/payload-writer.js';
+import { countStep } from '../../../base/progress/work-meter.js';
 import { UnknownEntryError } from '../../../contracts/versions/unknown-entry.js';
 import type { SingleCommand, TransactionCommand, WatchedKey, WriteCommand } from '../command.js';
 import { nameAt } from './command-names.js';
@@ -101,6 +102,27 @@ export function commandName(payload: Uint8Array, start = 0): string | null {
   const countAt = start + TIME_BYTES + 2;
   if (kindAt(payload, start) !== KIND_SINGLE || (payload[countAt] ?? 0) >= HIGH_BIT) return null;
   return nameAt(payload, countAt + 2, countAt + 2 + (payload[countAt + 1] ?? 0));
+}
+
+/** Whether `test` accepts the name of an encoded command, or of one in a transaction. It decodes no arguments, and skips internal commands. */
+export function hasCommandNamed(payload: Uint8Array, test: (name: string) => boolean): boolean {
+  const plain = commandName(payload);
+  if (plain !== null) return test(plain);
+  const kind = kindAt(payload, 0);
+  if (kind !== KIND_SINGLE && kind !== KIND_TRANSACTION) return false;
+  const reader = new PayloadReader(payload, TIME_BYTES + 1);
+  if (kind === KIND_TRANSACTION) readWatched(reader);
+  for (let left = kind === KIND_TRANSACTION ? reader.readCount() : 1; left > 0; left -= 1) {
+    countStep();
+    reader.readByte();
+    const wordCount = reader.readCount();
+    for (let at = 0; at < wordCount && (at === 0 || left > 1); at += 1) {
+      const start = reader.pass(reader.readCount());
+      const name = at === 0 ? nameAt(payload, start, reader.position) : null;
+      if (name !== null && test(name)) return true;
+    }
+  }
+  return false;
 }
 
 /** Whether the name of the encoded command that starts at `start` begins with `prefix`. It may have any number of arguments. */

@@ -8,6 +8,7 @@
  * An id is its sender, its number and the sender's first open number, each a big-endian float64. The trailer is at the end, so that the
  * leader can add to it without decoding the command, and so that a command without one costs nothing.
  */
+import { copyBytes } from '../../../base/bytes/copy-bytes.js';
 import { MalformedBytesError, PayloadReader } from '../../../base/bytes/payload-reader.js';
 import type { PayloadWriter } from '../../../base/bytes/payload-writer.js';
 import { ITEM_LENGTH_BYTES, readItemLength, writeItemLength } from '../../../base/bytes/runs.js';
@@ -67,14 +68,11 @@ export function replyIn(bytes: Uint8Array, start: number, end: number): Reply | 
 export function withReply(effects: Uint8Array, reply: Reply, request: Uint8Array): Uint8Array {
   const trailer = trailerOf(request);
   const encoded = encodedReply(reply);
-  const length = new Uint8Array(ITEM_LENGTH_BYTES);
-  writeItemLength(length, 0, encoded.length);
-  const entry = Buffer.concat([
-    effects,
-    encoded,
-    length,
-    request.subarray(request.length - idsBytes(trailer)),
-  ]);
+  const replyBytes = encoded.reduce((sum, { length }) => sum + length, 0);
+  const idsAt = effects.length + replyBytes + ITEM_LENGTH_BYTES;
+  const entry = Buffer.concat([effects, ...encoded], idsAt + idsBytes(trailer));
+  writeItemLength(entry, idsAt - ITEM_LENGTH_BYTES, replyBytes);
+  copyBytes(request, request.length - idsBytes(trailer), request.length, entry, idsAt);
   entry[KIND_AT] = (entry[KIND_AT] as number) | trailer | Trailer.Reply;
   return entry;
 }

@@ -61,11 +61,15 @@ export function encodeReply(output: OutputBuffer, reply: Reply, depth = 0): void
   else encodeObject(output, reply, depth);
 }
 
-/** One reply in a buffer of its own. */
-export function encodedReply(reply: Reply): Buffer {
-  const output = new OutputBuffer();
-  encodeReply(output, reply);
-  return Buffer.concat(output.take());
+/** Each new buffer would allocate a slab, and so many of those would cause full garbage collections. */
+const shared = new OutputBuffer();
+
+/** One reply, in pieces that never change. */
+export function encodedReply(reply: Reply): readonly Buffer[] {
+  // A script may have been stopped while its reply was encoded.
+  shared.truncate(0);
+  encodeReply(shared, reply);
+  return shared.take();
 }
 
 function encodeObject(output: OutputBuffer, reply: Extract<Reply, object>, depth: number): void {

@@ -7,6 +7,7 @@ import {
   commandName,
   encodeCommand,
   encodePart,
+  hasCommandNamed,
   joinParts,
   openCommand,
   type TransactionPart,
@@ -37,16 +38,9 @@ export function hasSlowScript(command: WriteCommand, interpreter: Interpreter | 
   return interpreter.slowScripts.has(given === 'sha' ? source.toLowerCase() : interpreter.nameOf(source));
 }
 
-/** Like `hasScripts`. Most commands need no decoding for it. */
+/** Like `hasScripts`, for an encoded command. */
 export function encodesScripts(payload: Uint8Array): boolean {
-  const name = commandName(payload);
-  if (name !== null) return isScriptCommand(name);
-  const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.length);
-  if (!bytes.includes('EVAL') && !bytes.includes('SCRIPT')) return false;
-  const { command } = openCommand(payload);
-  if (command.kind !== 'transaction') return hasScripts(command);
-  for (const each of command.commands) if (hasScripts(each)) return true;
-  return false;
+  return hasCommandNamed(payload, isScriptCommand);
 }
 
 /** The same for equal requests, and rarely for different ones. A node that forwards without ids looks for it in the log. */
