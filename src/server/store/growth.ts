@@ -24,12 +24,12 @@ export function isGrowing(words: readonly string[]): boolean {
   return command !== undefined && calledIn(command.specification, words).flags.includes('denyoom');
 }
 
-/** A generous estimate of the bytes that an encoded command adds. Most commands need no decoding for it. */
-export function estimateGrowth(payload: Uint8Array): number {
+/** A generous estimate of the bytes that an encoded command adds. Most commands need no decoding for it. For `copyBytes`, see `CopyGrowth`. */
+export function estimateGrowth(payload: Uint8Array, copyBytes?: number): number {
   let bytes = MEMORY_PER_LOG_BYTE * payload.length;
   if (!hasCommandNamed(payload, isExpanding)) return bytes;
   for (const { arguments: words } of singlesOf(openCommand(payload).command)) {
-    bytes += describedWrite(words[0] ?? '')?.growth?.(words) ?? 0;
+    bytes += describedWrite(words[0] ?? '')?.growth?.(words, copyBytes) ?? 0;
   }
   return bytes;
 }
@@ -39,7 +39,7 @@ export function isExpanding(name: string): boolean {
   return EXPANDING.has(name);
 }
 
-function singlesOf(command: StoredCommand): Iterable<SingleCommand> {
+export function singlesOf(command: StoredCommand): Iterable<SingleCommand> {
   if (command.kind === 'transaction') return command.commands;
   return command.kind === 'single' ? [command] : [];
 }

@@ -141,6 +141,11 @@ export class Store {
     return this.keyspace.dataBytes - (internal.keys.expiry.size > 0 ? internal.bytesOf(STAGE_KEY) : 0);
   }
 
+  /** The share of one key in `dataBytes`. */
+  bytesOf(database: number, key: BinaryString): number {
+    return this.keyspace.database(database).bytesOf(key);
+  }
+
   /** The keys at `lastApplied`, only to be read, and only until the next entry is applied. */
   get appliedKeys(): Keys {
     return this.stored;

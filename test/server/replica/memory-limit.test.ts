@@ -52,6 +52,14 @@ describe.each(['raft', 'paxos'] as const)('under %s', (engine) => {
   });
 });
 
+it('a pipeline of copies stops near the limit, even if their source is written just before', async () => {
+  const cluster = await start('raft');
+  const replies = await cluster.ask('n2', `SET k ${VALUE}`, ...many('COPY k k#'));
+  const accepted = replies.filter((reply) => reply !== OOM).length;
+  expect(accepted).toBeGreaterThan(17);
+  expect(accepted).toBeLessThan(24);
+});
+
 it('a transaction is rejected as a whole, and only if it may grow', async () => {
   const cluster = await start('raft');
   await cluster.ask('n1', `SETRANGE big ${LIMIT} v`);

@@ -4,7 +4,7 @@ import type { Words } from '../reply.js';
 import { upperCase } from '../upper-case.js';
 import { inGroup } from './description.js';
 import { type KeySpecification, keyAfter, keyAt } from './key-specification.js';
-import type { WriteTraits } from './traits.js';
+import { oneCopy, type WriteTraits } from './traits.js';
 
 const UNIT = 'M|KM|FT|MI';
 const ORDER = '[ASC|DESC] [COUNT count] [ANY]';
@@ -102,7 +102,7 @@ export const geoCommands = inGroup({ group: 'geo' }, [
     syntax: `destination source ${SEARCH} [STOREDIST]`,
     since: '6.2.0',
     summary: 'Stores the members in a circle or a box',
-    growth: () => Number.POSITIVE_INFINITY,
+    growth: oneCopy,
   },
 ]);
 
@@ -120,7 +120,7 @@ function storingByOption(firstOption: number): WriteTraits & { readonly keys: re
     ...STORING,
     keys: [...READING.keys, ...destinations],
     event: 'georadiusstore',
-    growth: (words) => (onlyReads(words) ? 0 : Number.POSITIVE_INFINITY),
+    growth: (words, copyBytes) => (onlyReads(words) ? 0 : oneCopy(words, copyBytes)),
     onlyReads,
   };
 }

@@ -1,6 +1,7 @@
 /** Commands for keys, whatever their values are. */
 import { inGroup } from './description.js';
 import { keyAt, keysFrom } from './key-specification.js';
+import { oneCopy } from './traits.js';
 
 export const keyCommands = inGroup({ group: 'generic' }, [
   {
@@ -14,7 +15,7 @@ export const keyCommands = inGroup({ group: 'generic' }, [
     summary: 'Copies a key',
     effect: 'other',
     event: 'copy_to',
-    growth: () => Number.POSITIVE_INFINITY,
+    growth: oneCopy,
   },
   {
     name: 'DEL',

@@ -1,6 +1,7 @@
 /** Commands for sets. */
 import { inGroup } from './description.js';
 import { countedKeys, keyAt, keysFrom } from './key-specification.js';
+import { oneCopy } from './traits.js';
 
 const SET = { group: 'set' } as const;
 
@@ -48,7 +49,7 @@ export const setCommands = inGroup(SET, [
     since: '1.0.0',
     summary: 'Stores the members that only the first set has',
     effect: 'combines',
-    growth: () => Number.POSITIVE_INFINITY,
+    growth: oneCopy,
     isLong: true,
   },
   {
@@ -80,7 +81,7 @@ export const setCommands = inGroup(SET, [
     since: '1.0.0',
     summary: 'Stores the members that all sets have',
     effect: 'combines',
-    growth: () => Number.POSITIVE_INFINITY,
+    growth: oneCopy,
     isLong: true,
   },
   {
@@ -192,7 +193,7 @@ export const setCommands = inGroup(SET, [
     since: '1.0.0',
     summary: 'Stores the members that any of the sets has',
     effect: 'combines',
-    growth: () => Number.POSITIVE_INFINITY,
+    growth: oneCopy,
     isLong: true,
   },
 ]);

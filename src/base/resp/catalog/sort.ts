@@ -2,6 +2,7 @@
 import { upperCase } from '../upper-case.js';
 import { inGroup } from './description.js';
 import { keyAt, searchedKeys } from './key-specification.js';
+import { oneCopy } from './traits.js';
 
 const SORTING = {
   group: 'generic',
@@ -27,9 +28,10 @@ export const sortCommands = inGroup(SORTING, [
     effect: 'combines',
     event: 'sortstore',
     eventClass: 'l',
-    growth: () => Number.POSITIVE_INFINITY,
+    growth: (words, copyBytes) =>
+      hasOption(words, 'GET') ? Number.POSITIVE_INFINITY : oneCopy(words, copyBytes),
     isLong: true,
-    onlyReads: (words) => sortOptionsIn(words).every(([option]) => option !== 'STORE'),
+    onlyReads: (words) => !hasOption(words, 'STORE'),
   },
   {
     name: 'SORT_RO',
@@ -52,6 +54,10 @@ export function sortOptionsIn(words: readonly string[]): readonly (readonly [str
     at = end;
   }
   return options;
+}
+
+function hasOption(words: readonly string[], name: string): boolean {
+  return sortOptionsIn(words).some(([option]) => option === name);
 }
 
 function findDestination(words: readonly string[]): readonly string[] {

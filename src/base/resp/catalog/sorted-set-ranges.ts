@@ -1,6 +1,7 @@
 /** Commands on ranges of a sorted set, and those that combine several sorted sets. */
 import { inGroup } from './description.js';
 import { countedKeys, keyAt } from './key-specification.js';
+import { oneCopy } from './traits.js';
 
 export const sortedSetRangeCommands = inGroup({ group: 'sorted-set' }, [
   {
@@ -32,7 +33,7 @@ export const sortedSetRangeCommands = inGroup({ group: 'sorted-set' }, [
     since: '6.2.0',
     summary: 'Stores the members that only the first sorted set has',
     effect: 'combines',
-    growth: () => Number.POSITIVE_INFINITY,
+    growth: oneCopy,
     isLong: true,
   },
   {
@@ -63,7 +64,7 @@ export const sortedSetRangeCommands = inGroup({ group: 'sorted-set' }, [
     since: '2.0.0',
     summary: 'Stores the intersection of sorted sets',
     effect: 'combines',
-    growth: () => Number.POSITIVE_INFINITY,
+    growth: oneCopy,
     isLong: true,
   },
   {
@@ -113,7 +114,7 @@ export const sortedSetRangeCommands = inGroup({ group: 'sorted-set' }, [
     since: '6.2.0',
     summary: 'Stores a range of a sorted set',
     effect: 'combines',
-    growth: () => Number.POSITIVE_INFINITY,
+    growth: oneCopy,
     isLong: true,
   },
   {
@@ -195,7 +196,7 @@ export const sortedSetRangeCommands = inGroup({ group: 'sorted-set' }, [
     since: '2.0.0',
     summary: 'Stores the union of sorted sets',
     effect: 'combines',
-    growth: () => Number.POSITIVE_INFINITY,
+    growth: oneCopy,
     isLong: true,
   },
 ]);

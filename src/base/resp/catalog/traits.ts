@@ -63,8 +63,8 @@ export interface WriteTraits {
   readonly eventClass?: string;
   /** It can set a time to live along with the value, which adds the event `expire`. */
   readonly setsExpiry?: true;
-  /** The most bytes that it adds, if that can be much more than its own size. */
-  readonly growth?: (words: Words) => number;
+  /** The most bytes that it adds, if that can be much more than its own size. `copyBytes` is what one copy of its keys' elements may take. */
+  readonly growth?: (words: Words, copyBytes?: number) => number;
   /** Its time depends on the data, not on its arguments, so its handler must pause. */
   readonly isLong?: true;
   /** Whether a call stores nothing, so that it can run as the read whose name adds `_RO`. */
@@ -81,6 +81,11 @@ export interface ScriptTraits {
   readonly textForm: string;
   /** The command that takes the same arguments, and lets the script only read. */
   readonly readOnlyForm: string;
+}
+
+/** The growth of a command that stores elements of the keys that it names, none more often than one of those keys has it. */
+export function oneCopy(_words: Words, copyBytes: number = Number.POSITIVE_INFINITY): number {
+  return copyBytes;
 }
 
 export function isIdempotentWrite({ effect, isIdempotent }: WriteTraits): boolean {

@@ -6,7 +6,8 @@
 
 import type { LogIndex, Term } from '../../../../../protocols/consensus/types.js';
 import { openCommand } from '../../../../store/codec/command-codec.js';
-import { estimateGrowth, MEMORY_PER_LOG_BYTE, mayGrow } from '../../../../store/growth.js';
+import { CopyGrowth } from '../../../../store/copy-growth.js';
+import { MEMORY_PER_LOG_BYTE, mayGrow } from '../../../../store/growth.js';
 import type { RaftParts } from '../raft-parts.js';
 import type { WriteBatch } from './write-batch.js';
 
@@ -21,8 +22,11 @@ export class MemoryGate {
   /** What the entries up to `reservedIndex` may add. */
   private reservedBytes = 0;
   private reservedIndex: LogIndex = 0;
+  private growth: CopyGrowth;
 
-  constructor(private readonly parts: Pick<RaftParts, 'core' | 'dataBytesMax' | 'shares' | 'store'>) {}
+  constructor(private readonly parts: Pick<RaftParts, 'core' | 'dataBytesMax' | 'shares' | 'store'>) {
+    this.growth = new CopyGrowth(parts.core, parts.store);
+  }
 
   /** Call it before each batch. */
   measure(): void {
@@ -30,6 +34,7 @@ export class MemoryGate {
     if (core.role === 'leader' && this.term !== core.term) {
       // Nothing is known about the entries of earlier leaders.
       this.term = core.term;
+      this.growth = new CopyGrowth(core, store);
       this.reservedIndex = core.lastLogIndex;
       this.reservedBytes = Number.POSITIVE_INFINITY;
     }
@@ -56,7 +61,8 @@ export class MemoryGate {
   /** The batch ends the log at `lastIndex`. */
   appended(batch: WriteBatch, lastIndex: LogIndex): void {
     const { count, end, start } = batch;
-    this.reservedBytes += count === 1 ? estimateGrowth(batch.payload) : MEMORY_PER_LOG_BYTE * (end - start);
+    this.reservedBytes +=
+      count === 1 ? this.growth.estimate(batch.payload) : MEMORY_PER_LOG_BYTE * (end - start);
     this.reservedIndex = lastIndex;
   }
 
