@@ -83,7 +83,11 @@ it(`no copy adds more than its estimate, whichever entries are applied by then (
     ...['DEL K', 'DEL K', 'RENAME K K', 'SETRANGE K 70000 x', `SADD K ${numbers(500)}`, 'SADD K x'],
     ...['COPY K K REPLACE', 'SUNIONSTORE K K K', 'ZUNIONSTORE K 2 K K', 'SORT K ALPHA STORE K'],
   ];
-  const exceeding: string[] = [];
+  leader.append(`SADD a ${numbers(500)}`);
+  leader.apply();
+  // Short members grow most when they get scores.
+  leader.append('ZUNIONSTORE b 1 a');
+  const exceeding = leader.apply();
   for (let round = 0; round < 1000; round += 1) {
     leader.append(random.pick(templates).replaceAll(/\bK\b/g, () => random.pick(['a', 'b', 'c', 'd'])));
     if (random.chance(0.4)) exceeding.push(...leader.apply(random.integer(1, 6)));

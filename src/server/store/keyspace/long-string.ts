@@ -7,6 +7,7 @@ import { copyBytes } from '../../../base/bytes/copy-bytes.js';
 import { countStep } from '../../../base/progress/work-meter.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { type ByteRange, copyRange } from './key-bytes.js';
+import type { Patch } from './patch.js';
 
 export const STRING_PAGE_BYTES = 4096;
 const CHILDREN = 16;
@@ -14,6 +15,8 @@ const CHILDREN = 16;
 const TOP_SPAN = STRING_PAGE_BYTES * CHILDREN * CHILDREN;
 /** About what the objects on the path to a page take. */
 const PATH_BYTES = 1024;
+/** About what a string takes that shares all its pages, with its origin. */
+const OWN_BYTES = 256;
 const ZEROS = Buffer.alloc(0);
 
 /** A radix tree. A buffer may stand for a whole subtree. Missing children, and all after the end of a buffer, are zeros. */
@@ -30,12 +33,14 @@ let lastId = 0;
 
 export class LongString {
   private constructor(
-    /** If it is a buffer, it has exactly the bytes of the string. */
+    /** If it is a buffer, and there is no patch, it has exactly the bytes of the string. */
     private root: Tree,
     readonly length: number,
     public origin: Origin | null = null,
     /** Strings with the same id share all their memory. */
     public id: number = ++lastId,
+    /** The writes that are not in the pages yet. */
+    public patch: Patch | null = null,
   ) {}
 
   static copyOf(value: BinaryString | ByteRange): LongString {
@@ -53,17 +58,18 @@ export class LongString {
 
   /** All bytes, which must not be changed. The buffer replaces the pages, so only the first call after a write copies. */
   join(): Buffer {
-    if (!Array.isArray(this.root)) return this.root;
+    if (this.patch === null && !Array.isArray(this.root)) return this.root;
     const bytes = this.copyOut(0, Buffer.allocUnsafeSlow(this.length));
     this.id = ++lastId;
     this.origin = null;
     this.root = bytes;
+    this.patch = null;
     return bytes;
   }
 
   /** The same string, which goes on sharing its pages when this one is joined. */
   share(): LongString {
-    return new LongString(this.root, this.length, this.origin, this.id);
+    return new LongString(this.root, this.length, this.origin, this.id, this.patch);
   }
 
   /** As for a text, but neither position may be negative. */
@@ -71,12 +77,15 @@ export class LongString {
     const length = Math.min(end, this.length) - start;
     if (length <= 0) return '';
     countStep(pagesIn(length));
-    if (!Array.isArray(this.root)) return this.root.toString('latin1', start, start + length);
+    if (this.patch === null && !Array.isArray(this.root))
+      return this.root.toString('latin1', start, start + length);
     return this.copyOut(start, Buffer.allocUnsafe(length)).toString('latin1');
   }
 
   /** Zero after the end. */
   byteAt(index: number): number {
+    const patched = this.patch?.byteAt(index);
+    if (patched !== undefined) return patched;
     let tree = this.root;
     let at = index;
     for (let span = TOP_SPAN; Array.isArray(tree); span /= CHILDREN) {
@@ -90,10 +99,18 @@ export class LongString {
   copyOut(start: number, target: Buffer): Buffer {
     countStep(pagesIn(target.length));
     copyTree(this.root, TOP_SPAN, start, target.fill(0));
+    this.patch?.applyTo(start, target);
     return target;
   }
 
-  /** Takes over at least one page, each by its offset. The new length must not be smaller. */
+  /** `patch` continues the list of this string. The new length must not be smaller. */
+  withPatch(patch: Patch, length: number): LongString {
+    // The new patches count already, since nothing is replaced before they move into pages.
+    const replacedBytes = OWN_BYTES + patch.bytes - (this.patch?.bytes ?? 0);
+    return new LongString(this.root, length, { id: this.id, replacedBytes }, ++lastId, patch);
+  }
+
+  /** Takes over at least one page, each by its offset. They must include what the patches wrote. The new length must not be smaller. */
   withPages(pages: ReadonlyMap<number, Buffer>, length: number): LongString {
     let { root } = this;
     for (const [offset, page] of pages) root = withPage(root, TOP_SPAN, offset, page);

@@ -6,6 +6,8 @@ import { HISTORY_BYTES_MAX } from '../../../../src/server/store/changes/change-r
 import { limitOverlay } from '../../../../src/server/store/commands/scripts/effects.js';
 import { FetchedKeysMachine } from '../../../../src/server/store/fetched-keys.js';
 import { Overlay } from '../../../../src/server/store/keyspace/overlay.js';
+import { PATCHES_BYTES_MAX } from '../../../../src/server/store/keyspace/patch.js';
+import { Store } from '../../../../src/server/store/store.js';
 import { TEST_SEED } from '../../../seed.js';
 import { digestOf, Machine, replayed, restored, START_MS, snapshotOf } from '../machine.js';
 
@@ -98,10 +100,42 @@ test('the history has room for many changes of one long value, but not for many 
   const lastBit = (8 * HISTORY_BYTES_MAX) / 4;
   for (let step = 0; step < 30; step += 1) machine.run(`SETBIT k ${lastBit - step} 1`);
   expect(history.compacted).toBe(0);
-  for (let step = 0; step < 10_000; step += 1) machine.run(`SETBIT k ${step} 1`);
+  for (let step = 0; step < 10_000; step += 1)
+    machine.call('SETRANGE', 'k', '0', 'x'.repeat(PATCHES_BYTES_MAX));
   expect(history.revision - history.compacted).toSatisfy((kept) => kept > 3000 && kept < 6000);
   for (let step = 0; step < 10; step += 1) machine.run(`SETBIT k${step} ${lastBit} 1`);
   expect(history.revision - history.compacted).toBe(3);
+});
+
+test('short writes share the copy of a page, and still count for the history', () => {
+  const machine = new Machine(new Store(MEBIBYTE / 4));
+  const { history } = machine.store;
+  const setBits = (from: number, to: number): void => {
+    for (let bit = from; bit < to; bit += 1) machine.run(`SETBIT k ${bit} 1`);
+  };
+  machine.call('SET', 'k', '\0'.repeat(20_000));
+  expect(copiedBytes(() => setBits(0, 100))).toBeLessThan(100 * 1024);
+  setBits(100, 2000);
+  expect(history.revision - history.compacted).toSatisfy((kept) => kept > 150 && kept < 330);
+});
+
+test('short writes that overlap, cross pages or leave gaps give the same bytes as in a plain text', () => {
+  const random = new Random(TEST_SEED, 'patches');
+  const machine = new Machine();
+  const values: string[] = [];
+  let value = '';
+  for (let step = 0; step < 400; step += 1) {
+    const offset = random.pick([4096, 8192, Math.max(value.length, 30)]) + random.integer(-30, 10);
+    const text = `${step}`.repeat(random.pick([1, 1, 1, 9, 200]));
+    value = value.slice(0, offset).padEnd(offset, '\0') + text + value.slice(offset + text.length);
+    values.push(value);
+    machine.call('SETRANGE', 'k', `${offset}`, text);
+    const at = offset + random.integer(-9, 9);
+    expect(machine.run(`BITFIELD_RO k GET u8 #${at}`)).toEqual([value.charCodeAt(at) || 0]);
+    if (random.chance(0.03)) expect(flatReply(machine.call('GET', 'k')) === value).toBe(true);
+  }
+  const cursor = machine.store.history.cursor(0);
+  expect(values.findIndex((each) => cursor.read().changes[0]?.value !== each)).toBe(-1);
 });
 
 test('only what a script adds to a long string counts for its limit', () => {
