@@ -12,6 +12,8 @@ export const FLOOR = { release: '0.13.0', clusterVersion: 12, peerProtocol: 8 } 
 export const GATES = {
   /** An entry that takes back only one database. */
   databaseRewind: { clusterVersion: 13 },
+  /** The lease of a Raft proxy, which every new leader has to wait for. */
+  proxyLease: { clusterVersion: 13 },
   /** The frame with which a Paxos acceptor tells the proxy of a change. */
   acceptorNotices: { peerProtocol: 9 },
 } as const;

@@ -12,6 +12,7 @@ import type {
 } from '../consensus/types.js';
 import type { RecoveredState } from './options.js';
 import { hasLease } from './reads/lease.js';
+import { leaderWallMsUnderLease } from './reads/proxy-lease.js';
 import type { FollowerProgress } from './replication/progress.js';
 import { timeoutTicksOf } from './slow-elections.js';
 import type { RaftState } from './state.js';
@@ -63,6 +64,14 @@ export class CoreView {
   /** Whether this node leads under a lease. If so, `commitIndex` is a read index for every read that has arrived by now. */
   get hasLease(): boolean {
     return hasLease(this.state);
+  }
+
+  /**
+   * Null unless this node is a proxy that may answer the reads that have arrived by now from its machine. Then this is the most that the
+   * leader's wall clock can show. If the leader would change the machine by that time, call `requestRead` instead.
+   */
+  get leaderWallMsUnderLease(): number | null {
+    return leaderWallMsUnderLease(this.state);
   }
 
   /** How many requests for a read index this node has answered at once under a lease, those of its followers included. */

@@ -16,6 +16,7 @@ import { type ChangeRefused, changeMembers, completeChange } from './membership/
 import type { RaftMessage } from './messages.js';
 import type { RaftOptions, RecoveredState } from './options.js';
 import { forgetPromise } from './reads/lease.js';
+import { dropLease } from './reads/proxy-lease.js';
 import { beginReadRound, forwardReads, requestRead } from './reads/reads.js';
 import { leadRecovery } from './recovery.js';
 import { advanceLeaderCommit } from './replication/commit.js';
@@ -138,6 +139,14 @@ export class RaftCore extends CoreView {
     state.proposalsExpected = expected;
   }
 
+  /** Announces the newest commit to one follower, also while proposals are expected. Does nothing unless this node leads. */
+  announceCommitTo(follower: NodeId): void {
+    const progress = this.state.progress.get(follower);
+    if (progress === undefined) return;
+    progress.awaitsCommit = true;
+    this.state.sendsDue = true;
+  }
+
   /**
    * Begins a change of the members if this node is the leader. The event `configurationCommitted` reports its end, with
    * a configuration that is not joint.
@@ -237,6 +246,7 @@ export class RaftCore extends CoreView {
    */
   peerDisconnected(id: NodeId, successor?: NodeId): void {
     forgetPromise(this.state, id);
+    dropLease(this.state);
     handleDisconnected(this.state, id, successor);
   }
 

@@ -120,6 +120,14 @@ export interface ReadIndex extends Addressed {
   readonly context: number;
 }
 
+/** Lets a proxy answer reads without asking (`reads/proxy-lease.ts`). */
+export interface ProxyLease {
+  /** Counted from when the proxy sent its request. */
+  readonly durationMs: number;
+  /** The leader's wall clock when it answered. */
+  readonly leaderWallMs: number;
+}
+
 /** Answers `ReadIndex`: the follower may serve the read once it has applied `index`. */
 export interface ReadIndexResponse extends Addressed {
   readonly type: 'readIndexResponse';
@@ -128,6 +136,7 @@ export interface ReadIndexResponse extends Addressed {
   /** 0 if refused. */
   readonly index: LogIndex;
   readonly refused: RefusalReason | null;
+  readonly lease?: ProxyLease;
 }
 
 /** Any message between two nodes; `type` distinguishes them. */

@@ -17,6 +17,16 @@ export interface SnapshotChunk {
   readonly totalBytes: number;
 }
 
+/** The settings of leases for proxies, which are learners that answer reads alone. Writes then wait for them. */
+export interface ProxyLeaseOptions {
+  /** Whether a learner of this name may get a lease; the same on all nodes. */
+  readonly includes: (learner: NodeId) => boolean;
+  /** Must be false unless every voter has these settings, because a new leader without them would not wait for a proxy. */
+  readonly mayGrant: () => boolean;
+  /** The clock by which this node, as the leader, changes the machine without a request, such as when keys expire. */
+  readonly wallMs: () => number;
+}
+
 /** The settings of read leases (dissertation, section 6.4.1). Reads are linearizable only if all nodes keep to what is said here. */
 export interface LeaseOptions {
   /**
@@ -27,6 +37,8 @@ export interface LeaseOptions {
   readonly durationMs: number;
   /** Milliseconds of a clock that never goes back, and that advances equally on all nodes, also while a process is paused. */
   readonly nowMs: () => number;
+  /** Default: only the leader has a lease. */
+  readonly proxies?: ProxyLeaseOptions | undefined;
 }
 
 /** The settings of a core. Times are in ticks, sizes in bytes. `createRaftCore` has defaults for most of them. */

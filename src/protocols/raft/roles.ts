@@ -4,6 +4,7 @@ import { invariant } from '../consensus/invariant.js';
 import { isVoter, membersOf } from '../consensus/quorum.js';
 import type { NodeId, Term } from '../consensus/types.js';
 import { countPromises } from './reads/lease.js';
+import { dropLease, inheritLeases } from './reads/proxy-lease.js';
 import { refuseForwardedReads, refuseLeaderReads } from './reads/reads.js';
 import { Progress } from './replication/progress.js';
 import type { RaftState } from './state.js';
@@ -38,6 +39,7 @@ export function setLeader(state: RaftState, leader: NodeId | null): void {
   state.adaptive?.endSilence();
   state.events.push({ type: 'leaderChanged', term: state.currentTerm, leader });
   refuseForwardedReads(state);
+  dropLease(state);
   if (leader !== null && state.transfer !== null) endTransfer(state, leader === state.transfer.target);
 }
 
@@ -85,6 +87,7 @@ export function becomeLeader(state: RaftState): void {
   state.firstIndexOfTerm = state.log.lastIndex + 1;
   state.uncommittedBytes = 0;
   setLeader(state, state.id);
+  inheritLeases(state);
   refreshFollowers(state);
 }
 
@@ -120,6 +123,7 @@ function refreshFollowers(state: RaftState): void {
 
 function leaveLeadership(state: RaftState): void {
   state.progress.clear();
+  state.lease?.granted.clear();
   state.uncommittedBytes = 0;
   state.unanimousVotes = new Map();
   refuseLeaderReads(state);

@@ -58,6 +58,8 @@ export class RaftState {
   leader: NodeId | null = null;
   /** The leader may no longer lead: since its last AppendEntries, it has asked for a vote or lost its connection. */
   doubtsLeader = false;
+  /** The last AppendEntries that this follower has accepted and answered: its term and round, and the end of its entries. */
+  readonly acknowledged = { term: 0, round: 0, index: 0 };
   /** Not null: this node is recovering, see `recovery.ts`. */
   lost: RecoveredState['lost'];
   /** If every voter elected this leader: the recovering ones, with their incarnations. */

@@ -10,7 +10,9 @@ import {
 import { awaitTurn } from './adaptive/lost-leader.js';
 import { campaign } from './election.js';
 import { quorumTimeoutTicks } from './long-work.js';
+import { mayAwaitProxy } from './reads/proxy-lease.js';
 import { tickForwardedReads } from './reads/reads.js';
+import { advanceLeaderCommit } from './replication/commit.js';
 import type { Progress } from './replication/progress.js';
 import { becomeFollower, setLeader } from './roles.js';
 import { awaitOwnDisk, timeoutTicksOf } from './slow-elections.js';
@@ -21,6 +23,7 @@ export function tick(state: RaftState, passed: number): void {
   state.nowTick += 1;
   tickForwardedReads(state);
   tickTransfer(state);
+  if (mayAwaitProxy(state)) advanceLeaderCommit(state);
   if (state.role === 'leader') tickLeader(state, passed);
   else tickElection(state);
 }
@@ -49,7 +52,7 @@ export function quietTicks(state: RaftState): number {
   // A follower that sleeps cannot tell a silence of the leader from a stall of its own, so it stays awake for one that counts.
   if (state.role !== 'leader')
     return quietFollowerTicks(state, Math.max(0, state.patience.harmlessTicks - electionElapsedTicks));
-  if (state.longWorkTicks > 0) return 0;
+  if (state.longWorkTicks > 0 || mayAwaitProxy(state)) return 0;
   if (state.progress.size === 0) return Number.POSITIVE_INFINITY;
   for (const progress of state.progress.values()) {
     if (progress.snapshot !== null || lacksCommit(state, progress)) return 0;

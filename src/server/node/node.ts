@@ -113,6 +113,7 @@ export class ClusterNode {
       openReplica(configuration, { ...runtime.replicaHost(), ...host, interpreter: scripting.interpreter }),
     );
     keepClockNotes(member.replica.engine, runtime);
+    faults.subscribe(() => member.replica.clockChanged?.());
     const clients = createClients(runtime, member, scripting);
     teardown.add(() => this.leave(member, clients));
     scripting.connect(clients);

@@ -116,7 +116,9 @@ export function raftSettings(configuration: NodeConfiguration): RaftReplicaSetti
     ...commonSettings(configuration),
     bootstrap: configurationAtStart(configuration),
     syncsInBackground: configuration.sync === false,
+    isProxy: configuration.proxy === configuration.nodeId,
     leaseMs: configuration.leaseReads ? LEASE_SHARE * electionTimeoutMs : undefined,
+    leasesToProxy: configuration.sharding === undefined,
     idleHeartbeatMs: configuration.adaptiveHeartbeat ? IDLE_HEARTBEAT_MS : undefined,
     tickMs,
     raft: {

@@ -37,7 +37,7 @@ import { Teardown } from './process/teardown.js';
 const GARBAGE_DELAY_MS = 1000;
 
 /** The members of a replica's host that depend on how the node reaches its cluster. */
-export type ClusterHost = Pick<Host, 'flush' | 'record' | 'send'>;
+export type ClusterHost = Pick<Host, 'clusterVersion' | 'flush' | 'record' | 'send'>;
 
 export class Runtime {
   readonly startedMs = performance.now();
@@ -117,7 +117,8 @@ export class Runtime {
   private fileSystem(): FileSystem {
     const { configuration, disk, diskFaults, loop } = this;
     if (configuration.skipsSync) return diskFaults.wrap(unsyncedFileSystem(loop.soon));
-    const real = configuration.sync === false ? directFileSystem(loop.soon) : nodeFileSystem;
+    const waitsForNoSync = configuration.sync === false || configuration.proxy === configuration.nodeId;
+    const real = waitsForNoSync ? directFileSystem(loop.soon) : nodeFileSystem;
     return countSyncs(diskFaults.wrap(withDiskInputs(real, loop)), disk);
   }
 

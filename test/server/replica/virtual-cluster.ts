@@ -32,6 +32,12 @@ export const single = (text: string): SingleCommand => ({
   arguments: text.split(' '),
 });
 
+interface Setup {
+  nodes?: number;
+  seed?: number;
+  names?: string[];
+}
+
 export class VirtualCluster extends ScriptedCluster {
   /** Applies from the next restart. */
   dataBytesMax = 1e9;
@@ -51,14 +57,9 @@ export class VirtualCluster extends ScriptedCluster {
 
   constructor(
     private readonly engine: 'raft' | 'paxos',
-    { nodes = 3, seed = 1 } = {},
+    { nodes = 3, seed = 1, names = Array.from({ length: nodes }, (_, at) => `n${at + 1}`) }: Setup = {},
   ) {
-    super(
-      Array.from({ length: nodes }, (_, at) => `n${at + 1}`),
-      nodes,
-      {},
-      seed,
-    );
+    super(names, names.length, {}, seed);
   }
 
   /** Starts all nodes anew. Under Raft, n1 leads. */

@@ -56,7 +56,8 @@ export async function startEachNode(
 
 /** A node that starts repairs its log, which removes the evidence. A majority that had stopped cleanly has every acknowledged write. */
 function notePowerFailure(home: Home, record: ClusterRecord): ClusterRecord {
-  const ids = idsOf(record);
+  // A proxy never waits for its disk, and has only copies.
+  const ids = idsOf(record).filter((id) => id !== record.proxy);
   const intact = ids.filter((id) => !hasLostPower(nodeDataFolder(home, record, id)));
   return intact.length === ids.length || isMajority(record, intact)
     ? record

@@ -1,6 +1,7 @@
 /** Starts new nodes and makes them members without a vote. What fails later takes them out again. */
 
 import { UserError } from '../../../base/errors/user-error.js';
+import { PROXY_LETTER } from '../../../contracts/configuration/proxy-name.js';
 import type { MemberReport } from '../../../contracts/report/member-report.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { AddRequest, NodeActionResult } from '../../api/control.js';
@@ -36,7 +37,7 @@ export async function joinNodes(
   if (change.joining.length > 0 && isUndone) await discard(asked, change.joining);
   const names = isContinued
     ? change.joining
-    : chooseNames(asked.record, known, count, name, change.isOfProxy ? 'p' : 'n');
+    : chooseNames(asked.record, known, count, name, change.isOfProxy ? PROXY_LETTER : 'n');
   const fresh = isContinued ? null : await startNewNodes(asked, { ...change, joining: names });
   const record = fresh?.record ?? asked.record;
   const requests: RequestContext = { ...asked, record };

@@ -4,6 +4,7 @@
  * a proposer that is no acceptor, and on etcd a gateway without a member. Faults leave it alone.
  */
 
+import { PROXY_LETTER } from '../../../contracts/configuration/proxy-name.js';
 import { clusterOption } from '../../api/clusters.js';
 import { NodesFailedError, type Patience } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
@@ -68,7 +69,7 @@ async function addProxy(
   const change: MemberChange = { kind: 'node add', command, joining: [], nodes: [], isOfProxy: true };
   // etcd knows nothing of its gateways, so there is nothing to join.
   if (kindOf(record).runsEtcd) {
-    const joining = chooseNames(record, [], 1, null, 'p');
+    const joining = chooseNames(record, [], 1, null, PROXY_LETTER);
     await startNewNodes(asked, { ...change, joining });
     registerVoters(home, record, joining, false);
     return;

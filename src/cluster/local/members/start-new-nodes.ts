@@ -73,7 +73,7 @@ export function chooseNames(
   known: readonly MemberReport[],
   count: number,
   name: string | null,
-  letter: 'n' | 'p',
+  letter: string,
 ): readonly string[] {
   const taken = new Set([...record.members, ...known].map(({ id }) => id));
   if (name !== null) {

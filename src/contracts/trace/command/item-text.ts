@@ -69,7 +69,7 @@ function noteText({ ballot, formerLeader, index, kind, majoritiesOf }: NoteItem,
     case 'leased':
       return {
         label: 'lease',
-        detail: 'the leader has a read lease, so it need not ask whether it still leads',
+        detail: 'this node has a read lease, so it need not ask the others',
       };
     case 'readConfirmed':
       return { label: `read index ${index}`, detail: `the read is answered once entry ${index} is applied` };

@@ -69,6 +69,12 @@ export class ConfigurationLog {
     invariant(false, () => `the configuration at ${index} is no longer known`);
   }
 
+  /** The configuration at `index`, and all later ones. */
+  since(index: LogIndex): readonly Configuration[] {
+    const later = this.placed.filter((each) => each.index > index);
+    return [this.at(index), ...later.map(({ configuration }) => configuration)];
+  }
+
   /** Whether there is a configuration entry in (`after`, `upTo`]. */
   hasBetween(after: LogIndex, upTo: LogIndex): boolean {
     return this.placed.some(({ index }) => index > after && index <= upTo);

@@ -1,9 +1,18 @@
-/** What a node knows of read leases. The rules, and their proof, are in `lease.ts`. */
-import type { Term } from '../../consensus/types.js';
+/** What a node knows of read leases. The rules, and their proof, are in `lease.ts` and `proxy-lease.ts`. */
+import type { LogIndex, NodeId, Term } from '../../consensus/types.js';
 import type { RequestVote } from '../messages.js';
 import type { LeaseOptions } from '../options.js';
 
 export const NEVER = Number.NEGATIVE_INFINITY;
+
+/** The lease that a proxy has. */
+interface HeldLease {
+  /** The end of the leader's log when it granted the lease. */
+  readonly index: LogIndex;
+  readonly endsMs: number;
+  /** The leader's wall clock is at most this far ahead of `nowMs`. */
+  readonly leaderWallAheadMs: number;
+}
 
 export class LeaseState {
   /** Until then, this node votes for no one. */
@@ -22,6 +31,9 @@ export class LeaseState {
   waivedTerm = 0;
   /** The rounds whose answers could still give a lease, oldest first, and the end of that lease. */
   readonly rounds: { readonly round: number; readonly endsMs: number }[] = [];
+  /** On a leader: until when each proxy may have a lease. */
+  readonly granted = new Map<NodeId, number>();
+  held: HeldLease | null = null;
 
   constructor(
     readonly options: LeaseOptions,

@@ -24,6 +24,8 @@ export interface ReadRound {
 /** Reads that this follower forwarded to the leader in one message. */
 export interface ForwardedReads {
   readonly contexts: readonly number[];
+  /** By the clock of leases; 0 without them. */
+  readonly askedMs: number;
   waitedTicks: number;
 }
 

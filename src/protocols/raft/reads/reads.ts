@@ -1,13 +1,14 @@
 /**
  * Linearizable reads without a log entry: ReadIndex (dissertation, section 6.4). A leader with a lease
- * skips the round of messages (`lease.ts`).
+ * skips the round of messages (`lease.ts`), and a proxy with one does not ask at all (`proxy-lease.ts`).
  */
 import type { RefusalReason } from '../../consensus/effects.js';
 import { quorumValue } from '../../consensus/quorum.js';
 import type { LogIndex, NodeId } from '../../consensus/types.js';
-import type { ReadIndex, ReadIndexResponse } from '../messages.js';
+import type { ReadIndex, ReadIndexResponse, Writable } from '../messages.js';
 import type { RaftState } from '../state.js';
 import { hasLease, noteRound } from './lease.js';
+import { grantLease, takeLease } from './proxy-lease.js';
 import type { ReadRequest } from './read-queue.js';
 
 /** How many election timeouts a forwarded read waits on a slow network. */
@@ -32,7 +33,8 @@ export function forwardReads(state: RaftState): void {
   } else {
     reads.forwardedCount += 1;
     const context = reads.forwardedCount;
-    reads.forwarded.set(context, { contexts: reads.toForward, waitedTicks: 0 });
+    const askedMs = state.lease?.options.nowMs() ?? 0;
+    reads.forwarded.set(context, { contexts: reads.toForward, askedMs, waitedTicks: 0 });
     const { incarnation } = state.options;
     const { groupId, from, term } = state.addressed(leader);
     state.send({ groupId, from, to: leader, term, type: 'readIndex', incarnation, context });
@@ -61,6 +63,7 @@ export function handleReadIndexResponse(state: RaftState, message: ReadIndexResp
     refuseOwn(state, forwarded.contexts, message.refused);
     return;
   }
+  if (message.lease !== undefined) takeLease(state, message.lease, message.index, forwarded.askedMs);
   for (const context of forwarded.contexts) reads.ready.push({ context, index: message.index });
 }
 
@@ -168,7 +171,19 @@ function answerForwarded(
   const { incarnation, context } = request;
   const { groupId, from, term } = state.addressed(to);
   const type = 'readIndexResponse';
-  const response = { groupId, from, to, term, type, incarnation, context, index, refused } as const;
+  const response: Writable<ReadIndexResponse> = {
+    groupId,
+    from,
+    to,
+    term,
+    type,
+    incarnation,
+    context,
+    index,
+    refused,
+  };
+  const lease = refused === null ? grantLease(state, to, index) : null;
+  if (lease !== null) response.lease = lease;
   // A refusal may be the first message that reveals a new term.
   if (refused === null) state.send(response);
   else state.sendWhenDurable(response);

@@ -38,11 +38,27 @@ export function handleAppendEntries(state: RaftState, message: AppendEntries): v
     refuse(state, message);
     return;
   }
+  const isOnlyNews = onlyAnnouncesCommit(state, message);
   appendMissing(state, entries);
   const lastNewIndex = prevLogIndex + entries.length;
   commitTo(state, Math.min(leaderCommit, lastNewIndex));
   followRecovery(state, message);
-  acknowledge(state, message, Math.max(lastNewIndex, state.commitIndex));
+  if (!isOnlyNews) acknowledge(state, message, Math.max(lastNewIndex, state.commitIndex));
+}
+
+/**
+ * Whether an answer would only repeat the last one, and wake the leader for nothing. With leases, each heartbeat begins a round, so
+ * this holds for no heartbeat.
+ */
+function onlyAnnouncesCommit(
+  { acknowledged, commitIndex, lost }: RaftState,
+  message: AppendEntries,
+): boolean {
+  const { entries, leaderCommit, prevLogIndex, readRound, term, usesLeases } = message;
+  if (entries.length > 0 || usesLeases !== true || leaderCommit <= commitIndex || lost !== null) return false;
+  return (
+    acknowledged.term === term && acknowledged.round === readRound && acknowledged.index === prevLogIndex
+  );
 }
 
 /** Answers a message from an earlier term, so that its sender learns the current one and steps down. */
@@ -91,6 +107,10 @@ function discardFrom(state: RaftState, index: LogIndex): boolean {
 function acknowledge(state: RaftState, message: AppendEntries, matchIndex: LogIndex): void {
   const { entries, from, readRound } = message;
   const { hardStateIsDurable, durableIndex } = state.durability;
+  const { acknowledged } = state;
+  acknowledged.term = message.term;
+  acknowledged.round = readRound;
+  acknowledged.index = matchIndex;
   if (entries.length > 0 || !hardStateIsDurable) {
     state.sendWhenDurable(response(state, from, { success: true, matchIndex, readRound }));
     return;

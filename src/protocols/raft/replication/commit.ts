@@ -3,15 +3,16 @@ import { invariant } from '../../consensus/invariant.js';
 import { quorumValue } from '../../consensus/quorum.js';
 import { EntryKind, type LogEntry, type LogIndex } from '../../consensus/types.js';
 import { stepDownIfRemoved } from '../membership/leaving.js';
+import { commitLimit } from '../reads/proxy-lease.js';
 import type { RaftState } from '../state.js';
 
 /**
  * "If there exists an N such that N > commitIndex, a majority of matchIndex[i] >= N, and log[N].term ==
  * currentTerm: set commitIndex = N". Entries of earlier terms are committed only indirectly, by a later entry
- * of the current term. The leader counts itself only up to what is on its own disk.
+ * of the current term. The leader counts itself only up to what is on its own disk. A proxy with a lease must have the entry too.
  */
 export function advanceLeaderCommit(state: RaftState): void {
-  const index = quorumIndex(state);
+  const index = Math.min(quorumIndex(state), commitLimit(state));
   if (index <= state.commitIndex || state.log.termAt(index) !== state.currentTerm) return;
   commitTo(state, index);
   state.sendsDue = true;

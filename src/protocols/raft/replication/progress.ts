@@ -42,6 +42,8 @@ export class Progress {
   heartbeatDue = false;
   /** The commit index last sent to the follower. */
   announcedCommit: LogIndex = 0;
+  /** It waits for the news of a commit, so it gets that even while proposals are expected. */
+  awaitsCommit = false;
   /** Whether the follower has answered since the last CheckQuorum. */
   recentlyActive = false;
   /** The same for the period before. */

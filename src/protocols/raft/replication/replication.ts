@@ -90,7 +90,10 @@ function backUp(state: RaftState, progress: Progress, message: AppendEntriesResp
   // The follower refused an index that it had acknowledged, so its disk was wiped. A late duplicate of an
   // earlier refusal looks the same and costs one more probe. Committed entries stay committed either way.
   if (answersProbe && rejectedIndex === progress.matchIndex) progress.matchIndex = 0;
-  if (rejectedIndex <= progress.matchIndex) return;
+  // A learner need not wait for its disk, so it may have lost that index without knowing. A probe finds out.
+  const mayHaveLost =
+    rejectedIndex === progress.matchIndex && state.configuration.learners.includes(progress.id);
+  if (rejectedIndex <= progress.matchIndex && !(mayHaveLost && progress.state === 'replicate')) return;
   if (progress.state === 'replicate') {
     progress.becomeProbe(progress.matchIndex + 1);
     return;
@@ -140,6 +143,7 @@ function sendEntries(state: RaftState, progress: Progress, entries: readonly Log
     return false;
   }
   progress.heartbeatDue = false;
+  progress.awaitsCommit = false;
   progress.announcedCommit = Math.min(state.commitIndex, prevLogIndex + entries.length);
   const message: Writable<AppendEntries> = {
     groupId: state.options.groupId,
@@ -170,6 +174,6 @@ function sendEntries(state: RaftState, progress: Progress, entries: readonly Log
  */
 function announcesCommit(state: RaftState, progress: Progress): boolean {
   if (progress.state !== 'replicate' || progress.inflight.messages > 0) return false;
-  if (state.proposalsExpected) return false;
+  if (state.proposalsExpected && !progress.awaitsCommit) return false;
   return Math.min(state.commitIndex, progress.nextIndex - 1) > progress.announcedCommit;
 }

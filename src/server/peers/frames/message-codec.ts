@@ -15,6 +15,7 @@ import type {
   AppendEntries,
   AppendEntriesResponse,
   InstallSnapshot,
+  ProxyLease,
   RaftMessage,
   Writable,
 } from '../../../protocols/raft/messages.js';
@@ -114,6 +115,9 @@ function writeFields(output: OutputBuffer, message: RaftMessage): void {
       output.writeFloat64(message.context);
       output.writeFloat64(message.index);
       output.writeByte(message.refused === null ? 0 : 1 + REFUSALS.indexOf(message.refused));
+      if (message.lease === undefined) return;
+      output.writeFloat64(message.lease.durationMs);
+      output.writeFloat64(message.lease.leaderWallMs);
       return;
     case 'timeoutNow':
       return;
@@ -189,6 +193,7 @@ function readFields(reader: PayloadReader, type: SmallType, addressed: Addressed
         context: readInteger(reader),
         index: readInteger(reader),
         refused: readRefusal(reader),
+        ...(reader.position < reader.bytes.length && { lease: readProxyLease(reader) }),
       };
     case 'timeoutNow':
       return { ...addressed, type };
@@ -310,6 +315,12 @@ export function readRequestId(reader: PayloadReader): number {
   const requestId = reader.readFloat64();
   if (Number.isSafeInteger(requestId)) return requestId;
   throw new MalformedFrameError(`${requestId} is not a request number`);
+}
+
+function readProxyLease(reader: PayloadReader): ProxyLease {
+  const lease = { durationMs: reader.readFloat64(), leaderWallMs: reader.readFloat64() };
+  if (Number.isFinite(lease.durationMs) && Number.isFinite(lease.leaderWallMs)) return lease;
+  throw new MalformedFrameError('its lease has no time');
 }
 
 function readRefusal(reader: PayloadReader): RefusalReason | null {

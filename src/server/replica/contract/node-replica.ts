@@ -46,6 +46,8 @@ export interface NodeReplica {
   peerDisconnected?(peer: NodeId): void;
   /** The process that led `term` of a group is proven to have ended. Only a replica with read leases needs to know. */
   leaderEnded?(term: Term, groupId: GroupId): void;
+  /** The wall clock may have jumped. Only a replica whose proxy relies on that clock needs to know. */
+  clockChanged?(): void;
   /** Detects a disk that is full or fails, without waiting for the next write. */
   checkDisk(): void;
   /**

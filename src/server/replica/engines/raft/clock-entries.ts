@@ -73,6 +73,12 @@ export class ClockEntries {
     return core.role === 'leader' ? 'pending' : 'notLeader';
   }
 
+  /** Whether a leader whose clock shows at most `leaderMs` would propose none. A machine that is ahead of it shows that its clock has jumped. */
+  isNoneDueBy(leaderMs: number): boolean {
+    const { nextExpiryMs, timeMs } = this.parts.store;
+    return nextExpiryMs === Number.POSITIVE_INFINITY || (timeMs <= leaderMs && leaderMs < nextExpiryMs);
+  }
+
   /** Proposes one if a key is due, or if the machine's clock is ahead. */
   proposeDue(): void {
     const { clock, core, store, turns } = this.parts;

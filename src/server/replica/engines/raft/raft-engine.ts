@@ -178,11 +178,9 @@ export class RaftEngine implements RaftNodeEngine {
 
   /** A read must not overtake an earlier one, which may be of the same connection, nor see a key whose time is over. */
   readAtOnce(command: ReadCommand, answer: Answer, origin = this.parts.host.steps.origin): boolean {
-    const { core, store } = this;
-    if (!core.hasLease || store.lastApplied < core.commitIndex || !this.reads.isEmpty) return false;
-    if (this.clockEntries.expireBy() !== 'done') return false;
+    if (!this.reads.isEmpty || !this.isCurrentUnderLease) return false;
     const reads = [{ command, answer, origin }];
-    if (origin !== null) this.parts.host.steps.readAsked(reads, NO_CONTEXT, core.readRound, true);
+    if (origin !== null) this.parts.host.steps.readAsked(reads, NO_CONTEXT, this.core.readRound, true);
     this.answerAll(reads);
     return true;
   }
@@ -390,6 +388,15 @@ export class RaftEngine implements RaftNodeEngine {
     this.memberChanges.tick();
     this.receiptKeeper.tick();
     this.clockEntries.proposeDue();
+  }
+
+  /** Whether a lease proves that the store has every write and every expiry that a read must see now. */
+  private get isCurrentUnderLease(): boolean {
+    const { clockEntries, core, store } = this;
+    if (store.lastApplied < core.commitIndex) return false;
+    if (core.hasLease) return clockEntries.expireBy() === 'done';
+    const leaderWallMs = core.leaderWallMsUnderLease;
+    return leaderWallMs !== null && clockEntries.isNoneDueBy(leaderWallMs);
   }
 
   private ownRouter(): WriteRouter {

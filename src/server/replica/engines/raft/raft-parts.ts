@@ -96,10 +96,14 @@ export interface RaftReplicaSettings extends CommonSettings {
   >;
   /** How long a read lease lasts. Default: no leases. */
   readonly leaseMs?: number | undefined;
+  /** Whether a proxy gets leases too; the same on all nodes. */
+  readonly leasesToProxy?: boolean | undefined;
   /** How rarely a leader with nothing to do sends heartbeats. Default: a fixed interval. */
   readonly idleHeartbeatMs?: number | undefined;
   /** The same on all nodes: see `background-sync.ts`. */
   readonly syncsInBackground?: boolean;
+  /** No commit rests on the disk of a proxy, and the leader sends again what it lacks. So it syncs its entries in the background. */
+  readonly isProxy?: boolean;
   /** Default: `ReceiptProtocol`. */
   readonly writeProtocol?: MakeWriteProtocol | undefined;
   /** Default: the metadata group. */

@@ -5,10 +5,12 @@
  * Connections and clients are deliberately left out.
  */
 
+import { isProxyName } from '../../../../contracts/configuration/proxy-name.js';
+import { GATES } from '../../../../contracts/versions/releases.js';
 import { isQuorum, votersOf } from '../../../../protocols/consensus/quorum.js';
 import { GROUP_ID, type GroupId, type NodeId, type Term } from '../../../../protocols/consensus/types.js';
 import { RaftCore } from '../../../../protocols/raft/core.js';
-import type { RaftOptions, RecoveredState } from '../../../../protocols/raft/options.js';
+import type { ProxyLeaseOptions, RaftOptions, RecoveredState } from '../../../../protocols/raft/options.js';
 import { LostWritesError } from '../../../wal/errors.js';
 import type { GroupStorage } from '../../../wal/group-log.js';
 import { forgetLoss, type Loss } from '../../../wal/loss.js';
@@ -245,6 +247,13 @@ export class RaftReplica implements NodeReplica {
     this.turns.wake();
   }
 
+  /** A proxy with a lease learns only from an entry that keys are due earlier than it thinks, so that must not wait for a tick. */
+  clockChanged(): void {
+    if (this.core.role !== 'leader') return;
+    this.expectInput();
+    this.engine.clockEntries.proposeDue();
+  }
+
   /** Call this before the core gets an input from outside this replica. A turn then carries out its effects. */
   expectInput(): void {
     this.driver.ticker.catchUp();
@@ -298,9 +307,10 @@ export class RaftReplica implements NodeReplica {
     const elections = `elections of ${this.groupId}`;
     const { idleHeartbeatMs, leaseMs: durationMs, tickMs } = settings;
     const { machineMs: nowMs } = host;
+    const proxies = settings.leasesToProxy === true ? proxyLeaseOptions(host) : undefined;
     return {
       ...settings.raft,
-      lease: durationMs === undefined || nowMs === undefined ? undefined : { durationMs, nowMs },
+      lease: durationMs === undefined || nowMs === undefined ? undefined : { durationMs, nowMs, proxies },
       idleHeartbeatTicks: idleHeartbeatMs === undefined ? undefined : Math.ceil(idleHeartbeatMs / tickMs),
       id: settings.id,
       groupId: this.groupId,
@@ -332,6 +342,15 @@ export class RaftReplica implements NodeReplica {
       settings.snapshotLogBytes,
     );
   }
+}
+
+function proxyLeaseOptions(host: Host): ProxyLeaseOptions {
+  const { clusterVersion } = GATES.proxyLease;
+  return {
+    includes: isProxyName,
+    mayGrant: () => (host.clusterVersion?.() ?? clusterVersion) >= clusterVersion,
+    wallMs: () => host.wallMs(),
+  };
 }
 
 /**

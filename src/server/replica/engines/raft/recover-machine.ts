@@ -6,6 +6,7 @@ import { Store } from '../../../store/store.js';
 import { damageRemedy } from '../../../wal/damage-remedy.js';
 import { withRemedy } from '../../../wal/errors.js';
 import type { GroupLog, GroupStorage } from '../../../wal/group-log.js';
+import type { WriteAheadLogOptions } from '../../../wal/log/open-log.js';
 import type { Loss } from '../../../wal/loss.js';
 import { SnapshotFiles } from '../../../wal/snapshots/snapshot-files.js';
 import type { Host } from '../../contract/host.js';
@@ -31,13 +32,22 @@ export interface RecoveredMachine {
 export async function recoverMachine(
   settings: RaftReplicaSettings,
   host: Host,
-  storage: GroupStorage = ownStorage(settings, host, settings.syncsInBackground ? isBarrier : undefined),
+  storage: GroupStorage = ownStorage(settings, host, mustSyncUnder(settings)),
 ): Promise<RecoveredMachine> {
   try {
     return await recover(settings, host, storage);
   } catch (error) {
     throw withRemedy(error, damageRemedy('raft', settings.bootstrap.voters.length));
   }
+}
+
+/** Undefined if every entry waits for the disk. */
+function mustSyncUnder({
+  isProxy,
+  syncsInBackground,
+}: RaftReplicaSettings): WriteAheadLogOptions['mustSync'] {
+  if (syncsInBackground) return isBarrier;
+  return isProxy ? () => false : undefined;
 }
 
 async function recover(

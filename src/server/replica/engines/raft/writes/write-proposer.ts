@@ -137,7 +137,8 @@ export class WriteProposer {
     const replies = new ForwardReplies(requestId + (count ?? 1) - 1, host, (message) => {
       turns.send(follower, message);
       if (order.wantsIds && this.leads(term)) this.reordering.answered(follower, order, message);
-      this.announceCommit();
+      // Its client may read next. The others learn of the commit with the next entries or tick.
+      if (!this.isWaiting) this.core.announceCommitTo(follower);
     });
     const waiters: Waiters = {
       answer: (number, value) => {
