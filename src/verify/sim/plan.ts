@@ -11,7 +11,7 @@ import type { NodeId } from '../../protocols/consensus/types.js';
 import type { PaxosReplicaSettings } from '../../server/replica/engines/paxos/paxos-parts.js';
 import { WORKLOAD_NAMES, type Workload } from '../workload/workload.js';
 
-/** `locks`: strings, and clients that compete for locks. `watch`: all types, and clients that watch keys. `cache`: strings, and clients with caches. `order`: strings, and clients that do not wait for replies. `expiry`: strings, and hash fields that expire. `failover`: all types, and clients that ask another node about a lost write. `connections`: the real front end, endpoint and own client, over simulated links. */
+/** `locks`: strings, and clients that compete for locks. `watch`: all types, and clients that watch keys. `cache`: strings, and clients with caches. `order`: strings, and clients that do not wait for replies. `expiry`: strings, and hash fields that expire. `proxy`: like `expiry`, with a proxy that faults strike. `failover`: all types, and clients that ask another node about a lost write. `connections`: the real front end, endpoint and own client, over simulated links. */
 export const SIMULATED_WORKLOADS = [
   ...WORKLOAD_NAMES,
   'locks',
@@ -19,6 +19,7 @@ export const SIMULATED_WORKLOADS = [
   'cache',
   'order',
   'expiry',
+  'proxy',
   'failover',
   'connections',
 ] as const;
@@ -54,7 +55,7 @@ export interface Plan {
   readonly syncsInBackground?: true | undefined;
   /** Nodes sleep over the ticks that have no work, as real ones do. Default: they wake for every tick. */
   readonly sleeps?: true | undefined;
-  /** The last of `nodes`, which joins without a vote and holds the connections of the endpoint; only with connections. */
+  /** The last of `nodes`, which joins without a vote and holds the connections of the endpoint, if there are any. */
   readonly proxy?: NodeId | undefined;
   /** The times in which the sessions of the workload send nothing, in their order. */
   readonly quietTimes?: readonly Period[] | undefined;

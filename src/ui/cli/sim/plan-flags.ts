@@ -86,7 +86,7 @@ export const planFlags = {
   workload: option({
     options: SIMULATED_WORKLOADS,
     description:
-      'What the clients use: strings, locks (with strings), all (with collections, scripts, blocking pops and messages), watch (all, with watchers under raft), order (strings, with clients that do not wait for replies), expiry (strings, with hash fields that expire), failover (all, with clients that ask another node about a lost write, under raft), connections (the real Redis front end, endpoint and client over simulated connections, where stop drains), or cache (strings, with client-side caches under raft). Default: drawn from the seed, or that of the planted bug.',
+      'What the clients use: strings, locks (with strings), all (with collections, scripts, blocking pops and messages), watch (all, with watchers under raft), order (strings, with clients that do not wait for replies), expiry (strings, with hash fields that expire), proxy (expiry, with a proxy that reads under a lease and that faults strike, under raft), failover (all, with clients that ask another node about a lost write, under raft), connections (the real Redis front end, endpoint and client over simulated connections, where stop drains), or cache (strings, with client-side caches under raft). Default: drawn from the seed, or that of the planted bug.',
     helpValue: 'NAME',
   })(),
   faults: custom<readonly string[]>({ parse: reading(parseFaults) })({

@@ -151,9 +151,8 @@ export const planSchema: v.GenericSchema<unknown, Plan> = v.pipe(
     'only Raft can sync in the background',
   ),
   v.check(
-    ({ connections, founders, nodes, proxy }) =>
-      proxy === undefined || (connections !== undefined && nodes.indexOf(proxy) >= founders),
-    'a proxy needs connections, and must be one of the nodes that join later',
+    ({ founders, nodes, proxy }) => proxy === undefined || nodes.indexOf(proxy) >= founders,
+    'a proxy must be one of the nodes that join later',
   ),
   v.check(
     ({ engine, lasting }) => engine === 'raft' || lasting === undefined,

@@ -55,6 +55,14 @@ import { snapshotMovesBackwards } from './replication/snapshot-moves-backwards.j
 import { truncateOnStaleAppend } from './replication/truncate-on-stale-append.js';
 import { closedConnectionEndsLease } from './requests/closed-connection-ends-lease.js';
 import {
+  commitWithoutProxy,
+  newLeaderIgnoresProxy,
+  proxyLeaseBeforeCatchingUp,
+  proxyLeaseFromArrival,
+  proxyMissesExpiry,
+  proxyReadsPastUndecided,
+} from './requests/faulty-proxy-leases.js';
+import {
   expiredReceiptMeansNotDone,
   receiptsNotInSnapshot,
   writeAfterInquiry,
@@ -85,6 +93,7 @@ const raftBugs: readonly PlantedBug[] = [
   closedConnectionEndsLease,
   commitBeyondVerified,
   commitOldTerm,
+  commitWithoutProxy,
   configurationAtCommit,
   cutOffNodeKeepsCaches,
   cutTailVotes,
@@ -105,10 +114,15 @@ const raftBugs: readonly PlantedBug[] = [
   logNotSynced,
   lostForwardUnnoticed,
   majorityOfOthers,
+  newLeaderIgnoresProxy,
   noStepDownOnHigherTerm,
   oldMajorityDecides,
   oldTermVoteCounted,
   preVoteResetsVote,
+  proxyLeaseBeforeCatchingUp,
+  proxyLeaseFromArrival,
+  proxyMissesExpiry,
+  proxyReadsPastUndecided,
   readFromAnyNode,
   readIndexBeforeFirstCommit,
   readWithoutReadIndex,

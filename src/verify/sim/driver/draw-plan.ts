@@ -28,7 +28,7 @@ import { withConnections, withPrograms } from './draw-connections.js';
 import { withOperations } from './draw-operations.js';
 import { withoutSyncs, withRareFault } from './draw-outages.js';
 import { withPeers } from './draw-peers.js';
-import { withProxy } from './draw-proxy.js';
+import { withProxy, withStruckProxy } from './draw-proxy.js';
 
 const FOUNDERS: readonly number[] = [1, 2, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];
 /** The share of runs in which the members of the cluster change. */
@@ -78,6 +78,8 @@ export function drawPlan(seed: number, chosen: PlanChoices = {}): Plan {
       : asRaftPlan(withSlowness(drawn, choices.faults), choices);
   const ofClients = withoutSyncs(withBursts(withWorkload(ofEngine, choices), choices), choices);
   const { durationMs, faults, schedule } = choices;
+  const hasProxy = choices.workload === 'proxy' && ofClients.engine === 'raft' && !ofClients.sharding;
+  if (hasProxy && !schedule) return withStruckProxy(ofClients, choices);
   const plan = schedule ? withSchedule(ofClients, schedule, durationMs) : withRareFault(ofClients, choices);
   // What these draw depends on what the cluster promises, and so on the final faults.
   if (plan.connections) return withOperations(withPrograms(withPeers(withProxy(plan, choices))), choices);
@@ -166,7 +168,7 @@ function withWorkload(plan: Plan, choices: PlanChoices): Plan {
   const traits = ENGINES[plan.engine];
   if (name === 'cache') return traits.hasSharedLog ? { ...plan, caches: CACHES_PER_NODE } : plan;
   if (name === 'connections') return withConnections(plan, choices);
-  if (name === 'expiry') return { ...plan, expiryClients: EXPIRY_CLIENTS };
+  if (name === 'expiry' || name === 'proxy') return { ...plan, expiryClients: EXPIRY_CLIENTS };
   if (name === 'locks') return { ...plan, locks: drawLockPlan(new Random(plan.seed, 'locks')) };
   const workload = withApplications(plan.workload, traits, new Random(plan.seed, 'applications'));
   const chunkBytesMin = workload.elementBytes === 0 ? 0 : LONG_ELEMENTS_CHUNK_BYTES_MIN;

@@ -1,4 +1,4 @@
-/** Adds the proxy of `keep-connections` to a run with connections. Its other faults are drawn first, so they leave the proxy alone. */
+/** Adds the proxy of `keep-connections` to a run. Its other faults are drawn first, so they leave the proxy alone. */
 
 import { Random } from '../../../base/random/random.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
@@ -22,6 +22,24 @@ const KINDS = [
 ];
 /** Shorter than an election, long enough for the endpoint to give an ordinary node up, and longer than a request may take. */
 const LENGTHS_MS = [30, 400, 1500, 4000];
+/** The share of the runs of the workload `proxy` that keep their usual faults, under which the proxy rarely has a lease. */
+const OTHER_FAULT_RUNS = 0.5;
+/** With their amounts. Most keep entries from a proxy that still answers reads. */
+const FAULTS_OF_PROXY: readonly (readonly [name: string, amount: number])[] = [
+  ['clogged-link', 1],
+  ['clogged-link', 1],
+  ['clogged-link', 2],
+  ['loss', 0.6],
+  ['reorder', 100],
+  ['slow-disk', 200],
+  ['clock-jump', -60_000],
+  ['clock-drift', 0.5],
+  ['pause', 0],
+  ['crash', 0],
+  ['power-loss', 0],
+];
+/** The chance that the leader changes as such a fault begins, without waiting for its own lease. */
+const NEW_LEADER_CHANCE = 0.4;
 /** The proxy has joined by then. */
 const JOINED_MS = 1000;
 
@@ -59,6 +77,34 @@ export function withProxy(plan: Plan, { faults, keepsConnections, schedule }: Pl
     amount: 0,
   };
   return { ...proxied, faults: inOrder([...plan.faults, failure]) };
+}
+
+/** For the workload `proxy`, whose clients call all nodes directly. A fault that is about to begin may find the proxy with a lease. */
+export function withStruckProxy(plan: Plan, { faults: allowed }: PlanChoices): Plan {
+  const random = new Random(plan.seed, 'proxy');
+  const { durationMs, leaseMs = plan.electionTimeoutTicks * plan.tickMs, nodes } = plan;
+  const faults = random.chance(OTHER_FAULT_RUNS)
+    ? [...plan.faults]
+    : plan.faults.filter(({ name }) => name === 'members');
+  for (let atMs = JOINED_MS; atMs < durationMs;) {
+    const untilMs = Math.min(durationMs, atMs + random.between(0.2, 3) * leaseMs);
+    const [name, amount] = random.pick(FAULTS_OF_PROXY);
+    const added: PlannedFault[] = [{ name, atMs, untilMs, target: [PROXY_NAME], amount }];
+    if (random.chance(NEW_LEADER_CHANCE)) {
+      const ofLeader = {
+        atMs,
+        untilMs,
+        target: 'leader',
+        amount: random.integer(0, nodes.length - 1),
+      } as const;
+      added.push(
+        random.chance(0.5) ? { ...ofLeader, name: 'transfer' } : { ...ofLeader, name: 'crash', amount: 0 },
+      );
+    }
+    faults.push(...added.filter((fault) => allowed?.includes(fault.name) ?? true));
+    atMs = untilMs + random.between(0.2, 3) * leaseMs;
+  }
+  return { ...plan, nodes: [...nodes, PROXY_NAME], proxy: PROXY_NAME, faults: inOrder(faults) };
 }
 
 function drawSingleFailures(random: Random, { durationMs, engine, nodes }: Plan): readonly PlannedFault[] {

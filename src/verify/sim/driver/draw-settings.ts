@@ -33,9 +33,11 @@ const SHARES: readonly (readonly [Settings, number])[] = [
 const CLUSTERS = SHARES.flatMap(([settings, runs]) => Array.from({ length: runs }, () => settings));
 /**
  * The share of the lasting clusters whose clients come through the proxy. Such a run is slow, and draws few kinds of faults. So the
- * clients of the others call the nodes directly, and need no proxy.
+ * clients of the others call the nodes directly.
  */
 const PROXIED_RUNS = 0.45;
+/** The share of those others that have the workload `proxy`. */
+const STRUCK_PROXY_RUNS = 0.2;
 
 export function withSettings(seed: number, choices: PlanChoices): PlanChoices {
   const { engine = 'raft', faults, schedule, workload } = choices;
@@ -46,6 +48,10 @@ export function withSettings(seed: number, choices: PlanChoices): PlanChoices {
   // The promise of the proxy needs faults that are drawn for it.
   const keepsConnections = drawn.keepsConnections && hasConnections && (faults ?? schedule) === undefined;
   if (engine !== 'raft') return { keepsConnections, ...choices };
+  const isOpen =
+    (workload ?? faults ?? schedule ?? choices.sharding ?? choices.keepsConnections) === undefined;
+  if (isOpen && drawn === LASTING && !hasConnections && random.stream('proxy').chance(STRUCK_PROXY_RUNS))
+    return { ...drawn, keepsConnections, workload: 'proxy', ...choices };
   // Without syncs, a power loss would also strike nodes that a schedule does not name.
   return { ...drawn, keepsConnections, noSync: drawn.noSync && schedule === undefined, ...choices };
 }

@@ -1,4 +1,5 @@
 /** A node that restarts still has the terms it used and the entries it acknowledged. */
+import { isProxyName } from '../../../../contracts/configuration/proxy-name.js';
 import type { LogIndex, NodeId, Term } from '../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../protocols/raft/core.js';
 import type { RaftMessage } from '../../../../protocols/raft/messages.js';
@@ -30,6 +31,8 @@ class DurabilityChecker implements Checker {
     if (!bindsSender(message)) return;
     const promised = this.of(message.from);
     promised.term = Math.max(promised.term, message.term);
+    // No commit rests on the disk of a proxy.
+    if (isProxyName(message.from)) return;
     if (message.type !== 'appendEntriesResponse' || message.matchIndex <= promised.index) return;
     // Entries covered by a snapshot are no longer in the log.
     const indexTerm = core.termAt(message.matchIndex);

@@ -27,6 +27,8 @@ export interface Checker {
   reconfigured?(change: Reconfiguration): void;
   /** Called for each message that the node of `core` sends. */
   sent?(message: RaftMessage, core: RaftCore): void;
+  /** Called when the process of the node has ended. */
+  ended?(node: NodeId): void;
   /** Called when the node may have lost acknowledged data. */
   damaged?(node: NodeId): void;
   /** Called when all nodes may have lost the entries that they had not synced. */

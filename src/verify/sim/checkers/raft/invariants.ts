@@ -23,6 +23,7 @@ import { nothingGoesBack } from './nothing-goes-back.js';
 import { NodeObserver, type Observation } from './observation.js';
 import { oneVotePerTerm } from './one-vote-per-term.js';
 import { GroupOutages } from './outages.js';
+import { proxyIsCurrent } from './proxy-is-current.js';
 import { removedForGood } from './removed-for-good.js';
 import { stateMachineSafety } from './state-machine-safety.js';
 
@@ -39,6 +40,7 @@ export const invariants: readonly Invariant[] = [
   committedIsKept,
   configurationsOverlap,
   removedForGood,
+  proxyIsCurrent,
 ];
 
 export class InvariantChecker {
@@ -85,6 +87,10 @@ export class InvariantChecker {
   /** Throws `ViolationError`. */
   sent(message: RaftMessage, core: RaftCore): void {
     for (const checker of this.messageCheckers) checker.sent?.(message, core);
+  }
+
+  ended(node: NodeId): void {
+    for (const checker of this.checkers) checker.ended?.(node);
   }
 
   damaged(node: NodeId): void {
@@ -155,6 +161,7 @@ export class RaftChecker implements EngineChecker {
 
   forget(node: NodeId): void {
     this.observers.get(node)?.forget();
+    this.invariants.ended(node);
   }
 
   damaged(node: NodeId): void {

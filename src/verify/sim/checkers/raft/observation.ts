@@ -14,6 +14,8 @@ export interface NodeState {
   readonly appliedIndex: LogIndex;
   readonly lastLogIndex: LogIndex;
   readonly lastLogTerm: Term;
+  /** It is a proxy that may answer reads without asking. */
+  readonly readsAlone: boolean;
 }
 
 export interface Observation {
@@ -73,7 +75,11 @@ export class NodeObserver {
 
 function stateOf(core: RaftCore): NodeState {
   const { role, term, commitIndex, appliedIndex, lastLogIndex, lastLogTerm } = core;
-  return { role, term, commitIndex, appliedIndex, lastLogIndex, lastLogTerm };
+  return { role, term, commitIndex, appliedIndex, lastLogIndex, lastLogTerm, readsAlone: readsAlone(core) };
+}
+
+export function readsAlone(core: RaftCore): boolean {
+  return core.leaderWallMsUnderLease !== null;
 }
 
 function isUnchanged(core: RaftCore, before: NodeState): boolean {
@@ -83,7 +89,8 @@ function isUnchanged(core: RaftCore, before: NodeState): boolean {
     core.appliedIndex === before.appliedIndex &&
     core.term === before.term &&
     core.role === before.role &&
-    core.lastLogTerm === before.lastLogTerm
+    core.lastLogTerm === before.lastLogTerm &&
+    readsAlone(core) === before.readsAlone
   );
 }
 

@@ -41,23 +41,40 @@ interface Shape {
   /** The state before this step. If left out, this is the first observation of the process. */
   readonly before?: Omit<Shape, 'before' | 'node'>;
   readonly data?: string;
+  readonly readsAlone?: boolean;
 }
 
 /** A core with only the fields that invariants read. */
-function coreOf({ log = [] }: Shape): RaftCore {
+function coreOf({ log = [], commit = 0, readsAlone }: Shape): RaftCore {
   const core = {
     firstLogIndex: 1,
     lastLogIndex: log.length,
     lastLogTerm: log.at(-1) ?? 0,
     lost: null,
+    appliedIndex: commit,
+    leaderWallMsUnderLease: readsAlone ? 1 : null,
     termAt: (index: number) => (index === 0 ? 0 : (log[index - 1] ?? null)),
   };
   return core as unknown as RaftCore;
 }
 
-function lookOf({ role = 'follower', term = 1, log = [], commit = 0 }: Shape): Observation['now'] {
+function lookOf({
+  role = 'follower',
+  term = 1,
+  log = [],
+  commit = 0,
+  readsAlone = false,
+}: Shape): Observation['now'] {
   const lastLogTerm = log.at(-1) ?? 0;
-  return { role, term, commitIndex: commit, appliedIndex: commit, lastLogIndex: log.length, lastLogTerm };
+  return {
+    role,
+    term,
+    commitIndex: commit,
+    appliedIndex: commit,
+    lastLogIndex: log.length,
+    lastLogTerm,
+    readsAlone,
+  };
 }
 
 function observationOf(shape: Shape): Observation {
@@ -217,6 +234,11 @@ const cases: Readonly<Record<string, { kept: (run: Run) => Run; broken: (run: Ru
       run.reconfigured(configuration(VOTERS, [], ['n0']), configuration(['n1', 'n2'], [], ['n0', 'n3'])),
     broken: (run) =>
       run.reconfigured(configuration(VOTERS, [], ['n0']), configuration([...VOTERS, 'n0'], [], ['n0'])),
+  },
+  'a proxy with a lease is current': {
+    kept: (run) =>
+      run.stepped({ node: 'p1', log: [1], commit: 1, readsAlone: true }).stepped({ log: [1, 1], commit: 1 }),
+    broken: (run) => run.stepped({ log: [1, 1], commit: 2 }),
   },
 };
 
