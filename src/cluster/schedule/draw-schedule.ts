@@ -23,6 +23,8 @@ export interface ScheduleChoices {
   readonly engine: EngineName;
   /** Their number, if the cluster has shards. */
   readonly shards?: number | undefined;
+  /** The name of a proxy that is to be killed and paused too. Default: the faults leave it alone. */
+  readonly proxy?: string | undefined;
   /** The system whose way of showing an unknown outcome holds throughout. */
   readonly like?: string | undefined;
   /** The cluster is deleted before `durationMs` are over, so no fault has to end by then. */
@@ -82,6 +84,10 @@ const OVERRUN_MS = 2000;
 const SHARE_MIN = 0.2;
 const SHARE_MAX = 1.5;
 
+/** These strike the proxy in turn, at every few steps, so that every run of a minute has both. */
+const KINDS_OF_PROXY: readonly string[] = ['pause', 'kill'];
+const STEPS_PER_PROXY_FAULT = 4;
+
 /** Steps in order of time, each with its duration. */
 export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[] {
   const { durationMs, engine, intervalMs, isOpenEnded, kinds, like, seed, shards } = choices;
@@ -105,7 +111,8 @@ export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[]
   let atMs = drawTime(random, 0, intervalMs);
   let calmMs = 0;
   while (kinds.length > 0) {
-    const kind = random.pick(kinds);
+    const ofProxy = proxyStep(choices, steps.length + 1);
+    const kind = ofProxy?.[0] ?? random.pick(kinds);
     const forMs = drawTime(random, SHARE_MIN * intervalMs, SHARE_MAX * intervalMs);
     // A drain is judged only if no other fault disturbs it.
     if (PLANNED_STOPS.includes(kind)) atMs = Math.max(atMs, calmMs);
@@ -113,7 +120,9 @@ export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[]
     calmMs = Math.max(calmMs, atMs + forMs + OVERRUN_MS + CALM_MS);
     const restMs = isOpenEnded ? null : durationMs - atMs;
     const words =
-      REDIS_DRAWS.get(kind)?.({ random, forMs, restMs }) ?? drawStep(kind, { random, nodes, target }, forMs);
+      ofProxy?.concat('--for', formatSeconds(forMs)) ??
+      REDIS_DRAWS.get(kind)?.({ random, forMs, restMs }) ??
+      drawStep(kind, { random, nodes, target }, forMs);
     steps.push({ atMs, words });
     // From now on, any name may be that of a former member.
     if (isReplacement(words)) nodes = ['random'];
@@ -124,6 +133,14 @@ export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[]
     { atMs: 0, words: ['like', like, ...(isOpenEnded ? [] : ['--for', formatSeconds(durationMs)])] },
     ...steps,
   ];
+}
+
+/** The kind and the target of the step with this number, if it strikes the proxy. */
+function proxyStep({ kinds, proxy }: ScheduleChoices, number: number): readonly string[] | undefined {
+  if (proxy === undefined || number % STEPS_PER_PROXY_FAULT !== 0) return undefined;
+  const allowed = KINDS_OF_PROXY.filter((kind) => kinds.includes(kind));
+  const kind = allowed[(number / STEPS_PER_PROXY_FAULT) % allowed.length];
+  return kind === undefined ? undefined : [kind, proxy];
 }
 
 function drawStep(kind: string, draw: FaultDraw, forMs: number): readonly string[] {

@@ -105,7 +105,7 @@ async function recordOn(
   progress.update('Waiting until all nodes are healthy …');
   await backend.waitFor(parseCondition('healthy'), { timeoutMs: HEALTHY_MS_MAX, signal });
   // Before anything is saved: the schedule may be wrong.
-  const schedule = await scheduleOf(plan, backend);
+  const schedule = await scheduleOf(plan, backend, existing === null);
   const folder = await RunFolder.create(output ?? runsFolderOf(clusters), new Date());
   const recorded = await tortureCluster({
     backend,
@@ -120,9 +120,11 @@ async function recordOn(
   return { folder, recorded };
 }
 
+/** `strikesProxy` is not for an existing cluster, whose applications count on their connections. */
 export async function scheduleOf(
   { durationMs, faults, schedule, seed }: Pick<TorturePlan, 'durationMs' | 'faults' | 'schedule' | 'seed'>,
   backend: Backend,
+  strikesProxy = false,
 ): Promise<readonly ScheduledStep[]> {
   if (schedule !== null) return parseSchedule(schedule, backend, requireOfCluster);
   const nodes = countedNodesOf(backend).map(({ id }) => id);
@@ -135,6 +137,7 @@ export async function scheduleOf(
     nodes,
     engine,
     shards: sharding?.shards,
+    proxy: strikesProxy ? backend.proxy : undefined,
   });
 }
 

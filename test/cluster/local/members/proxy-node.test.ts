@@ -139,6 +139,17 @@ test('torture draws no fault for the proxy of an existing cluster', async () => 
   expect(new Set(steps.map(({ words }) => words[1]))).toEqual(new Set(['leader', 'n1']));
 });
 
+test('torture kills and pauses the proxy of its own cluster, as far as those faults are allowed', async () => {
+  const backend = (await deskAfter(`${KEEPING} --nodes 1`)).clusters.open('default');
+  const atProxy = async (...faults: string[]) => {
+    const steps = await scheduleOf({ durationMs: 60_000, faults, schedule: null, seed: 1 }, backend, true);
+    return new Set(steps.flatMap(({ words }) => (words[1] === 'p1' ? words[0] : [])));
+  };
+  expect(await atProxy('kill', 'pause', 'delay')).toEqual(new Set(['kill', 'pause']));
+  expect(await atProxy('pause', 'delay')).toEqual(new Set(['pause']));
+  expect(await atProxy('delay')).toEqual(new Set());
+});
+
 test('"proxy" names the proxy, whatever it is called by now', async () => {
   const desk = await deskAfter(`${KEEPING} --nodes 2`, 'up --no-keep-connections', KEEPING);
   expect((await desk.fails('node kill p1', 'UNKNOWN_NODE', 2)).hint).toContain('Did you mean proxy?');
