@@ -17,6 +17,7 @@ const TOO_LARGE = new ErrorReply(
   'ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len',
 );
 const NO_MEMORY = new ErrorReply('ERR Insufficient memory, failed allocating transient memory for LCS');
+/** As in Redis, for the limit. Within it, no length needs more than half of that. */
 const CELL_BYTES = 4;
 
 interface LcsOptions {
@@ -43,7 +44,7 @@ export function lcs(execution: Execution, commandArguments: readonly BinaryStrin
   if (options instanceof ErrorReply) return options;
   if (options.wantsLength && options.wantsIndexes) return LENGTH_AND_INDEXES;
   if ((first.length + 1) * (second.length + 1) * CELL_BYTES > VALUE_BYTES_MAX) return TOO_LARGE;
-  const lengths = attempt(() => new Uint32Array((first.length + 1) * (second.length + 1)));
+  const lengths = attempt(() => new Uint16Array((first.length + 1) * (second.length + 1)));
   if (lengths === undefined) return NO_MEMORY;
   fillCommonLengths(first, second, lengths);
   const length = lengths.at(-1) ?? 0;
@@ -75,18 +76,22 @@ function parseOptions(commandArguments: readonly BinaryString[]): LcsOptions | E
 }
 
 /** The element at `i * (second.length + 1) + j` is the length for the first `i` and the first `j` bytes. */
-function fillCommonLengths(first: BinaryString, second: BinaryString, lengths: Uint32Array): void {
+function fillCommonLengths(first: BinaryString, second: BinaryString, lengths: Uint16Array): void {
   const width = second.length + 1;
-  for (let i = 1; i <= first.length; i += 1) {
-    const code = first.charCodeAt(i - 1);
-    const row = i * width;
-    for (let j = 1; j <= second.length; j += 1) {
-      const above = row - width + j;
-      lengths[row + j] =
-        code === second.charCodeAt(j - 1)
-          ? (lengths[above - 1] ?? 0) + 1
-          : Math.max(lengths[above] ?? 0, lengths[row + j - 1] ?? 0);
-    }
+  const codes = Buffer.from(second, 'latin1');
+  for (let i = 1; i <= first.length; i += 1) fillRow(first.charCodeAt(i - 1), codes, lengths, i * width);
+}
+
+/** A length exceeds that on its diagonal by 1 if the bytes are equal, or if a neighbour does. So it needs no branch, which could not be predicted. */
+function fillRow(code: number, codes: Uint8Array, lengths: Uint16Array, row: number): void {
+  let diagonal = 0;
+  let left = 0;
+  for (let j = 0; j < codes.length; j += 1) {
+    const above = lengths[row - codes.length + j] as number;
+    const isEqual = ((code ^ (codes[j] as number)) - 1) >>> 31;
+    left = diagonal + (isEqual | (above - diagonal) | (left - diagonal));
+    lengths[row + j + 1] = left;
+    diagonal = above;
   }
 }
 
@@ -94,7 +99,7 @@ function fillCommonLengths(first: BinaryString, second: BinaryString, lengths: U
  * Walks back through the table and returns the last match first. If both directions are equal, it skips a
  * byte of `second`, like Redis.
  */
-function trace(first: BinaryString, second: BinaryString, lengths: Uint32Array): readonly Match[] {
+function trace(first: BinaryString, second: BinaryString, lengths: Uint16Array): readonly Match[] {
   const width = second.length + 1;
   const matches: Match[] = [];
   let i = first.length;

@@ -3,7 +3,7 @@
  * use a frozen copy of their database.
  */
 
-import { compileNameGlob } from '../../../base/resp/glob.js';
+import { compileNameGlob, literalPrefixOf } from '../../../base/resp/glob.js';
 import { keySlot } from '../../../base/resp/key-slot.js';
 import { REPLY_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, OK, type Reply } from '../../../base/resp/reply.js';
@@ -76,12 +76,13 @@ function* setAll(execution: Execution, commandArguments: readonly BinaryString[]
 
 /** The keys whose name matches a pattern. */
 export const listKeys: LongHandler = (execution, [, pattern = '']) =>
-  collectKeys(execution, compileNameGlob(pattern));
+  collectKeys(execution, compileNameGlob(pattern), Number.POSITIVE_INFINITY, literalPrefixOf(pattern));
 
 function collectKeys(
   execution: Execution,
   matches: (key: BinaryString) => boolean,
-  countMax = Number.POSITIVE_INFINITY,
+  countMax: number,
+  prefix?: BinaryString,
 ): LongTask<Reply> {
   const found: BinaryString[] = [];
   let bytes = 0;
@@ -93,6 +94,7 @@ function collectKeys(
       if (bytes <= REPLY_BYTES_MAX) found.push(key);
     },
     () => (bytes > REPLY_BYTES_MAX ? REPLY_TOO_LONG : found),
+    prefix,
   );
 }
 
@@ -116,12 +118,16 @@ export const longReads: ReadonlyMap<string, LongHandler> = new Map([
   [COUNT_KEYS_IN_SLOT_READ, countKeysInSlot],
 ]);
 
+/** It may skip keys that do not begin with `prefix`. */
 function visitKeys(
   execution: Execution,
   visit: (key: BinaryString) => void,
   reply: () => Reply,
+  prefix: BinaryString = '',
 ): LongTask<Reply> {
-  return (execution.keys instanceof StoredKeys ? visitFrozenKeys : visitListedKeys)(execution, visit, reply);
+  return execution.keys instanceof StoredKeys
+    ? visitFrozenKeys(execution, visit, reply, prefix)
+    : visitListedKeys(execution, visit, reply);
 }
 
 /** For the keys of a script, which nothing else changes meanwhile. */
@@ -141,13 +147,15 @@ function visitFrozenKeys(
   { database, nowMs, version }: Execution,
   visit: (key: BinaryString) => void,
   reply: () => Reply,
+  prefix: BinaryString,
 ): LongTask<Reply> {
   const records = database.keys.freeze(version);
   function* run(): LongTask<Reply> {
     try {
       while (
         records.read(SLICE_BYTES, (memory, address) => {
-          if (!isDue(memory.expiresAtMs(address), nowMs)) visit(memory.keyText(address));
+          if (memory.keyBeginsWith(address, prefix) && !isDue(memory.expiresAtMs(address), nowMs))
+            visit(memory.keyText(address));
         })
       ) {
         yield;

@@ -14,6 +14,7 @@
  * and has the memory that it takes in place of a length.
  */
 
+import { latin1Text } from '../../../base/bytes/latin1-text.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { Collection } from '../collections/collection.js';
 import { type ByteRange, copyRange, type KeyBytes } from './key-bytes.js';
@@ -227,7 +228,17 @@ export class RecordMemory extends Slabs {
 
   keyText(address: Address): BinaryString {
     const start = this.keyStart(address);
-    return this.bytes(address).toString('latin1', start, start + this.keyLength(address));
+    return latin1Text(this.bytes(address), start, start + this.keyLength(address));
+  }
+
+  /** It costs much less than making the text of the key. */
+  keyBeginsWith(address: Address, prefix: BinaryString): boolean {
+    if (this.keyLength(address) < prefix.length) return false;
+    const bytes = this.bytes(address);
+    const start = this.keyStart(address);
+    for (let at = 0; at < prefix.length; at += 1)
+      if (bytes[start + at] !== prefix.charCodeAt(at)) return false;
+    return true;
   }
 
   /** The memory of a record and its value, wherever that is. */

@@ -53,6 +53,22 @@ describe('a HyperLogLog', () => {
 });
 
 describe('SORT', () => {
+  it(`with a LIMIT answers that part of the whole order, in which equal weights keep their places (seed ${TEST_SEED})`, () => {
+    const random = new Random(TEST_SEED, 'limit');
+    const machine = new Machine();
+    const elements = numbers(1500).map(() => `${random.integer(0, 999)}`);
+    machine.call('RPUSH', 'l', ...elements);
+    machine.call('MSET', ...numbers(900).flatMap((id) => [`w${id}`, `${random.integer(0, 9)}`]));
+    for (const options of ['ASC', 'DESC', 'ALPHA', 'BY w*', 'BY w* ALPHA', 'BY w* ALPHA DESC']) {
+      const all = machine.run(`SORT_RO l ${options}`) as string[];
+      for (const count of [0, 1, 10, 300]) {
+        const offset = random.pick([0, 0, 7, 1495]);
+        const part = machine.run(`SORT_RO l ${options} LIMIT ${offset} ${count}`);
+        expect(part).toEqual(all.slice(offset, offset + count));
+      }
+    }
+  });
+
   it('counts as a command that may fill the memory', () => {
     const command = { kind: 'single', database: 0, arguments: ['SORT', 'l', 'store', 'm'] } as const;
     const transaction = { kind: 'transaction', watched: [], commands: [command] } as const;

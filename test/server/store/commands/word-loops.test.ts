@@ -1,4 +1,4 @@
-/** The commands that work on several bits or registers at once, beside versions that take one at a time. */
+/** The commands whose loops take several bits or registers at once, or have no branches, beside plain versions. */
 import { describe, expect, it } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
 import { SLICE_BYTES } from '../../../../src/server/store/commands/bits/words.js';
@@ -77,6 +77,28 @@ describe(`the bit commands (seed ${TEST_SEED})`, () => {
     new Execution(overlay).putBytes('k', Buffer.alloc(10_000));
     expect(overlay.bytes).toBe(10_000);
   });
+});
+
+it(`LCS finds the length that the plain recurrence gives (seed ${TEST_SEED})`, () => {
+  const random = new Random(TEST_SEED, 'lcs');
+  const machine = new Machine();
+  for (let round = 0; round < 40; round += 1) {
+    const [first = [], second = []] = ['a', 'b'].map((key) => {
+      const bytes = Array.from({ length: random.integer(0, 400) }, () =>
+        random.pick(['\0', 'x', 'x', '\xff']),
+      );
+      machine.call('SET', key, bytes.join(''));
+      return bytes;
+    });
+    let above = new Array<number>(second.length + 1).fill(0);
+    for (const byte of first) {
+      const row = [0];
+      for (const [at, other] of second.entries())
+        row.push(byte === other ? (above[at] ?? 0) + 1 : Math.max(above[at + 1] ?? 0, row[at] ?? 0));
+      above = row;
+    }
+    expect(machine.run('LCS a b LEN')).toBe(above.at(-1));
+  }
 });
 
 describe(`a HyperLogLog (seed ${TEST_SEED})`, () => {

@@ -9,7 +9,7 @@ import { refuse } from '../../refusal.js';
 import { integerArgument } from '../arguments.js';
 import { forEachName } from '../elements/dictionary.js';
 import { ReplyBudget } from '../elements/reply-budget.js';
-import { inSlices } from '../elements/slices.js';
+import { inSlices, SLICE_ELEMENTS } from '../elements/slices.js';
 import { WorkBudget } from '../elements/work-budget.js';
 import type { Execution, Handlers } from '../execution.js';
 import { sortWeight } from '../floats.js';
@@ -20,6 +20,8 @@ import { mergeSort } from './merge-sort.js';
 import { asteriskIn, type Lookup, lookupFor } from './patterns.js';
 
 const BAD_WEIGHT = new ErrorReply("ERR One or more scores can't be converted into double");
+/** With a LIMIT, the items beyond it are dropped once there are so many times more than it needs. */
+const KEPT_FACTOR = 4;
 
 export const sortHandlers: Handlers<typeof sortCommands> = { SORT: atOnce(sort), SORT_RO: atOnce(sort) };
 
@@ -143,18 +145,25 @@ function* sortedElements(
   work: WorkBudget,
 ): LongTask<BinaryString[]> {
   work.expect(source.size);
-  const items: Item[] = [];
+  const [start, end] = limitedRange(options, source.size);
+  const order: typeof compare = options.isDescending ? (one, other) => compare(other, one) : compare;
+  let items: Item[] = [];
+  /** Once the range is full, this is its last item. A later one that does not come before it is not needed. */
+  let last: Item | undefined;
   const add = (element: BinaryString): void => {
     const weight = weightOf(work.take(element));
     if (weight !== null && weight !== element) work.take(weight);
-    items.push(itemOf(element, weight, options));
+    const item = itemOf(element, weight, options);
+    if (last === undefined || order(item, last) < 0) items.push(item);
   };
-  yield* inSlices(source.size, (from, to) => source.forEach(from, to, add));
-  const sorted = yield* mergeSort(
-    items,
-    options.isDescending ? (one, other) => compare(other, one) : compare,
-  );
-  return sorted.slice(...limitedRange(options, source.size)).map(({ element }) => element);
+  for (let from = 0; from < source.size; from += SLICE_ELEMENTS) {
+    if (from > 0) yield;
+    source.forEach(from, Math.min(from + SLICE_ELEMENTS, source.size), add);
+    if (items.length < KEPT_FACTOR * end) continue;
+    items = (yield* mergeSort(items, order)).slice(0, end);
+    last = items.at(-1);
+  }
+  return (yield* mergeSort(items, order)).slice(start, end).map(({ element }) => element);
 }
 
 function itemOf(element: BinaryString, weight: BinaryString | null, options: Options): Item {
