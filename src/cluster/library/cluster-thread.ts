@@ -7,7 +7,14 @@ import { UserError, usageError } from '../../base/errors/user-error.js';
 import { ownEnvironment } from '../../base/process/own-environment.js';
 import { builtFile } from '../../base/system/built-file.js';
 import type { TestCluster } from './test-cluster.js';
-import { type Answer, type Call, type Failure, type PropertyChannel, STOPPED } from './thread-messages.js';
+import {
+  type Answer,
+  type Call,
+  type Failure,
+  isLastCall,
+  type PropertyChannel,
+  STOPPED,
+} from './thread-messages.js';
 
 export type Properties = Pick<TestCluster, 'nodes' | 'url' | 'environment'>;
 
@@ -16,6 +23,8 @@ const PROPERTIES_MS_MAX = 10_000;
 const SILENT: Failure = { message: 'The thread of conclave does not answer.' };
 
 export class ClusterThread {
+  /** The program has closed the client, or stopped the cluster. */
+  isEnding = false;
   private readonly channel = new MessageChannel();
   private readonly isAnswered = new Int32Array(new SharedArrayBuffer(4));
   private readonly waiting = new Map<number, (answer: Answer) => void>();
@@ -34,7 +43,9 @@ export class ClusterThread {
       execArgv: [],
       env,
     });
-    this.worker.on('message', (text: string) => this.settle(JSON.parse(text)));
+    this.worker.on('message', (text: string) => {
+      for (const answer of JSON.parse(text)) this.settle(answer);
+    });
     this.worker.on('error', (error: Error) => this.end({ message: String(error.stack) }));
     this.worker.on('exit', () => this.end(afterEnd));
   }
@@ -42,8 +53,9 @@ export class ClusterThread {
   async call(name: string, values: readonly unknown[]): Promise<unknown> {
     if (this.ended !== null) throw errorOf(this.ended);
     const id = ++this.lastId;
+    const call: Call = { id, name, values };
     try {
-      this.worker.postMessage({ id, name, values } satisfies Call);
+      this.worker.postMessage(call);
     } catch {
       if (id === 1) void this.worker.terminate();
       throw usageError(
@@ -52,6 +64,7 @@ export class ClusterThread {
         'Is an await missing?',
       );
     }
+    this.isEnding ||= isLastCall(call);
     this.worker.ref();
     const { failure, value } = await new Promise<Answer>((resolve) => this.waiting.set(id, resolve));
     if (failure !== undefined) throw errorOf(failure);

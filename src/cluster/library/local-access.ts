@@ -24,13 +24,14 @@ import {
   requireText,
   timeoutMsOf,
 } from './given-values.js';
+import { ReadyItems } from './ready-items.js';
 import { CLOSED } from './thread-messages.js';
 
 /** A lock, a wait for one, or an iterator. */
 interface Handled {
   readonly ending: AbortController;
   lock?: HeldLock;
-  next?: () => Promise<IteratorResult<unknown>>;
+  items?: ReadyItems<unknown>;
 }
 
 export class LocalAccess {
@@ -126,7 +127,7 @@ export class LocalAccess {
 
   observe(handle: number, given: string): void {
     const name = lockNameOf(requireText(given));
-    this.iterate(handle, async function* ({ locks }, signal) {
+    this.iterate(handle, 'latest', async function* ({ locks }, signal) {
       for await (const holder of locks.observe(name, signal)) {
         yield holder && { value: toBytes(holder.value ?? '').toString(), token: holder.token };
       }
@@ -156,7 +157,7 @@ export class LocalAccess {
       };
       const onState = ({ kind }: { readonly kind: string }): void =>
         kind === 'live' ? resolve() : undefined;
-      const first = this.iterate(handle, async function* (keys, signal) {
+      const first = this.iterate(handle, 'all', async function* (keys, signal) {
         for await (const { key, value, ...change } of keys.watchChanges({
           ...scope,
           from,
@@ -176,8 +177,9 @@ export class LocalAccess {
     this.started = Promise.all([this.started, isLive]).then(() => undefined);
   }
 
-  async next(handle: number): Promise<IteratorResult<unknown>> {
-    return (await this.handled.get(handle)?.next?.()) ?? { done: true, value: undefined };
+  /** The next items of an iterator; empty at its end. */
+  async next(handle: number): Promise<readonly unknown[]> {
+    return (await this.handled.get(handle)?.items?.take()) ?? [];
   }
 
   /** Releases a lock, or ends a wait or an iterator. If the release fails, the handle stays for another call. */
@@ -202,7 +204,7 @@ export class LocalAccess {
     this.ended ??= reason;
     const keys = await this.keys?.catch(() => null);
     if (releases) await keys?.locks.releaseAll();
-    for (const { ending, next } of this.handled.values()) if (next !== undefined) ending.abort();
+    for (const { ending, items } of this.handled.values()) if (items !== undefined) ending.abort();
     keys?.close();
   }
 
@@ -215,8 +217,9 @@ export class LocalAccess {
   /** Asks for the first item at once, and resolves when that has an outcome. */
   private iterate(
     handle: number,
+    wanted: 'all' | 'latest',
     items: (keys: Keys, signal: AbortSignal) => AsyncIterator<unknown>,
-  ): Promise<void> {
+  ): Promise<unknown> {
     const handled = this.add(handle);
     let iterator: AsyncIterator<unknown> | undefined;
     const pull = (): Promise<IteratorResult<unknown>> =>
@@ -224,17 +227,10 @@ export class LocalAccess {
         iterator ??= items(keys, handled.ending.signal);
         return iterator.next();
       });
-    const first = pull();
-    handled.next = () => {
-      handled.next = async () => (this.ended === null ? pull() : { done: true, value: undefined });
-      return first;
-    };
+    handled.items = new ReadyItems(pull, wanted === 'all');
     // An iterator that is suspended at an item cleans up only when it is resumed.
     handled.ending.signal.addEventListener('abort', () => void iterator?.return?.().catch(() => undefined));
-    return first.then(
-      () => undefined,
-      () => undefined,
-    );
+    return handled.items.started;
   }
 
   private async withKeys<T>(work: (keys: Keys) => Promise<T>): Promise<T> {

@@ -1,4 +1,4 @@
-/** What a test and the thread of its cluster send each other. Answers are JSON, so that the test gets objects of its own realm. */
+/** What a test and the thread of its cluster send each other. Answers are arrays in JSON, so that the test gets objects of its own realm. */
 import type { MessagePort } from 'node:worker_threads';
 import type { ErrorKind } from '../../base/errors/user-error.js';
 
@@ -7,6 +7,11 @@ export interface Call {
   readonly id: number;
   readonly name: string;
   readonly values: readonly unknown[];
+}
+
+/** Whether the call closes the client, or stops the whole cluster. */
+export function isLastCall({ name, values }: Call): boolean {
+  return name === 'close' || (name === 'stop' && values[0] === undefined);
 }
 
 /** Without a `kind`, it is a bug and not a `UserError`. */

@@ -127,20 +127,31 @@ function iterate<Item>(
   };
   signal?.addEventListener('abort', end);
   if (signal?.aborted) void end();
+  /** The next item is the last one. */
+  let ready: Item[] = [];
+  const take = async (): Promise<IteratorResult<Item>> => {
+    try {
+      if (!isOver && ready.length === 0) {
+        await opened;
+        ready = ((await thread.call('next', [handle])) as Item[]).reverse();
+      }
+      if (isOver) return DONE;
+      return ready.length === 0 || thread.isEnding ? end() : { done: false, value: ready.pop() as Item };
+    } catch (error) {
+      const isClosed =
+        error instanceof UserError && [CLOSED, STOPPED].some(({ code }) => code === error.code);
+      if (isOver || isClosed) return end();
+      await end();
+      throw error;
+    }
+  };
+  let last: Promise<unknown> = Promise.resolve();
   return {
     async next() {
-      if (isOver) return DONE;
-      try {
-        await opened;
-        const result = (await thread.call('next', [handle])) as IteratorResult<Item>;
-        return result.done || isOver ? end() : result;
-      } catch (error) {
-        const isClosed =
-          error instanceof UserError && [CLOSED, STOPPED].some(({ code }) => code === error.code);
-        if (isOver || isClosed) return end();
-        await end();
-        throw error;
-      }
+      // Calls that overlap get their items in order.
+      const result = last.then(take, take);
+      last = result;
+      return await result;
     },
     return: end,
     [Symbol.asyncIterator]() {

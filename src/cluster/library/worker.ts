@@ -2,6 +2,7 @@
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { UserError } from '../../base/errors/user-error.js';
 import { ClientError, explainClientError } from '../api/client-error.js';
+import { serveCalls } from './call-batches.js';
 import type { ConnectOptions } from './client.js';
 import { connectLocally } from './connect-locally.js';
 import { libraryHint } from './hints.js';
@@ -9,7 +10,7 @@ import type { LocalAccess } from './local-access.js';
 import type { LocalTestCluster } from './local-test-cluster.js';
 import { startLocalCluster } from './start-cluster.js';
 import type { ClusterOptions } from './test-cluster.js';
-import type { Answer, Call, Failure, PropertyChannel } from './thread-messages.js';
+import { type Answer, type Call, type Failure, isLastCall, type PropertyChannel } from './thread-messages.js';
 
 const calls = parentPort as MessagePort;
 const { isAnswered, port }: PropertyChannel = workerData;
@@ -19,10 +20,10 @@ let access: LocalAccess | null = null;
 let home: string | undefined;
 let isClient = false;
 
-calls.on('message', async (call: Call) => {
-  calls.postMessage(await answer(call.id, () => carryOut(call)));
-  const isLast = call.name === 'close' || (call.name === 'stop' && call.values[0] === undefined);
-  if (access === null || isLast) calls.unref();
+serveCalls(calls, async (call) => {
+  const text = await answer(call.id, () => carryOut(call));
+  if (access === null || isLastCall(call)) calls.unref();
+  return text;
 });
 
 port.on('message', async (handle: number | null) => {

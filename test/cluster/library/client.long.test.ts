@@ -109,6 +109,16 @@ test('a lock is not taken for lost if the notification of an earlier answer come
   }
 });
 
+test('changes that have arrived together keep their order, and end with the client', async () => {
+  const client = await connect(cluster.url);
+  const changes = client.watch({ prefix: 'batch:' });
+  await client.exec('MSET', ...[...'abcd'].flatMap((name) => [`batch:${name}`, name]));
+  const first = await Promise.all([changes.next(), changes.next(), changes.next()]);
+  expect(first.map(({ value }) => value.value)).toEqual(['a', 'b', 'c']);
+  await client.close();
+  expect(await changes.next()).toEqual({ done: true, value: undefined });
+});
+
 test('a watch misses no write that follows it, also by name and under fake timers', async () => {
   vi.stubEnv('CONCLAVE_HOME', cluster.environment.CONCLAVE_HOME).useFakeTimers();
   onTestFinished(() => void vi.useRealTimers().unstubAllEnvs());
