@@ -53,9 +53,10 @@ Exits with code 1 if the key does not exist.`;
     const key = toBinary(args.key);
     const limit = this.listLimit(flags.limit, SHOWN_ELEMENTS);
     const { isReadByPerson } = this;
+    const skipsTtls = !isReadByPerson && !this.jsonEnabled();
     const { asOf, value } = await this.withReader(flags, async (keys, moment) => ({
       asOf: moment && { asOf: momentToJson(moment) },
-      value: await getAnyKey(keys, key, { limit, isReadByPerson }).catch((error: unknown) =>
+      value: await getAnyKey(keys, key, { limit, isReadByPerson, skipsTtls }).catch((error: unknown) =>
         this.explainAbsence(error, args.key, flags, moment),
       ),
     }));
@@ -110,6 +111,6 @@ Exits with code 1 if the key does not exist.`;
       else if (this.isReadByPerson) this.context.writeMessage(`${part}; a pipe or --json gets all.\n`);
       else this.warnOfCut(`${part}, which has changed while it was read. Read it again.`);
     }
-    return collectionToJson(collection);
+    return this.jsonEnabled() ? collectionToJson(collection) : {};
   }
 }

@@ -9,6 +9,7 @@ import { formatJson, toPrintable } from '../src/base/text/printable.js';
 import type { KeyChoice, KeyReader, ReadKey } from '../src/cluster/api/keys.js';
 import { LIMIT_FLAG, limitDefault } from '../src/ui/cli/flags/shared-flags.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
+import { GatheredOutput } from '../src/ui/cli/gathered-output.js';
 import { choiceFlags, choiceOf } from '../src/ui/cli/keys/choice-flags.js';
 import { KeyCommand, readingFlags } from '../src/ui/cli/keys/key-flags.js';
 import { clusterWords, literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
@@ -136,7 +137,11 @@ export default class Scan extends KeyCommand {
   }
 
   private get extent(): Extent {
-    return { limit: this.listLimit(undefined, SHOWN_ELEMENTS), isReadByPerson: this.isReadByPerson };
+    return {
+      limit: this.listLimit(undefined, SHOWN_ELEMENTS),
+      isReadByPerson: this.isReadByPerson,
+      skipsTtls: !this.jsonEnabled(),
+    };
   }
 
   private async list(
@@ -175,7 +180,9 @@ export default class Scan extends KeyCommand {
             withValues,
             this.extent,
           );
-          for (const item of items) this.writeItem(item, withValues);
+          const output = new GatheredOutput(this.context);
+          for (const item of items) output.write(this.itemText(item, withValues));
+          output.release();
           count += items.length;
           await outputDrained(signal);
         }
@@ -186,12 +193,11 @@ export default class Scan extends KeyCommand {
     return { count, complete, items: [] };
   }
 
-  private writeItem(item: Item, withValue: boolean): void {
-    if (this.jsonEnabled()) {
-      const before = this.isJsonOpen ? ',' : '{"items":[';
-      this.context.write(before + this.lineBreak + formatJson(toJson(item, withValue)));
-      this.isJsonOpen = true;
-    } else this.print(`${formatLine(item)}\n`);
+  private itemText(item: Item, withValue: boolean): string {
+    if (!this.jsonEnabled()) return `${formatLine(item)}\n`;
+    const before = this.isJsonOpen ? ',' : '{"items":[';
+    this.isJsonOpen = true;
+    return before + this.lineBreak + formatJson(toJson(item, withValue));
   }
 }
 

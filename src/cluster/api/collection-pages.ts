@@ -13,7 +13,7 @@ export const SIZE_COMMANDS = {
   stream: 'XLEN',
 } as const;
 
-interface ElementPage {
+export interface ElementPage {
   readonly elements: readonly Element[];
   /** Where the next page begins; null after the last one. */
   readonly next: BinaryString | null;

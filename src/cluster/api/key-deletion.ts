@@ -2,7 +2,7 @@
 
 import { DATABASE_COUNT } from '../../base/resp/limits.js';
 import type { BinaryString } from '../../base/resp/reply.js';
-import type { EngineTraits } from '../../contracts/report/engines.js';
+import { type EngineTraits, hasOwnLog } from '../../contracts/report/engines.js';
 import { KEYS_TOGETHER_MAX, type KeyChoice, type Keys } from './keys.js';
 import type { Fence } from './locks.js';
 
@@ -10,6 +10,12 @@ interface MatchOptions {
   readonly signal?: AbortSignal | undefined;
   /** Gets the number of keys so far. */
   readonly onProgress?: (count: number) => void;
+}
+
+interface DeletionOptions extends MatchOptions {
+  readonly fence?: Fence | undefined;
+  /** With these, a whole page is deleted at once where the engine allows it. */
+  readonly traits?: EngineTraits;
 }
 
 export async function countMatching(
@@ -30,13 +36,14 @@ export async function countMatching(
 export async function deleteMatching(
   keys: Pick<Keys, 'delete' | 'scanPages'>,
   choice: KeyChoice,
-  { fence, onProgress, signal }: MatchOptions & { readonly fence?: Fence | undefined } = {},
+  { fence, onProgress, signal, traits }: DeletionOptions = {},
 ): Promise<number> {
   let count = 0;
   for await (const page of keys.scanPages(choice)) {
     signal?.throwIfAborted();
-    for (let start = 0; start < page.length; start += KEYS_TOGETHER_MAX) {
-      count += await keys.delete(page.slice(start, start + KEYS_TOGETHER_MAX), fence);
+    const together = traits !== undefined && hasOwnLog(traits) ? page.length : KEYS_TOGETHER_MAX;
+    for (let start = 0; start < page.length; start += together) {
+      count += await keys.delete(page.slice(start, start + together), fence);
       onProgress?.(count);
     }
   }

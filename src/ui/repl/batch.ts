@@ -5,7 +5,7 @@ import { inputChunks, inputName, type LineSource, lineText, splitLines } from '.
 import { REQUEST_BYTES_MAX } from '../../base/resp/limits.js';
 import { interruptionOf } from '../../base/system/interruption.js';
 import { toText } from '../../base/text/binary-text.js';
-import { GatheringSink } from './gathering-sink.js';
+import { GatheredOutput } from '../cli/gathered-output.js';
 import { ArrivedLines } from './session/arrived-lines.js';
 import type { Sink } from './session/run.js';
 import type { ReplSession } from './session/session.js';
@@ -40,7 +40,7 @@ export async function runBatch(
   const { flushed, keepsGoing, signal } = options;
   let exitCode = 0;
   let current: ArrivedLines | undefined;
-  const sink = new GatheringSink(options.sink, () => current?.isAhead === true);
+  const sink = new GatheredOutput(options.sink, () => current?.isAhead === true);
   for await (const { arrived, place, text } of lines) {
     current = arrived;
     const answer = await session.run(text, { sink, signal, arrived });

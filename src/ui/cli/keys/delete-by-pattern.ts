@@ -51,9 +51,11 @@ export async function deleteByPattern(
     progress.update(`Deleted ${formatCount(count, 'key')}`);
   };
   return run((keys, signal) =>
-    deleteMatching(keys, choice, { fence, signal, onProgress }).catch((error: unknown) => {
-      throw deleted === 0 ? error : afterDeleting(deleted, error);
-    }),
+    deleteMatching(keys, choice, { fence, signal, onProgress, traits: backend.traits }).catch(
+      (error: unknown) => {
+        throw deleted === 0 ? error : afterDeleting(deleted, error);
+      },
+    ),
   );
 }
 

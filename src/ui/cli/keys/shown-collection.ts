@@ -4,7 +4,14 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import { replyText } from '../../../base/resp/reply-text.js';
 import { toJsonField } from '../../../base/text/binary-text.js';
 import { toPrintable } from '../../../base/text/printable.js';
-import { grouped, readElements, type Send, SIZE_COMMANDS } from '../../../cluster/api/collection-pages.js';
+import { isOperatingError } from '../../../cluster/api/client-error.js';
+import {
+  type ElementPage,
+  grouped,
+  readElements,
+  type Send,
+  SIZE_COMMANDS,
+} from '../../../cluster/api/collection-pages.js';
 import { type FieldTtls, readFieldTtls } from '../../../cluster/api/field-ttls.js';
 import type { KeyReader } from '../../../cluster/api/keys.js';
 import { type CollectionType, type Element, isCollectionType } from '../../../contracts/archive/elements.js';
@@ -19,6 +26,9 @@ export interface ShownCollection {
 }
 
 const PAGE_SIZE = 100;
+/** The size of the page that follows one with small elements. */
+const LARGE_PAGE_SIZE = 2000;
+const SMALL_ELEMENT_BYTES = 512;
 /** For a person, reading stops after the page that exceeds this. */
 const SHOWN_BYTES_MAX = 16 * 1024 * 1024;
 
@@ -27,13 +37,15 @@ export interface Extent {
   readonly limit: number;
   /** Very long elements may then end the reading earlier. */
   readonly isReadByPerson: boolean;
+  /** The times to live of a hash's fields are not shown, which spares a request for each page. */
+  readonly skipsTtls?: boolean;
 }
 
 /** Up to `limit` elements. Null if the key holds no collection. Pages are read one after the other, not at one moment. */
 export async function readCollection(
   keys: KeyReader,
   key: BinaryString,
-  { isReadByPerson, limit }: Extent,
+  { isReadByPerson, limit, skipsTtls = false }: Extent,
 ): Promise<ShownCollection | null> {
   const type = replyText(await keys.send(['TYPE', key]));
   if (!isCollectionType(type)) return null;
@@ -42,14 +54,27 @@ export async function readCollection(
   const ttls = new Map<BinaryString, number>();
   const send: Send = (command) => keys.send(command);
   const bytesMax = isReadByPerson ? SHOWN_BYTES_MAX : Number.POSITIVE_INFINITY;
-  let bytes = 0;
+  let [bytes, pageSize] = [0, PAGE_SIZE];
   for (let next: BinaryString | null = '0'; next !== null && elements.length < limit && bytes < bytesMax;) {
-    const page = await readElements(send, key, type, next, Math.min(PAGE_SIZE, limit - elements.length));
-    elements.push(...page.elements);
-    if (type === 'hash')
+    const start: BinaryString = next;
+    const read = (count: number): Promise<ElementPage> =>
+      readElements(send, key, type, start, Math.min(count, limit - elements.length));
+    // Small elements may be followed by some that are too large for such a page.
+    const page = await read(pageSize).catch((error: unknown) => {
+      if (pageSize === PAGE_SIZE || !isOperatingError(error)) throw error;
+      return read(PAGE_SIZE);
+    });
+    let pageBytes = 0;
+    for (const element of page.elements) {
+      elements.push(element);
+      for (const word of element) pageBytes += word.length;
+    }
+    if (type === 'hash' && !skipsTtls)
       for (const [field, ttlMs] of (await readFieldTtls(send, key, page.elements)) ?? [])
         ttls.set(field, ttlMs);
-    bytes += page.elements.flat().reduce((sum, word) => sum + word.length, 0);
+    bytes += pageBytes;
+    const isSmall = pageBytes < page.elements.length * SMALL_ELEMENT_BYTES;
+    pageSize = isSmall && !isReadByPerson ? LARGE_PAGE_SIZE : PAGE_SIZE;
     next = page.next;
   }
   return size === 0 && type !== 'stream' ? null : { type, size, elements: elements.slice(0, limit), ttls };
