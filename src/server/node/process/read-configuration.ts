@@ -33,6 +33,7 @@ const NODE = v.object({
   password: v.nullable(text),
   skipsSync: v.optional(v.boolean()),
   ephemeral: v.optional(v.boolean()),
+  proxy: v.optional(text),
   ...Object.fromEntries(STORED_SETTINGS.map(({ field, type }) => [field, v.optional(STORED_TYPES[type])])),
   sharding: v.optional(
     v.object({
@@ -71,7 +72,6 @@ const GATEWAY = v.object({
     passwordSource: v.optional(text),
   }),
   firstOnPrefix: v.optional(text),
-  proxy: v.optional(text),
   etcdProgram: v.nullish(text, null),
   formerPorts: v.optional(
     v.object({

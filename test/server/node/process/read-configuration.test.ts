@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { raftSettings } from '../../../../src/server/node/open-replica.js';
 import { readConfiguration } from '../../../../src/server/node/process/read-configuration.js';
 
 const valid = {
@@ -43,6 +44,14 @@ describe('the configuration of a node', () => {
   it('is read exactly as written', () => {
     writeFileSync(file, JSON.stringify(valid));
     expect(readConfiguration(file)).toEqual(valid);
+  });
+
+  it('tells a node under Raft whether it is the proxy', () => {
+    const isProxy = (proxy: string) => {
+      writeFileSync(file, JSON.stringify({ ...valid, proxy }));
+      return raftSettings(readConfiguration(file)).isProxy;
+    };
+    expect([isProxy('n1'), isProxy('p1')]).toEqual([true, false]);
   });
 
   it.each([
