@@ -67,6 +67,32 @@ describe('sorted sets', () => {
     expect(plain(filled(600).call(name, 'result', '20000', ...keys))).toMatch(/would visit more than/);
   });
 
+  it(`a result that begins as a copy equals one that is built, and leaves its source alone (TEST_SEED=${TEST_SEED})`, () => {
+    const random = new Random(TEST_SEED, 'union');
+    const machine = new Machine();
+    const keys = ['a', 'b', 'c'];
+    const all = (key: string): Reply => machine.call('ZRANGE', key, '0', '-1', 'WITHSCORES');
+    for (let round = 0; round < 12; round += 1) {
+      for (const key of keys) {
+        const scores = ['0.1', '0.2', '0.3', '1e17', '-1e17', 'inf', '-inf'];
+        const members = numbers(random.pick([5, 40, 300]) + round).map(() => `m${random.integer(0, 300)}`);
+        machine.call('DEL', key);
+        machine.call('ZADD', key, ...members.flatMap((member) => [random.pick(scores), member]));
+        // No weight but 1 lets the result begin as a copy, and halving a score is exact.
+        machine.run(`ZUNIONSTORE half-${key} 1 ${key} WEIGHTS 0.5`);
+      }
+      const sources = keys.map(all);
+      const aggregate = `AGGREGATE ${random.pick(['SUM', 'SUM', 'MIN', 'MAX'])}`;
+      machine.run(`ZUNIONSTORE copied 3 a b c ${aggregate}`);
+      machine.run(`ZUNIONSTORE built 3 half-a half-b half-c WEIGHTS 2 2 2 ${aggregate}`);
+      expect(all('copied')).toEqual(all('built'));
+      const others = new Set(machine.run('ZRANGE b 0 -1') as string[]);
+      const unique = (machine.run('ZRANGE a 0 -1') as string[]).filter((member) => !others.has(member));
+      expect(machine.run('ZDIFF 2 a b')).toEqual(unique);
+      expect(keys.map(all)).toEqual(sources);
+    }
+  });
+
   it('a read that pauses does not see later writes', () => {
     const machine = filled(600);
     const task = machine.store.readLong(single('ZUNION 1 z'), START_MS);

@@ -15,6 +15,7 @@ import {
   type Operand,
   parseCombination,
   type Source,
+  sourceOf,
 } from './operands.js';
 import { type MemberVisit, memberCount, removeMember, updateScore, visitMembers } from './sorted-set.js';
 
@@ -63,9 +64,15 @@ export function* zintercard(execution: Execution, [, ...words]: readonly BinaryS
 
 function* union({ aggregate, operands }: Combination): LongTask<Collection> {
   checkVisits(operands.reduce((visits, { source }) => visits + source.size, 0));
-  const result = new Collection();
+  let result = new Collection();
   for (const { source, weight } of bySize(operands)) {
-    yield* visitAll(source, (member, score) => {
+    let added = source;
+    // Two scores give the same result in either order, so the smaller side is added to a copy of the larger one.
+    if (source.sorted !== null && weight === 1 && source.size > memberCount(result)) {
+      added = sourceOf(result);
+      result = source.sorted.fork();
+    }
+    yield* visitAll(added, (member, score) => {
       const weighted = weight * score || 0;
       updateScore(result, member, (present) =>
         present === null ? weighted : aggregated(aggregate, present, weighted),
@@ -102,11 +109,12 @@ function* difference({ operands }: Combination): LongTask<Collection> {
   const larger = others.filter(({ size }) => size >= first.size);
   const smaller = others.filter(({ size }) => size < first.size);
   checkVisits(smaller.reduce((visits, { size }) => visits + size, first.size * (1 + larger.length)));
-  const result = new Collection();
+  const copy = larger.length === 0 ? first.sorted?.fork() : undefined;
+  const result = copy ?? new Collection();
   const addIfUnique: MemberVisit = (member, score) => {
     if (larger.every((source) => source.scoreOf(member) === null)) updateScore(result, member, () => score);
   };
-  yield* visitAll(first, addIfUnique, 1 + larger.length);
+  if (copy === undefined) yield* visitAll(first, addIfUnique, 1 + larger.length);
   for (const source of smaller) yield* visitAll(source, (member) => void removeMember(result, member));
   return result;
 }

@@ -1,7 +1,7 @@
 /** The operands of ZUNION, ZINTER, ZDIFF and their other forms. A plain set counts as a sorted set with scores of 1. */
 import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import { Collection } from '../../collections/collection.js';
+import { Collection, type ReadonlyCollection } from '../../collections/collection.js';
 import { SYNTAX_ERROR } from '../../errors.js';
 import { Encoding } from '../../keyspace/key-record.js';
 import { refuse } from '../../refusal.js';
@@ -17,6 +17,8 @@ const NEGATIVE_LIMIT = new ErrorReply("ERR LIMIT can't be negative");
 
 export interface Source {
   readonly size: number;
+  /** Null for a plain set. A result may begin as a copy of it, which takes constant time. */
+  readonly sorted: ReadonlyCollection | null;
   forEach(ranks: Ranks, visit: MemberVisit): void;
   scoreOf(member: BinaryString): number | null;
 }
@@ -73,13 +75,19 @@ function readSource(execution: Execution, key: BinaryString): Source {
     const plain = record.read().fork();
     return {
       size: plain.size,
+      sorted: null,
       forEach: ({ start, end }, visit) => forEachName(plain, (member) => visit(member, 1), start, end),
       scoreOf: (member) => (hasName(plain, member) ? 1 : null),
     };
   }
-  const set = execution.read(key, Encoding.SortedSet)?.fork() ?? new Collection();
+  return sourceOf(execution.read(key, Encoding.SortedSet)?.fork() ?? new Collection());
+}
+
+/** The sorted set must not change any more. */
+export function sourceOf(set: ReadonlyCollection): Source {
   return {
     size: memberCount(set),
+    sorted: set,
     forEach: (ranks, visit) => forEachMember(set, ranks, visit),
     scoreOf: (member) => scoreOf(set, member),
   };
