@@ -3,7 +3,7 @@
  * the machine has applied the entries they wait for.
  */
 
-import { ErrorReply, OK, type Reply } from '../../../../base/resp/reply.js';
+import { ErrorReply, OK } from '../../../../base/resp/reply.js';
 import type { Consistency } from '../../../../contracts/report/engines.js';
 import type { RaftStatus } from '../../../../contracts/report/raft-report.js';
 import type { SnapshotReport } from '../../../../contracts/report/snapshot-report.js';
@@ -22,10 +22,8 @@ import {
 import type { RaftCore } from '../../../../protocols/raft/core.js';
 import type { ChangeFeed } from '../../../store/changes/change.js';
 import type { ReadCommand, WriteCommand } from '../../../store/command.js';
-import { isLongRead, needsStoreAlone } from '../../../store/long-commands.js';
 import type { LongTask } from '../../../store/long-task.js';
 import type { ReceiptBudget } from '../../../store/receipts/receipt-budget.js';
-import { guardTask, requestFailed } from '../../../store/request-bugs.js';
 import type { Store } from '../../../store/store.js';
 import {
   type Answer,
@@ -40,7 +38,7 @@ import { asReadReply, stopping } from '../../contract/error-replies.js';
 import { excusesUnder } from '../../contract/timeouts.js';
 import { AppliedHistory } from './applied-history.js';
 import { ClockEntries } from './clock-entries.js';
-import { LinearizableReads, type Read } from './linearizable-reads.js';
+import { LinearizableReads } from './linearizable-reads.js';
 import { MemberChanges, notLeader } from './member-changes.js';
 import { RaftLocks } from './raft-locks.js';
 import type { RaftParts } from './raft-parts.js';
@@ -49,6 +47,7 @@ import { ReceiptKeeper } from './receipt-keeper.js';
 import { countedGroup, ReplicaCounts } from './replica-counts.js';
 import type { SharedMachine } from './shared-machine.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
+import { StoreReads } from './store-reads.js';
 import type { MakeWriteProtocol } from './writes/forwarded-writes.js';
 import { PendingWrites } from './writes/pending-writes.js';
 import { WriteProposer } from './writes/write-proposer.js';
@@ -106,6 +105,7 @@ export class RaftEngine implements RaftNodeEngine {
   private readonly awaitingDigest: DigestAnswer[] = [];
   private readonly memberChanges: MemberChanges;
   readonly clockEntries: ClockEntries;
+  private readonly storeReads: StoreReads;
   /** The latest terms in which this process has led, and the term of the entry that is being applied. */
   private ledTerms: readonly Term[] = [];
   private applyingTerm: Term = 0;
@@ -128,6 +128,7 @@ export class RaftEngine implements RaftNodeEngine {
     this.receipts = parts.shares.receipts;
     this.receiptKeeper = new ReceiptKeeper(parts, settings.requestMs);
     this.clockEntries = new ClockEntries(parts);
+    this.storeReads = new StoreReads(parts, this.machine, this.clockEntries);
     this.pending = new PendingWrites(settings.requestMs);
     this.router = parts.router ?? this.ownRouter();
     this.proposer = new WriteProposer(parts, this.pending, settings, (origin, answer) => {
@@ -150,7 +151,7 @@ export class RaftEngine implements RaftNodeEngine {
         beginRead: () => this.clockEntries.beginRead(),
         expireBy: (timeMs) => this.clockEntries.expireBy(timeMs),
         appliedIndex: () => store.lastApplied,
-        answer: (reads) => this.answerAll(reads),
+        answer: (reads) => this.storeReads.answerAll(reads),
       },
       settings.requestMs,
       settings.electionMs,
@@ -169,7 +170,7 @@ export class RaftEngine implements RaftNodeEngine {
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
     if (consistency === 'stale') {
-      this.answerAll([{ command, answer, origin: null }]);
+      this.storeReads.answerAll([{ command, answer, origin: null }]);
       return;
     }
     this.reads.add(command, answer, this.parts.host.steps.origin);
@@ -178,10 +179,10 @@ export class RaftEngine implements RaftNodeEngine {
 
   /** A read must not overtake an earlier one, which may be of the same connection, nor see a key whose time is over. */
   readAtOnce(command: ReadCommand, answer: Answer, origin = this.parts.host.steps.origin): boolean {
-    if (!this.reads.isEmpty || !this.isCurrentUnderLease) return false;
+    if (!this.reads.isEmpty || !this.storeReads.isCurrentUnderLease) return false;
     const reads = [{ command, answer, origin }];
     if (origin !== null) this.parts.host.steps.readAsked(reads, NO_CONTEXT, this.core.readRound, true);
-    this.answerAll(reads);
+    this.storeReads.answerAll(reads);
     return true;
   }
 
@@ -390,15 +391,6 @@ export class RaftEngine implements RaftNodeEngine {
     this.clockEntries.proposeDue();
   }
 
-  /** Whether a lease proves that the store has every write and every expiry that a read must see now. */
-  private get isCurrentUnderLease(): boolean {
-    const { clockEntries, core, store } = this;
-    if (store.lastApplied < core.commitIndex) return false;
-    if (core.hasLease) return clockEntries.expireBy() === 'done';
-    const leaderWallMs = core.leaderWallMsUnderLease;
-    return leaderWallMs !== null && clockEntries.isNoneDueBy(leaderWallMs);
-  }
-
   private ownRouter(): WriteRouter {
     const { core, host, turns } = this.parts;
     return new WriteRouter({
@@ -418,45 +410,6 @@ export class RaftEngine implements RaftNodeEngine {
     this.memberChanges.termBegan(term);
     this.router.termBegan(term, this.core, this.store.receipts.ofNodes);
     this.locks.termBegan(term);
-  }
-
-  /** The short reads of a batch see the same entries, so they share one reading of the clock. */
-  private answerAll(reads: readonly Read[]): void {
-    const { machine, shownMs } = this;
-    for (const read of reads) {
-      if (isLongRead(read.command)) this.answerLong(read);
-      else if (machine.isWhole) read.answer(this.replyTo(read.command, shownMs));
-      else machine.use(() => this.answerAll([read]));
-    }
-  }
-
-  private answerLong({ answer, command }: Read): void {
-    const begin = (): LongTask<Reply> => this.store.readLong(command, this.shownMs);
-    const guarded = (): LongTask<Reply> => guardTask(begin, (error) => this.readFailed(command, error));
-    if (needsStoreAlone(command)) this.machine.runAlone(guarded, answer);
-    else this.machine.run(guarded, answer);
-  }
-
-  private replyTo(command: ReadCommand, shownMs: number): Reply {
-    try {
-      return this.store.read(command, shownMs, this.parts.host.random);
-    } catch (error) {
-      return this.readFailed(command, error);
-    }
-  }
-
-  private readFailed({ arguments: [name = ''] }: ReadCommand, error: unknown): Reply {
-    return requestFailed(this.parts.host.log, name, error);
-  }
-
-  /**
-   * The clock affects the reply to TTL, but never which keys exist. That depends on the log alone, so a key
-   * that is due but not yet expired in the log is still visible. A linearizable read has waited for that entry.
-   */
-  private get shownMs(): number {
-    const { clock, host } = this.parts;
-    const nowMs = this.core.role === 'leader' ? clock.nowMs() : host.wallMs();
-    return Math.min(nowMs, this.store.nextExpiryMs - 1);
   }
 
   private transferEnded(target: NodeId, succeeded: boolean): void {
