@@ -1,7 +1,7 @@
 /** The rules on which the proof of a proxy's lease rests. */
 import { describe, expect, it } from 'vitest';
 import { NO_CHANGE } from '../../../../src/protocols/consensus/member-change.js';
-import type { RaftMessage } from '../../../../src/protocols/raft/messages.js';
+import type { AppendEntries, RaftMessage } from '../../../../src/protocols/raft/messages.js';
 import { Network } from '../network.js';
 import { voters } from '../single.js';
 
@@ -10,7 +10,12 @@ const WALL_MS = 5000;
 const PROXY = 'n4';
 
 /** n1 leads, and the lease that it assumed for its predecessors is over. The clock stands still, whatever the ticks do. */
-function cluster({ mayGrant = true, learners = [PROXY] } = {}) {
+function cluster({
+  mayGrant = true,
+  voting = ['n1', 'n2', 'n3'],
+  learners = [PROXY],
+  heartbeatTicks = 1,
+} = {}) {
   const clock = { nowMs: 0 };
   const proxies = {
     includes: (id: string) => id === PROXY,
@@ -18,8 +23,12 @@ function cluster({ mayGrant = true, learners = [PROXY] } = {}) {
     wallMs: () => WALL_MS + clock.nowMs,
   };
   const lease = { durationMs: LEASE_MS, nowMs: () => clock.nowMs, proxies };
-  const configuration = { ...voters('n1', 'n2', 'n3'), learners };
-  const network = new Network({ size: 3 + learners.length, configuration, options: { lease } });
+  const configuration = { ...voters(...voting), learners };
+  const network = new Network({
+    size: voting.length + learners.length,
+    configuration,
+    options: { heartbeatTicks, lease },
+  });
   const leader = network.elect('n1');
   const proxy = network.node(PROXY);
   const beat = (): void => {
@@ -137,6 +146,30 @@ describe('a leader', () => {
     expect(network.sent.findLast(({ type }) => type === 'readIndexResponse')).not.toHaveProperty('lease');
   });
 
+  it('grants nothing to a voter with the name of a proxy', () => {
+    const { ask, network } = cluster({ voting: ['n1', 'n2', 'n3', PROXY], learners: [] });
+    ask();
+    expect(network.sent.findLast(({ type }) => type === 'readIndexResponse')).not.toHaveProperty('lease');
+  });
+
+  it('grants no more than a new leader waits, even as the only voter, whose own lease has no end', () => {
+    const { ask, clock, readsAlone } = cluster({ voting: ['n1'], learners: ['n2', 'n3', PROXY] });
+    ask();
+    expect(readsAlone()).toBe(true);
+    clock.nowMs = LEASE_MS;
+    expect(readsAlone()).toBe(false);
+  });
+
+  it('sleeps over no tick while it waits for a proxy', () => {
+    const { ask, beat, leader, network } = cluster({ heartbeatTicks: 5 });
+    ask();
+    beat();
+    expect(leader.core.quietTicks).toBeGreaterThan(0);
+    network.loses = toProxy;
+    network.put('n1', 'a');
+    expect(leader.core.quietTicks).toBe(0);
+  });
+
   it('grants nothing while an entry is not committed', () => {
     const { ask, network, proxy } = cluster();
     network.loses = ({ type }) => type === 'appendEntries';
@@ -159,7 +192,7 @@ describe('a leader', () => {
     network.put('n1', 'a');
     clock.nowMs = LEASE_MS - 1;
     network.tickOnly('n1', 1);
-    expect([leader.machine, leader.core.quietTicks]).toEqual([[], 0]);
+    expect(leader.machine).toEqual([]);
     clock.nowMs = LEASE_MS;
     network.tickOnly('n1', 1);
     expect(leader.machine).toEqual(['a']);
@@ -248,6 +281,29 @@ describe('the news of a commit', () => {
     network.settle();
     expect(network.sent.slice(before).map(({ to }) => to)).toEqual([PROXY]);
     expect(proxy.machine).toEqual(['a']);
+  });
+
+  it('is answered if it is a probe for another place in the log', () => {
+    const { leader, network } = cluster();
+    network.put('n1', 'a');
+    leader.core.expectProposals(true);
+    network.put('n1', 'b');
+    const sent = network.sent.findLast((each) => toProxy(each) && 'entries' in each) as AppendEntries;
+    const before = network.sent.length;
+    const probe = { ...sent, entries: [], prevLogIndex: 1, leaderCommit: leader.core.commitIndex };
+    network.node(PROXY).core.step(probe);
+    network.settle();
+    expect(network.sent[before]).toMatchObject({ from: PROXY, type: 'appendEntriesResponse' });
+  });
+
+  it('is always answered without leases, where it looks like a heartbeat', () => {
+    const network = new Network();
+    network.elect('n1');
+    network.put('n1', 'a');
+    expect(network.sent.slice(-2).map(({ type }) => type)).toEqual([
+      'appendEntriesResponse',
+      'appendEntriesResponse',
+    ]);
   });
 
   it('is answered if it comes with a heartbeat', () => {
