@@ -15,8 +15,8 @@ import type {
   AppendEntries,
   AppendEntriesResponse,
   InstallSnapshot,
-  ProxyLease,
   RaftMessage,
+  ReadIndexResponse,
   Writable,
 } from '../../../protocols/raft/messages.js';
 import { decodeRuns, forEachPiece } from '../../wal/log/entry-runs.js';
@@ -45,6 +45,8 @@ const REFUSALS = [
   'overloaded',
   'noLeader',
 ] as const satisfies readonly RefusalReason[];
+/** In the place of a refusal. It needs `GATES.proxyLease`. */
+const LEASE_FOLLOWS = 128;
 
 /** Followers at the same index are sent the same array of entries, so its checksum is computed once. */
 const checksums = new WeakMap<readonly LogEntry[], number>();
@@ -114,10 +116,7 @@ function writeFields(output: OutputBuffer, message: RaftMessage): void {
       output.writeFloat64(message.incarnation);
       output.writeFloat64(message.context);
       output.writeFloat64(message.index);
-      output.writeByte(message.refused === null ? 0 : 1 + REFUSALS.indexOf(message.refused));
-      if (message.lease === undefined) return;
-      output.writeFloat64(message.lease.durationMs);
-      output.writeFloat64(message.lease.leaderWallMs);
+      writeReadOutcome(output, message);
       return;
     case 'timeoutNow':
       return;
@@ -192,8 +191,7 @@ function readFields(reader: PayloadReader, type: SmallType, addressed: Addressed
         incarnation: readInteger(reader),
         context: readInteger(reader),
         index: readInteger(reader),
-        refused: readRefusal(reader),
-        ...(reader.position < reader.bytes.length && { lease: readProxyLease(reader) }),
+        ...readReadOutcome(reader),
       };
     case 'timeoutNow':
       return { ...addressed, type };
@@ -317,18 +315,28 @@ export function readRequestId(reader: PayloadReader): number {
   throw new MalformedFrameError(`${requestId} is not a request number`);
 }
 
-function readProxyLease(reader: PayloadReader): ProxyLease {
-  const lease = { durationMs: reader.readFloat64(), leaderWallMs: reader.readFloat64() };
-  if (Number.isFinite(lease.durationMs) && Number.isFinite(lease.leaderWallMs)) return lease;
-  throw new MalformedFrameError('its lease has no time');
+type ReadOutcome = Pick<ReadIndexResponse, 'lease' | 'refused'>;
+
+function writeReadOutcome(output: OutputBuffer, { lease, refused }: ReadOutcome): void {
+  if (lease === undefined) {
+    output.writeByte(refused === null ? 0 : 1 + REFUSALS.indexOf(refused));
+    return;
+  }
+  output.writeByte(LEASE_FOLLOWS);
+  output.writeFloat64(lease.durationMs);
+  output.writeFloat64(lease.leaderWallMs);
 }
 
-function readRefusal(reader: PayloadReader): RefusalReason | null {
+function readReadOutcome(reader: PayloadReader): ReadOutcome {
   const code = reader.readByte();
-  if (code === 0) return null;
-  const reason = REFUSALS[code - 1];
-  if (reason === undefined) throw new MalformedFrameError('unknown reason');
-  return reason;
+  if (code === LEASE_FOLLOWS) {
+    const lease = { durationMs: reader.readFloat64(), leaderWallMs: reader.readFloat64() };
+    if (Number.isFinite(lease.durationMs + lease.leaderWallMs)) return { refused: null, lease };
+    throw new MalformedFrameError('its lease has no time');
+  }
+  const refused = code === 0 ? null : REFUSALS[code - 1];
+  if (refused === undefined) throw new MalformedFrameError('unknown reason');
+  return { refused };
 }
 
 export function writeConfiguration(output: OutputBuffer, configuration: Configuration): void {

@@ -134,6 +134,13 @@ const smallMessages: fc.Arbitrary<RaftMessage>[] = [
     context: integer,
   }),
   fc.record({
+    ...constants({ ...addressed, type: 'readIndexResponse' as const, refused: null }),
+    incarnation: integer,
+    context: integer,
+    index: integer,
+    lease: fc.record({ durationMs: fc.double({ min: 0, max: 1e6, noNaN: true }), leaderWallMs: integer }),
+  }),
+  fc.record({
     ...constants({ ...addressed, type: 'readIndexResponse' as const }),
     incarnation: integer,
     context: integer,
