@@ -31,6 +31,8 @@ const LAYERS = {
     journal: NODE,
     liveness: NODE,
     draining: PURE,
+    handover: PURE,
+    partners: NODE,
     recording: PURE,
     report: PURE,
     trace: PURE,

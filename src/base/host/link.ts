@@ -55,6 +55,8 @@ export interface Link {
   pause(): this;
   resume(): this;
   isPaused(): boolean;
+  /** Gives back what a `data` listener has just received, after it has paused the link. */
+  unshift(chunk: Buffer): void;
   /** Emits `timeout` after this long without progress in either direction; 0 turns that off. */
   setTimeout(timeoutMs: number): this;
   /** See `keepalive.ts`. */

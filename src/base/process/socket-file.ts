@@ -38,12 +38,12 @@ export interface SocketFile {
 
 /**
  * Listens on `name` in `folder`, without keeping the process alive. No other process may use that name. Null if the file cannot be
- * created, for example because the file system is full or has no sockets.
+ * created, for example because the file system is full or has no sockets. With `accept`, only this user may connect.
  */
-export function listenIn(folder: string, name: string): SocketFile | null {
+export function listenIn(folder: string, name: string, accept?: (socket: Socket) => void): SocketFile | null {
   // A socket refuses connections until it listens, so it gets its name only then.
   const draft = `.${name}`;
-  const server = createServer((socket) => socket.destroy()).on('error', () => undefined);
+  const server = createServer(accept ?? ((socket) => socket.destroy())).on('error', () => undefined);
   try {
     const { address, release } = addressOf(folder, draft);
     try {
@@ -52,7 +52,7 @@ export function listenIn(folder: string, name: string): SocketFile | null {
       release();
     }
     // To connect, a user needs permission to write. The folder decides who gets that far.
-    chmodSync(join(folder, draft), 0o666);
+    chmodSync(join(folder, draft), accept ? 0o600 : 0o666);
     renameSync(join(folder, draft), join(folder, name));
   } catch {
     server.close();

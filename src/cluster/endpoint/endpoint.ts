@@ -1,10 +1,12 @@
-/** One address for a whole cluster: it accepts clients, has each relayed to a node, and stops without losing a reply. */
+/** One address for a whole cluster: it accepts clients, has each handed over or relayed to a node, and stops without losing a reply. */
 
 import type { ClientHost } from '../../base/host/client-host.js';
 import type { Link } from '../../base/host/link.js';
 import { timeLimitOf } from '../../base/host/waiting.js';
 import { DRAIN_TIMES } from '../../contracts/draining/draining.js';
 import { awaitReaders } from '../../contracts/draining/unread-replies.js';
+import type { Channel } from '../../contracts/handover/handover.js';
+import { FirstBytes } from './first-bytes.js';
 import { type GreetingSettings, greetingOf } from './greeting.js';
 import { HEALTH_CHECK, healthReply } from './health-check.js';
 import type { ServedCluster } from './node-check.js';
@@ -31,6 +33,8 @@ export interface EndpointOptions extends GreetingSettings {
   killScripts(): Promise<boolean>;
   /** Whether a client may use a cluster that has no password. If not, it has been refused. `first` is what was read from it. */
   admits(client: Link, first: Buffer | undefined): Promise<boolean>;
+  /** Undefined if the node cannot be handed sockets. */
+  channelTo(node: string): Channel | undefined;
 }
 
 export class Endpoint {
@@ -49,16 +53,20 @@ export class Endpoint {
       options.log(message);
       options.incidents.report('outage', `The endpoint found that ${message}`);
     });
-    this.relay = new Relay(host, this.router, options.incidents);
+    this.relay = new Relay(host, this.router, options.incidents, options.channelTo);
   }
 
   /** Begins the routine checks, which go on until the process ends. */
   start(): void {
     this.host.after(this.router.cluster.adaptiveHeartbeat ? IDLE_ROUTINE_MS : ROUTINE_MS, () => {
       this.options.refresh();
-      this.router.checkRoutinely();
+      this.checkNodes();
       this.start();
     });
+  }
+
+  checkNodes(): void {
+    this.router.checkRoutinely();
   }
 
   update(cluster: ServedCluster): void {
@@ -66,15 +74,16 @@ export class Endpoint {
   }
 
   /**
-   * `client` must allow half-open connections: it may end its requests and still wait for the replies. A health check does not count as a
-   * client, so that watching a cluster causes no reads in it.
+   * `client` must allow half-open connections: it may end its requests and still wait for the replies. See also `first-bytes.ts`. A health
+   * check does not count as a client, so that watching a cluster causes no reads in it.
    */
   async accept(client: Link): Promise<void> {
     const { clients, options } = this;
     // The socket closes after an error, and that is handled.
     client.on('error', () => undefined);
     clients.add(client.once('close', () => clients.delete(client)));
-    const first = await this.readFirst(client);
+    const input = new FirstBytes(client);
+    const first = await input.within(this.host, FIRST_BYTES_MS);
     if (client.destroyed) return;
     options.refresh();
     if (first?.toString('latin1') === HEALTH_CHECK) {
@@ -83,11 +92,15 @@ export class Endpoint {
       return void client.end(healthReply(this.host.pid), () => client.destroy());
     }
     // The nodes see only the endpoint's user, so they cannot check this.
-    if (this.router.cluster.password === null && !(await options.admits(client, first))) return;
+    if (this.router.cluster.password === null && !(await options.admits(client, first)))
+      return void client.removeAllListeners('data').resume();
     const isAnswered = await this.hasKilledScripts(first);
-    if (isAnswered) client.write('+OK\r\n');
+    if (isAnswered) {
+      input.drop();
+      client.write('+OK\r\n');
+    }
     const greeting = greetingOf(options, this.hasShards, client.localAddress);
-    await this.relay.serve(client, greeting, isAnswered ? undefined : first);
+    await this.relay.serve(client, greeting, isAnswered ? undefined : input);
   }
 
   /**
@@ -98,6 +111,8 @@ export class Endpoint {
     const { clients, host, relay, router } = this;
     for (const client of clients) if (!client.writableEnded && !router.hasAdmitted(client)) client.destroy();
     router.drain();
+    // A node that hangs would keep its copies of the sockets open after this process has ended.
+    this.checkNodes();
     const readers = [...clients].flatMap((client) => relay.readers.get(client) ?? []);
     return awaitReaders(readers, DRAIN_TIMES.readMs, timeLimitOf(host, DRAIN_TIMES.totalMs + CLOSE_MS), host);
   }
@@ -110,18 +125,5 @@ export class Endpoint {
     const isKill =
       first !== undefined && SCRIPT_KILL.test(first.toString('latin1', 0, SCRIPT_KILL_BYTES_MAX));
     return isKill && this.router.cluster.password === null && this.options.killScripts();
-  }
-
-  /** Resolves with the first bytes, if they come soon. The client is then paused. */
-  private readFirst(client: Link): Promise<Buffer | undefined> {
-    return new Promise((resolve) => {
-      const finish = (bytes?: Buffer): void => {
-        cancel();
-        client.pause().removeAllListeners('data');
-        resolve(bytes);
-      };
-      const cancel = this.host.after(FIRST_BYTES_MS, finish);
-      client.on('data', finish);
-    });
   }
 }

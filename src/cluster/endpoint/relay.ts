@@ -1,6 +1,6 @@
 /**
- * Passes the bytes of a client to one node and back. It never parses or keeps them, and a connection never moves to another
- * node, so no command can be repeated. The node checks the password.
+ * Joins a client to one node. It hands the socket over if it can (`contracts/handover/handover.ts`), and otherwise passes the bytes on. It
+ * never parses or keeps them, and a connection never moves to another node, so no command can be repeated. The node checks the password.
  */
 
 import type { ClientHost } from '../../base/host/client-host.js';
@@ -8,18 +8,34 @@ import type { Link } from '../../base/host/link.js';
 import { SLOW_MACHINE } from '../../base/progress/timeouts.js';
 import { DRAIN_TIMES } from '../../contracts/draining/draining.js';
 import type { Reader } from '../../contracts/draining/unread-replies.js';
+import { ageMsOf, type Channel, Signal } from '../../contracts/handover/handover.js';
 import { invariant } from '../../protocols/consensus/invariant.js';
+import type { FirstBytes } from './first-bytes.js';
 import { GreetingReplies, withGeneration, withProof } from './greeting.js';
 import type { Route, Router } from './router.js';
 
 const NO_NODE = '-CLUSTERDOWN No node of the cluster accepts connections. See: conclave status\r\n';
 /** A socket copies a text up to this length without allocating a buffer. */
 const TEXT_BYTES_MAX = 16 * 1024;
+/** A sender is paused while this much waits for its receiver. The limit of a client's socket is too low for that. */
+const UNSENT_BYTES_MAX = 64 * 1024;
 
 /** See `IncidentFile`. */
 export interface Incidents {
   report(kind: 'outage', text: string): void;
   wakeReader(): void;
+}
+
+/** A client, and the endpoint's link to its node. */
+interface Pair {
+  readonly client: Link;
+  readonly node: Link;
+  readonly route: Route;
+  readonly reader: { sentMs: number };
+  hidden: GreetingReplies;
+  onGreeted?: () => void;
+  /** With which the node has ended the lifeline. */
+  lastSignal?: number;
 }
 
 export class Relay {
@@ -36,10 +52,11 @@ export class Relay {
     private readonly host: ClientHost,
     private readonly router: Pick<Router, 'assign' | 'cluster'>,
     private readonly incidents: Incidents,
+    private readonly channelTo: (node: string) => Channel | undefined,
   ) {}
 
-  /** The caller handles the errors of `client`. `first` is what it has already read from it. */
-  async serve(client: Link, greeting: readonly Buffer[], first?: Buffer): Promise<void> {
+  /** The caller handles the errors of `client`. Without `first`, it is not handed over. */
+  async serve(client: Link, greeting: readonly Buffer[], first?: FirstBytes): Promise<void> {
     const refused = new Set<Route>();
     for (;;) {
       const route = await this.router.assign(client, refused);
@@ -48,6 +65,8 @@ export class Relay {
         this.incidents.report('outage', 'The endpoint refused a connection, because no node answered');
         return void client.resume().end(NO_NODE, () => client.destroy());
       }
+      // Writing nothing reveals a reset behind unread input, which a client that has waited for long may have sent.
+      client.write('');
       if (await this.join(client, route, greeting, first)) return;
       refused.add(route);
     }
@@ -56,29 +75,20 @@ export class Relay {
   /** False if the node did not accept the connection; then it has received nothing. */
   private async join(
     client: Link,
-    { check: { address }, clients, generation, links, requests }: Route,
+    route: Route,
     greeting: readonly Buffer[],
-    first: Buffer | undefined,
+    first: FirstBytes | undefined,
   ): Promise<boolean> {
-    const { host, replies } = this;
-    let hidden = new GreetingReplies(greeting.length);
-    const reader = { socket: client, sentMs: Number.NEGATIVE_INFINITY };
-    this.readers.set(client, reader);
-    const receive = (bytes: number): boolean => {
-      if (client.destroyed) return true;
-      reader.sentMs = host.nowMs();
-      if (hidden.isDone) requests.answered(client, replies);
-      if (hidden.isDone && bytes <= TEXT_BYTES_MAX)
-        return this.send(client, client, replies.toString('latin1', 0, bytes));
-      const passed = hidden.strip(replies.subarray(0, bytes));
-      return passed.length === 0 || this.send(client, client, Buffer.from(passed));
-    };
-    const node = host.connect({
-      host: address.host,
-      port: address.clientPort,
+    const { check, clients, generation, links } = route;
+    const node = this.host.connect({
+      host: check.address.host,
+      port: check.address.clientPort,
       // Returning false pauses the node until the client has caught up.
-      onread: { buffer: replies, callback: receive },
+      onread: { buffer: this.replies, callback: (bytes) => this.receive(pair, bytes) },
     });
+    const reader = { socket: client, sentMs: Number.NEGATIVE_INFINITY };
+    const pair: Pair = { client, node, route, reader, hidden: new GreetingReplies(greeting.length) };
+    this.readers.set(client, reader);
     links.add(node);
     node.on('error', () => undefined).once('close', () => links.delete(node));
     const isConnected = await new Promise<boolean>((resolve) => {
@@ -91,28 +101,87 @@ export class Relay {
     }
     invariant(clients.has(client), 'a client was joined to a node that does not count it');
     const requestsAhead = withGeneration(withProof(greeting, this.proofFor(node)), generation);
-    hidden = new GreetingReplies(requestsAhead.length);
+    pair.hidden = new GreetingReplies(requestsAhead.length);
     node.write(Buffer.concat(requestsAhead));
     client.once('close', () => node.resume().end());
     client.on('drain', () => node.resume());
-    node.on('close', (hasFailed) => {
-      if (client.readable) this.incidents.wakeReader();
-      // A client that is still writing would never read the rest, and so never learn of the end.
-      if (hasFailed && !node.readableEnded && client.writableNeedDrain) client.destroy();
-      else this.endGently(client);
-      clients.delete(client);
-    });
-    const pass = (bytes: Buffer): void => {
-      if (node.readableEnded) return;
-      if (!this.send(client, node, bytes)) client.pause();
-      requests.sent(client, bytes);
-    };
-    client.on('data', pass).resume();
-    if (first !== undefined) pass(first);
-    node.on('drain', () => client.resume());
+    node.on('close', (hasFailed) => this.part(pair, hasFailed));
+    // Without a generation, nothing could stop the node from running what it reads after the endpoint has given it up.
+    if (first !== undefined && generation !== null && this.channelTo(check.address.id)?.isOpen)
+      this.handOver(pair, first, generation);
+    else this.passRequests(pair);
     if (client.readableEnded) node.end();
     else client.once('end', () => node.end());
     return true;
+  }
+
+  /** Waits for the first bytes, and for the replies to the greeting. Those show that the node has a session, and has not refused the client. */
+  private handOver(pair: Pair, first: FirstBytes, generation: number): void {
+    const { client, node, route } = pair;
+    const proceed = (): void => {
+      const { bytes } = first;
+      if (bytes === undefined) return;
+      const channel = this.channelTo(route.check.address.id);
+      if (!pair.hidden.isDone) route.requests.reported();
+      else if (channel?.isOpen) {
+        route.handedOver.add(client);
+        const address = `${node.localAddress}:${node.localPort}`;
+        channel.send({ address, generation, first: bytes.toString('latin1') }, client);
+      } else this.passRequests(pair);
+    };
+    first.onArrival = proceed;
+    pair.onGreeted = proceed;
+    proceed();
+  }
+
+  private passRequests({ client, node, route }: Pair): void {
+    const pass = (bytes: Buffer): void => {
+      if (node.readableEnded) return;
+      if (!this.send(client, node, bytes)) client.pause();
+      route.requests.sent(client, bytes);
+    };
+    client.removeAllListeners('data').on('data', pass).resume();
+    node.on('drain', () => client.resume());
+  }
+
+  /** The node has sent the first `bytes` of `replies`. Returns false if it should pause. */
+  private receive(pair: Pair, bytes: number): boolean {
+    const { client, hidden, reader, route } = pair;
+    const { replies } = this;
+    if (client.destroyed) return true;
+    if (route.handedOver.has(client)) {
+      for (const signal of replies.subarray(0, bytes))
+        if (signal === Signal.requests) route.requests.reported();
+        else pair.lastSignal = signal;
+      return true;
+    }
+    reader.sentMs = this.host.nowMs();
+    if (hidden.isDone) {
+      route.requests.answered(client, replies);
+      const isShort = bytes <= TEXT_BYTES_MAX;
+      return this.send(
+        client,
+        client,
+        isShort ? replies.toString('latin1', 0, bytes) : Buffer.from(replies.subarray(0, bytes)),
+      );
+    }
+    const passed = hidden.strip(replies.subarray(0, bytes));
+    const hasRoom = passed.length === 0 || this.send(client, client, Buffer.from(passed));
+    if (hidden.isDone) pair.onGreeted?.();
+    return hasRoom;
+  }
+
+  /** The link to the node has closed. */
+  private part({ client, lastSignal, node, reader, route }: Pair, hasFailed: boolean): void {
+    const isHandedOver = route.handedOver.has(client);
+    if (isHandedOver) reader.sentMs = this.host.nowMs() - ageMsOf(lastSignal ?? 0);
+    if (client.readable && lastSignal !== Signal.clientLeft) this.incidents.wakeReader();
+    // The fence has failed, so the node would run whatever is left of the input if some of it were dropped here.
+    if (isHandedOver && route.generation === null) client.end(() => client.destroy());
+    // A client that is still writing would never read the rest, and so never learn of the end.
+    else if (hasFailed && !node.readableEnded && client.writableLength >= UNSENT_BYTES_MAX) client.destroy();
+    else this.endGently(client);
+    route.clients.delete(client);
   }
 
   private proofFor(node: Link): string | undefined {
@@ -142,7 +211,7 @@ export class Relay {
       receiver.cork();
       if (this.corked.push(receiver) === 1) this.host.defer(this.flush);
     }
-    return receiver.write(bytes, 'latin1');
+    return receiver.write(bytes, 'latin1') || receiver.writableLength < UNSENT_BYTES_MAX;
   }
 
   private readonly flush = (): void => {

@@ -40,6 +40,8 @@ export interface Route {
   readonly check: NodeCheck;
   /** A client that has left stays here until the node has ended its connection, because its last writes may still be running. */
   readonly clients: Set<Link>;
+  /** Those of `clients` whose socket the node has too. */
+  readonly handedOver: WeakSet<Link>;
   /** The endpoint's own connections to the node, one for each client. */
   readonly links: Set<Link>;
   /** The generation of new connections; null if it could not be stored. */
@@ -199,7 +201,8 @@ export class Router {
     const sinceMs = this.host.nowMs();
     let waitingSinceMs = sinceMs;
     let preferenceEndMs = Number.POSITIVE_INFINITY;
-    for (const route of this.routes.values()) this.check(route);
+    // While the proxy works, the other nodes need no check. If it is slow to pass, the next tick asks them too.
+    for (const route of this.candidates()) this.check(route);
     for (;;) {
       this.planTick();
       await new Promise<void>((wake) => this.choosers.push(wake));
@@ -348,6 +351,7 @@ export class Router {
         () => this.mostSlots(),
       ),
       clients: new Set(),
+      handedOver: new WeakSet(),
       links: new Set(),
       generation: null,
       isFenced: false,
@@ -364,10 +368,11 @@ export class Router {
 
   /** A client that has closed its side by itself may want its last write done. That can happen until another client gets another node. */
   private disconnect(route: Route, reason: string): void {
-    const { check, clients, links } = route;
+    const { check, clients, handedOver, links } = route;
     if ([...clients].some((client) => !client.readableEnded && !client.destroyed)) this.fence(route);
     if (clients.size > 0) this.log(`${check.address.id} ${reason}; connections closed: ${clients.size}`);
-    for (const socket of [...clients, ...links]) socket.destroy();
+    // Closing one copy of a socket would tell its client nothing. The relay ends such a socket once its link has closed.
+    for (const socket of [...clients, ...links]) if (!handedOver.has(socket)) socket.destroy();
     clients.clear();
   }
 }

@@ -7,6 +7,8 @@ import type { EtcdPlace } from '../../base/process/call-etcd.js';
 import type { ProcessIdentity } from '../../base/process/process-identity.js';
 import type { ProcessState } from '../../base/process/table/process-table.js';
 import type { Clock, Waiting } from '../../base/system/poll.js';
+import type { Partner } from '../../contracts/partners/ask-partner.js';
+import type { NodeProgram } from '../../contracts/partners/server-commands.js';
 import type { NodeAddress } from '../api/backend.js';
 import type { ConnectOptions } from '../client/connect-to-node.js';
 import type { NodeConnection } from '../client/node-connection.js';
@@ -73,7 +75,7 @@ export interface Processes {
   ownIdentity(): ProcessIdentity;
   /** Resolves before the node has opened its ports. A failure to start shows as its end. */
   startNode(order: NodeOrder): Promise<StartedProcess>;
-  startEndpoint(file: string, logFile: string): Promise<StartedEndpoint>;
+  startEndpoint(file: string, logFile: string, partner?: Partner): Promise<StartedEndpoint>;
   /** The nodes and endpoints that were started with a file of this home, whatever their files say now. */
   findServers(homeFolder: string, place: 'here' | 'in containers'): readonly NodeProcess[];
   stateOf(identity: ProcessIdentity): ProcessState;
@@ -87,13 +89,9 @@ export interface Processes {
   countMemoryKills(): number | undefined;
 }
 
-export interface NodeOrder {
-  /** Its configuration. */
-  readonly file: string;
-  readonly logFile: string;
-  /** Flags for Node.js. */
-  readonly flags: readonly string[];
-  readonly usesTls: boolean;
+export interface NodeOrder extends NodeProgram {
+  /** It is asked to start the node, so that the two can pass sockets. */
+  readonly partner?: Partner | undefined;
   /** Keeps the node in the foreground: this gets a copy of its log, and the node stops when this process ends. */
   readonly onLog?: ((text: string) => void) | undefined;
 }

@@ -14,6 +14,8 @@ export const PROCESS_FILE = 'process.json';
 /** Also in the folder of a node. */
 export const CONFIGURATION_FILE = 'node.json';
 export const LOG_FILE = 'node.log';
+/** The endpoint has this file instead of a configuration. */
+export const ENDPOINT_FILE = 'endpoint.json';
 
 /** An empty file beside `PROCESS_FILE`. A node renews its modification time while it makes progress with long work. */
 export const PROGRESS_FILE = 'progress';

@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { closeLeakedDescriptors } from '../../base/process/inherited-descriptors.js';
 import {
   FAULTS_SIGNAL,
+  isAttached,
   LOG_FILE,
   type NodeConfiguration,
   REMOVED_CODE,
@@ -59,15 +60,25 @@ async function run(file: string): Promise<void> {
       process.exit(0);
     }, failed);
   };
-  const node = new ClusterNode(configuration, dirname(file), log, failed, stop);
+  // Only two parents give a node a channel: the command that runs a gateway in the foreground, and the endpoint.
+  const isGateway = isAttached(configuration);
+  const node = new ClusterNode(
+    configuration,
+    dirname(file),
+    log,
+    failed,
+    stop,
+    isGateway ? undefined : process,
+  );
   process.on(FAULTS_SIGNAL, () => node.updateFaults());
   process.on('SIGTERM', stop);
   process.on('SIGINT', stop);
   await node.start();
-  // Only a node in the foreground has a channel to the command that started it.
-  const stopAsOrphan = (): void => stop('the command that started it has ended');
-  process.on('disconnect', stopAsOrphan);
-  if (process.connected === false) stopAsOrphan();
+  if (isGateway) {
+    const stopAsOrphan = (): void => stop('the command that started it has ended');
+    process.on('disconnect', stopAsOrphan);
+    if (process.connected === false) stopAsOrphan();
+  }
   setInterval(rotateLog, LOG_CHECK_MS, join(dirname(file), LOG_FILE)).unref();
 }
 

@@ -16,6 +16,7 @@ import {
 import type { LinkFault } from '../../contracts/faults/node-fault.js';
 import { ClusterWitness } from '../../contracts/liveness/cluster-witness.js';
 import { removeScriptFiles } from '../../contracts/liveness/script-files.js';
+import type { Peer } from '../../contracts/partners/partner.js';
 import { ENGINES } from '../../contracts/report/engines.js';
 import { ClientServer } from '../redis/connections/client-server.js';
 import { stopServing } from '../redis/stop-serving.js';
@@ -29,6 +30,7 @@ import { linkFaultsIn } from './faults/node-faults.js';
 import { peerWitness } from './faults/peer-witness.js';
 import { frontEndHost } from './front-end-host.js';
 import { openReplica } from './open-replica.js';
+import { joinEndpoint } from './process/endpoint-partner.js';
 import { openPort } from './process/fatal-error.js';
 import { watchFolder } from './process/folder-watch.js';
 import { watchIdleness } from './process/idleness.js';
@@ -53,7 +55,7 @@ export class ClusterNode {
   /**
    * `folder` has the other files of the node, see `FAULTS_FOLDER` and `ETCD_FILE`. `failed` is called when the node cannot
    * continue; the process must then end. `finished` is called when the node has nothing left to do, for example because it
-   * was removed from its cluster; the process must then stop it and end normally.
+   * was removed from its cluster; the process must then stop it and end normally. `endpoint` is the parent process, if that is the endpoint.
    */
   constructor(
     configuration: NodeConfiguration,
@@ -61,6 +63,7 @@ export class ClusterNode {
     log: NodeLog,
     failed: (error: unknown) => void,
     private readonly finished: (cause: string) => void,
+    private readonly endpoint?: Peer,
   ) {
     this.runtime = new Runtime(configuration, folder, log, failed);
   }
@@ -99,6 +102,10 @@ export class ClusterNode {
     const lock = await lockFolder(dataFolder);
     teardown.add(() => lock.release());
     removeScriptFiles(folder);
+    // The manager may ask for an endpoint while the data loads. No socket comes before the port is open.
+    teardown.add(
+      joinEndpoint(configuration, folder, this.endpoint, (...given) => clients.takeOver(...given)),
+    );
     onProgress(lifeSigns.progressed);
     teardown.add(() => onProgress(null));
     const faultsOf = (peer: string): readonly LinkFault[] =>

@@ -258,6 +258,8 @@ export interface ConnectionPlan {
   readonly deafClients: number;
   /** A new endpoint starts once the old one has ended. */
   readonly endpointStops: readonly { readonly atMs: number; readonly isKill: boolean }[];
+  /** The chance that the endpoint can hand sockets to a process of a node. Without it, the endpoint always relays. */
+  readonly handoverChance?: number | undefined;
   readonly links: LinkPlan;
   /** The time that passes whenever a node looks at how much of its turn is left. */
   readonly workMs: number;

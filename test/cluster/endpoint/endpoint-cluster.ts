@@ -18,6 +18,11 @@ export class EndpointCluster extends Conclave {
     return endpoint;
   }
 
+  async endpoint(): Promise<EndpointStatus> {
+    const { endpoint }: Required<ClusterStatus> = await this.json('status');
+    return endpoint;
+  }
+
   /** The client never connects again. `node`: the one that serves it. */
   async connect(): Promise<{ redis: Redis; node: string; closed: Promise<unknown> }> {
     const { REDIS_URL } = await this.json('env');

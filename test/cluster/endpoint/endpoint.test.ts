@@ -44,6 +44,7 @@ test.each([
       refresh() {},
       killScripts,
       admits: async () => true,
+      channelTo: () => undefined,
     },
   );
   const served = once(server, 'connection').then(async ([link]) => {

@@ -17,3 +17,9 @@ test.for([
     requests[packet.startsWith('*') ? 'sent' : 'answered'](client, Buffer.from(packet));
   expect([requests.takeWaiting(), requests.takeWaiting()]).toEqual([checks === 1, false]);
 });
+
+test('requests that a node reports wait for two checks, since their replies are not seen', () => {
+  const requests = new OpenRequests(() => undefined);
+  requests.reported();
+  expect([1, 2, 3].map(() => requests.takeWaiting())).toEqual([true, true, false]);
+});

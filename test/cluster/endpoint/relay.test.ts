@@ -33,12 +33,13 @@ async function relayedClient(allowHalfOpen: boolean) {
   const route = {
     check: { address: { host: '127.0.0.1', clientPort: node.port } },
     clients: new Set([relayed]),
+    handedOver: new WeakSet(),
     links: new Set(),
     generation: null,
     requests: new OpenRequests(() => undefined),
   };
   const router = { assign: async () => route, cluster: { password: null } } as unknown as Router;
-  const relay = new Relay(processHost, router, new IncidentFile('/nowhere', Date.now));
+  const relay = new Relay(processHost, router, new IncidentFile('/nowhere', Date.now), () => undefined);
   await relay.serve(relayed, []);
   return { client, node, relay, relayed, route };
 }

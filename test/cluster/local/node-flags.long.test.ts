@@ -20,7 +20,7 @@ test('a flag that Node.js refuses is left out, and the others stay', async () =>
   writeFileSync(script, 'console.log(process.execArgv.join())');
   process.execPath = program;
   onTestFinished(() => void Object.assign(process, { execPath: real }));
-  const { ended } = startNode(
+  const { ended } = await startNode(
     { file: join(folder, 'node.json'), flags: [], logFile, usesTls: false },
     script,
   );

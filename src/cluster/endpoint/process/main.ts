@@ -18,6 +18,8 @@ import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import { progressedAtMs, witnessCluster } from '../../../contracts/liveness/cluster-witness.js';
 import { beginGeneration } from '../../../contracts/liveness/generations.js';
 import { killScripts } from '../../../contracts/liveness/script-files.js';
+import { startPartners } from '../../../contracts/partners/partner.js';
+import { nodeCommand, type ServerCommand } from '../../../contracts/partners/server-commands.js';
 import {
   clientPassword,
   endpointFile,
@@ -25,6 +27,7 @@ import {
   LISTENING,
   listenAt,
   nodeLimits,
+  nodeProgramOf,
   readEndpoint,
   readFaults,
   realHome,
@@ -32,7 +35,9 @@ import {
   settledMembersOf,
 } from '../../local/for-endpoint.js';
 import { Endpoint } from '../endpoint.js';
+import { HELD_BYTES_MAX } from '../first-bytes.js';
 import type { ServedCluster } from '../node-check.js';
+import { Channels } from './channels.js';
 
 closeLeakedDescriptors();
 const clusterFolder = resolve(process.argv[2] ?? '', '../..');
@@ -47,6 +52,7 @@ const owners = new OwnerCheck({
   refusal: deniedLine,
   log,
 });
+const channels = new Channels();
 const endpoint = new Endpoint(processHost, cluster, {
   ...settings,
   isLoopback,
@@ -55,11 +61,18 @@ const endpoint = new Endpoint(processHost, cluster, {
   refresh,
   killScripts: () => killScripts(clusterFolder),
   admits: (client, first) => owners.admits(client, first),
+  channelTo: channels.to,
 });
 const files = new FileChanges([endpointFile(home, name), home.recordFile(name)]);
 const listeners: Server[] = [];
 
 witnessCluster(clusterFolder);
+
+if (process.connected) channels.add(process);
+// An endpoint that cannot listen must end.
+process.channel?.unref();
+// The system also sends this when a child is paused, which then cannot report the requests that wait for it.
+process.on('SIGCHLD', () => endpoint.checkNodes());
 
 // Neither a full disk nor the end of the command that started it may stop the endpoint.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
@@ -83,17 +96,31 @@ lockFolder()
 
 /** The lock shows other containers that the endpoint runs. */
 async function lockFolder(): Promise<void> {
-  const lock = await takeSocketLock(dirname(endpointFile(home, name)));
+  const folder = dirname(endpointFile(home, name));
+  const lock = await takeSocketLock(folder);
   if (lock === null) throw new Error('another process is the endpoint of this cluster');
-  process.on('exit', () => lock.close());
+  const partners = startPartners(folder, commandFor, channels.add);
+  process.on('exit', () => {
+    partners?.close();
+    lock.close();
+  });
   process.on('SIGTERM', () => {
     for (const server of listeners.splice(0)) server.close();
     void endpoint.stop().then(() => process.exit(0));
   });
 }
 
+function commandFor(file: string): ServerCommand | null {
+  const record = requireClusterRecord(home, name);
+  const program = record.members
+    .map(({ id }) => nodeProgramOf(home, record, id))
+    .find((one) => one.file === file);
+  return program === undefined ? null : nodeCommand(program);
+}
+
 function newServer(): Server {
-  return createServer({ allowHalfOpen: true, noDelay: true }, (client) => void endpoint.accept(client));
+  const options = { allowHalfOpen: true, highWaterMark: HELD_BYTES_MAX, noDelay: true };
+  return createServer(options, (client) => void endpoint.accept(client));
 }
 
 /** Follows the files of the cluster, and ends the process once they are deleted. */

@@ -147,7 +147,7 @@ class ForegroundGateway {
       removeCluster(home, name);
       throw error;
     }
-    const { failed, launched } = await startEachNode(home, record, [GATEWAY], options.onLog);
+    const { failed, launched } = await startEachNode(home, record, [GATEWAY], { onLog: options.onLog });
     if (launched[0] === undefined) throw failed[0]?.error;
     return { node: launched[0], record };
   }

@@ -1,17 +1,17 @@
 /** Adds, starts, stops and removes the endpoint of a cluster. The caller holds the operation lock. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { hasCode, UserError } from '../../../base/errors/user-error.js';
+import { attempt, hasCode, UserError } from '../../../base/errors/user-error.js';
 import { packageVersion } from '../../../base/system/package-version.js';
 import { DRAIN_TIMES } from '../../../contracts/draining/draining.js';
 import { clusterOption, type UpResult } from '../../api/clusters.js';
 import type { EndpointChoice } from '../../api/endpoint.js';
 import { type EndpointStatus, endpointState } from '../../api/status.js';
-import { recordProcess } from '../launch/launch.js';
+import { partnerIn, recordProcess } from '../launch/launch.js';
 import { clusterListeningOn, describeReservation, nameListener, stopAdvice } from '../ports/port-owners.js';
 import { PORT_ATTEMPTS_MAX, Ports } from '../ports/ports.js';
 import { settledProcessesOf, stopNodes } from '../processes/stop-nodes.js';
-import { type ClusterRecord, readableRecords } from '../registry/cluster-record.js';
+import { type ClusterRecord, readableRecords, readClusterRecord } from '../registry/cluster-record.js';
 import {
   ENDPOINT,
   type EndpointSettings,
@@ -208,7 +208,13 @@ async function removeEndpoint(home: Home, cluster: string): Promise<void> {
 /** Resolves with what the new process prints; empty if it ends or hangs instead. */
 async function launch(home: Home, cluster: string): Promise<string> {
   const logFile = home.nodeLogFile(cluster, ENDPOINT);
-  const { answer, identity } = await home.machine.startEndpoint(endpointFile(home, cluster), logFile);
+  const proxy = attempt(() => readClusterRecord(home, cluster))?.proxy;
+  const partner = proxy === undefined ? undefined : partnerIn(home, cluster, proxy);
+  const { answer, identity } = await home.machine.startEndpoint(
+    endpointFile(home, cluster),
+    logFile,
+    partner,
+  );
   if (identity !== null) recordProcess(home, cluster, ENDPOINT, identity, packageVersion());
   return answer;
 }

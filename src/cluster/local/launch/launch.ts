@@ -4,11 +4,13 @@ import { hasCode } from '../../../base/errors/user-error.js';
 import type { ProcessIdentity } from '../../../base/process/process-identity.js';
 import { packageVersion } from '../../../base/system/package-version.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
+import type { Partner } from '../../../contracts/partners/ask-partner.js';
 import type { NodeOrder, StartedProcess } from '../machine.js';
 import { formerPortsOf } from '../processes/migrations/former-ports.js';
-import { writeNodeConfiguration, writeNodeProcess } from '../processes/node-files.js';
-import { gatewayDownError, isSupervised, kindOf } from '../registry/cluster-kind.js';
+import { readIfAllowed, writeNodeConfiguration, writeNodeProcess } from '../processes/node-files.js';
+import { gatewayDownError, isSupervised, kindOf, nodeProgramOf } from '../registry/cluster-kind.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
+import { ENDPOINT } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 
 export interface LaunchedNode extends StartedProcess {
@@ -28,12 +30,29 @@ export async function launchNode(
 ): Promise<LaunchedNode> {
   if (isSupervised(record) && onLog === undefined) throw gatewayDownError(record);
   writeNodeConfiguration(home, record, id, formerPortsOf(home, record));
-  const [file, logFile] = [home.nodeConfigurationFile(record.name, id), home.nodeLogFile(record.name, id)];
-  const logBytes = (): number => home.machine.factsOf(logFile)?.size ?? 0;
+  const program = nodeProgramOf(home, record, id);
+  const logBytes = (): number => home.machine.factsOf(program.logFile)?.size ?? 0;
   const logOffset = logBytes();
-  const started = await home.machine.startNode({ file, logFile, onLog, ...kindOf(record).process });
+  const partner = getsSockets(record, id) ? partnerIn(home, record.name, ENDPOINT) : undefined;
+  const started = await home.machine.startNode({ ...program, onLog, partner });
   if (started.identity !== null) recordProcess(home, record.name, id, started.identity, packageVersion());
   return { ...started, id, logOffset, hasLogged: () => logBytes() !== logOffset };
+}
+
+/**
+ * Whether the endpoint should start the node, to hand it the sockets of its clients. The node then has the environment and the limits of the
+ * endpoint. That suits the proxy, which is a part of it, and the nodes of a new cluster, whose endpoint the same command has started.
+ */
+function getsSockets(record: ClusterRecord, id: string): boolean {
+  return id === record.proxy || (kindOf(record).ownsNodes && !record.formed && !record.keepsConnections);
+}
+
+/** The process of `id`, if it can start another one: see `contracts/partners/partner.ts`. */
+export function partnerIn(home: Home, cluster: string, id: string): Partner | undefined {
+  const identity = readIfAllowed(home, cluster, id);
+  if (identity?.release !== packageVersion() || identity.isStopping) return undefined;
+  // Without a process table, this process can follow only its own children.
+  return home.machine.isTableRefused() ? undefined : { folder: home.nodeFolder(cluster, id), identity };
 }
 
 /**

@@ -20,12 +20,17 @@ export interface StartedNodes {
   readonly failed: readonly FailedNode[];
 }
 
+export interface LaunchOptions extends Pick<NodeOrder, 'onLog'> {
+  /** It runs once the record is saved. */
+  readonly beforeLaunch?: (() => Promise<unknown> | undefined) | undefined;
+}
+
 /** Returns before the nodes have opened their ports. The caller holds the operation lock. */
 export async function startEachNode(
   home: Home,
   planned: ClusterRecord,
   ids: readonly string[],
-  onLog?: NodeOrder['onLog'],
+  { beforeLaunch, onLog }: LaunchOptions = {},
 ): Promise<StartedNodes> {
   const failed: FailedNode[] = [];
   let record = notePowerFailure(home, completeRecovery(home, planned));
@@ -43,6 +48,7 @@ export async function startEachNode(
   if (sound.length > 0) record = admitEarlierData(home, record);
   saveClusterRecord(home, record);
   new Ports(home, record.name).keep(record);
+  await beforeLaunch?.();
   const launched: LaunchedNode[] = [];
   for (const id of sound) {
     try {

@@ -6,8 +6,9 @@ import { attempt } from '../../../base/errors/user-error.js';
 import { isContained } from '../../../base/process/namespaces.js';
 import { identityOf, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import { systemTable } from '../../../base/process/table/system-table.js';
+import { ENDPOINT_FILE } from '../../../contracts/configuration/configuration.js';
 import type { NodeProcess } from '../machine.js';
-import { ENDPOINT, ENDPOINT_FILE } from '../registry/endpoint-file.js';
+import { ENDPOINT } from '../registry/endpoint-file.js';
 
 const NODE_COMMAND = /main\.js[\0 ](\/[^\0]*clusters)\/([^/]+)\/([^/]+)\/(\w+\.json)[\0\s]*$/;
 

@@ -43,7 +43,7 @@ export const realMachine: Machine = {
     (await import('../../../base/process/call-etcd.js')).callEtcd(place, path, body),
   portClaims: (clusterFolder) => new LinkedClaims(clusterFolder),
   startNode: async (order) => (await import('./start-servers.js')).startNode(order),
-  startEndpoint: async (file, logFile) => (await import('./start-servers.js')).startEndpoint(file, logFile),
+  startEndpoint: async (...order) => (await import('./start-servers.js')).startEndpoint(...order),
 };
 
 export function realHome(folder: string): Home {

@@ -2,13 +2,14 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import type { NodeConfiguration } from '../../../contracts/configuration/configuration.js';
+import type { NodeProgram } from '../../../contracts/partners/server-commands.js';
 import { ENGINES, type EngineTraits } from '../../../contracts/report/engines.js';
 import { groupOf, type Sharding, shardIds } from '../../../contracts/shards/slots.js';
 import { GROUP_ID, type GroupId } from '../../../protocols/consensus/types.js';
 import { clusterOption } from '../../api/clusters.js';
-import type { NodeOrder } from '../machine.js';
 import { type AttachedRecord, type ClusterRecord, idsOf, votingMembersOf } from './cluster-record.js';
 import { etcdMembersOf, localAccess } from './etcd-settings.js';
+import type { Home } from './home.js';
 import { hasEtcdPorts } from './migrations/etcd-ports.js';
 
 /** With fewer, no majority is left while one restarts. */
@@ -29,7 +30,7 @@ export interface ClusterKind extends EngineTraits {
   readonly immovablePorts: readonly number[];
   /** Why clients are not served while one node restarts; null if they are. */
   readonly downtime: string | null;
-  readonly process: Pick<NodeOrder, 'flags' | 'usesTls'>;
+  readonly process: Pick<NodeProgram, 'flags' | 'usesTls'>;
   /** The command that deletes or forgets it. */
   readonly removal: string;
   nodeSettings(node: string): Partial<NodeConfiguration>;
@@ -118,4 +119,13 @@ export function gatewayDownError(record: ClusterRecord): UserError {
 /** Unlike `down`, it keeps the data of an ephemeral cluster. `all` would leave out the proxy. */
 export function stopAllCommand(record: ClusterRecord): string {
   return `conclave node stop ${record.proxy === undefined ? 'all' : idsOf(record).join()}${clusterOption(record)}`;
+}
+
+export function nodeProgramOf(home: Home, record: ClusterRecord, id: string): NodeProgram {
+  const { name } = record;
+  return {
+    file: home.nodeConfigurationFile(name, id),
+    logFile: home.nodeLogFile(name, id),
+    ...kindOf(record).process,
+  };
 }

@@ -4,6 +4,7 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { attempt, hasCode, UserError } from '../../../base/errors/user-error.js';
 import { ALL_ADDRESSES, ALL_IPV4_ADDRESSES } from '../../../base/system/bind-address.js';
+import { ENDPOINT_FILE } from '../../../contracts/configuration/configuration.js';
 import { ENDPOINT_FOLDER } from '../../../contracts/liveness/generations.js';
 import { PORT_MAX, PORT_MIN } from '../../../contracts/settings/cluster-settings.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
@@ -17,7 +18,6 @@ import { writeJson } from './write-whole.js';
 
 /** The endpoint has its folder, log and recorded process like a node of this name, which no node can have. */
 export const ENDPOINT = ENDPOINT_FOLDER;
-export const ENDPOINT_FILE = 'endpoint.json';
 /** What its process prints once it accepts connections. */
 export const LISTENING = 'listening';
 export const IN_USE = 'EADDRINUSE';

@@ -94,10 +94,14 @@ async function startBesideEndpoint(
   record: ClusterRecord,
 ): Promise<RunningNodes> {
   const { data, endpoint } = plan;
-  const starting = startNewNodes(home, record, options);
-  if (data === null && endpoint.port === undefined && home.machine.isThere(home.recordFile(record.name)))
-    await Promise.allSettled([starting, arrangeEndpoint(home, record, endpoint)]);
-  const nodes = await starting;
+  let arranging: Promise<unknown> | undefined;
+  const beforeLaunch = (): Promise<unknown> | undefined => {
+    if (data === null && endpoint.port === undefined)
+      arranging ??= Promise.allSettled([arrangeEndpoint(home, record, endpoint)]);
+    // Without a proxy, the nodes get the sockets of the clients, so the endpoint has to start them.
+    return record.keepsConnections ? undefined : arranging;
+  };
+  const nodes = await startNewNodes(home, record, { ...options, beforeLaunch }).finally(() => arranging);
   // The nodes have moved to other ports, which the endpoint must know before its first client.
   if (connectionKeyOf(nodes.record) !== connectionKeyOf(record)) await stopEndpoint(home, record.name);
   return nodes;

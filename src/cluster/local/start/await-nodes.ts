@@ -6,7 +6,7 @@ import type { UpOptions, UpResult } from '../../api/clusters.js';
 import type { ClusterStatus } from '../../api/status.js';
 import { NodeEndedError } from '../launch/node-exit.js';
 import { describeFailures, type FailedNode, requireQuorum } from '../launch/node-failure.js';
-import { type StartedNodes, startEachNode } from '../launch/start-nodes.js';
+import { type LaunchOptions, type StartedNodes, startEachNode } from '../launch/start-nodes.js';
 import { PORT_ATTEMPTS_MAX, Ports } from '../ports/ports.js';
 import { awaitSockets } from '../processes/migrations/former-ports.js';
 import { ROLLBACK_GRACE_MS, stopNodes } from '../processes/stop-nodes.js';
@@ -34,7 +34,7 @@ export interface RunningNodes extends Pick<UpResult, 'failed' | 'proxyChange' | 
   readonly record: ClusterRecord;
 }
 
-export interface NodesOptions extends UpOptions {
+export interface NodesOptions extends UpOptions, Pick<LaunchOptions, 'beforeLaunch'> {
   readonly wait: boolean;
   /** No node moves to this port. */
   readonly endpointPort: number | undefined;
@@ -104,7 +104,7 @@ async function startNodes(
   let record = planned;
   for (let attempt = 1; ; attempt += 1) {
     options.signal?.throwIfAborted();
-    const started = await startEachNode(home, record, ids);
+    const started = await startEachNode(home, record, ids, { beforeLaunch: options.beforeLaunch });
     record = started.record;
     const mayMove = canChangePorts(record, ids);
     try {

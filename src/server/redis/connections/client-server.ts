@@ -11,6 +11,7 @@ import { isAttached } from '../../../contracts/configuration/configuration.js';
 import { DRAIN_TIMES, type DrainTimes } from '../../../contracts/draining/draining.js';
 import { awaitReaders, type Reader } from '../../../contracts/draining/unread-replies.js';
 import type { FaultInForce } from '../../../contracts/faults/saved-fault.js';
+import type { Handover } from '../../../contracts/handover/handover.js';
 import { BlockedClients } from '../../replica/services/blocking/blocked-clients.js';
 import { DEFAULT_KEYS_MAX } from '../../replica/services/tracking/tracked-keys.js';
 import { Tracking } from '../../replica/services/tracking/tracking.js';
@@ -52,6 +53,7 @@ import { announceFailovers } from '../sentinel/failover-news.js';
 import { resetStatistics } from '../settings/config.js';
 import { ClientDrains } from './client-drains.js';
 import type { DrainClock } from './connection-drain.js';
+import type { RequestReports } from './lifeline.js';
 import { Session } from './session.js';
 
 const SWEEP_MS = 250;
@@ -114,6 +116,7 @@ export class ClientServer {
   private readonly context: ServerContext;
   private cancelSweep: Cancel | undefined;
   private accepted = 0;
+  private readonly reports: RequestReports = { latestMs: Number.NEGATIVE_INFINITY };
   private isClosed = false;
   private readonly recorder: TrafficRecorder;
   readonly withSightings: WithSightings;
@@ -318,6 +321,14 @@ export class ClientServer {
     this.sessions.add(session);
     this.drains.opened(session);
     this.intercept(session);
+  }
+
+  /** Moves a session to the socket of its client. Without a socket, the hand-over has failed, unless it is done already. */
+  takeOver(handover: Handover, socket: Link | undefined): void {
+    const session = this.sessions.values().find((one) => one.awaits(handover));
+    if (session === undefined) socket?.destroy();
+    else if (socket === undefined) session.destroy();
+    else session.takeOver(socket, Buffer.from(handover.first, 'latin1'), this.reports);
   }
 
   /** Incomplete requests and unread replies hold memory and connections that others may need. */

@@ -7,6 +7,7 @@ import { probeAfter } from '../../../base/host/keepalive.js';
 import type { Link } from '../../../base/host/link.js';
 import { ErrorReply, PushReply, type Reply } from '../../../base/resp/reply.js';
 import type { Reader } from '../../../contracts/draining/unread-replies.js';
+import type { Handover } from '../../../contracts/handover/handover.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import { ClientCache } from '../context/client-cache.js';
 import { ClientData } from '../context/client-data.js';
@@ -22,6 +23,7 @@ import { RequestRunner } from '../requests/request-runner.js';
 import { ClientInput } from './client-input.js';
 import type { ConnectionDrain } from './connection-drain.js';
 import { Gates } from './gates.js';
+import { Lifeline, type RequestReports } from './lifeline.js';
 
 /** If a request has to wait and more than this many bytes follow it, reading stops. */
 const WAITING_BYTES_PAUSE = 64 * 1024;
@@ -54,11 +56,15 @@ export class Session extends ClientData implements Client, MemoryHolder {
   blockedAtMs = 0;
   /** The bytes of this connection that are counted in the memory of all connections. */
   private notedInputBytes = 0;
+  /** Null unless the endpoint has handed the client's socket over. */
+  private lifeline: Lifeline | null = null;
+  /** The bytes that `link` has not counted, because they came before the hand-over. */
+  private earlierBytes = { bytesRead: 0, bytesWritten: 0 };
 
   constructor(
     readonly id: number,
     readonly server: ServerContext,
-    private readonly link: Link,
+    private link: Link,
     private readonly ended: () => void,
   ) {
     super();
@@ -76,11 +82,38 @@ export class Session extends ClientData implements Client, MemoryHolder {
     );
     this.address = `${link.remoteAddress}:${link.remotePort}`;
     this.localAddress = `${link.localAddress}:${link.localPort}`;
+    this.listen();
+  }
+
+  private listen(): void {
+    const { link } = this;
     link.on('data', (chunk: Buffer) => this.receive(chunk));
     link.on('end', () => this.endInput());
     link.on('error', () => link.destroy());
     link.on('close', () => this.cleanUp());
-    this.probeAfter(server.keepalive.seconds);
+    this.probeAfter(this.server.keepalive.seconds);
+  }
+
+  /** Whether this session waits for that hand-over. One that is closing does not: the endpoint learns of that, and closes the socket. */
+  awaits({ address, generation }: Handover): boolean {
+    return (
+      this.address === address && this.generation === generation && this.lifeline === null && !this.isClosing
+    );
+  }
+
+  /** Continues on the client's own socket, from which the endpoint has read `first`. */
+  takeOver(socket: Link, first: Buffer, reports: RequestReports): void {
+    const { bytesRead, bytesWritten } = this.link;
+    const lifeline = new Lifeline(this.link, socket, reports);
+    this.earlierBytes = { bytesRead: bytesRead + first.length, bytesWritten };
+    this.lifeline = lifeline;
+    this.link = socket;
+    this.output.takeOver(socket);
+    socket.on('close', () =>
+      lifeline.end(this.inputEnded, this.server.scheduler.nowMs() - this.output.sentMs),
+    );
+    this.listen();
+    this.receive(first);
   }
 
   probeAfter(seconds: number): void {
@@ -98,6 +131,7 @@ export class Session extends ClientData implements Client, MemoryHolder {
     if (this.hasBacklog) this.output.flushSoon();
     this.note();
     this.server.loop.endInput();
+    this.lifeline?.reportRequests(this.input.receivedMs);
   }
 
   private endInput(): void {
@@ -239,7 +273,7 @@ export class Session extends ClientData implements Client, MemoryHolder {
 
   /** Ends the session, but leaves its link open for the replies that it has been passed. */
   release(): Reader {
-    this.link.end();
+    this.link.end(() => this.lifeline !== null && this.link.destroy());
     this.cleanUp();
     return { socket: this.link, sentMs: this.output.sentMs };
   }
@@ -319,8 +353,12 @@ export class Session extends ClientData implements Client, MemoryHolder {
   }
 
   get totals(): Client['totals'] {
-    const { bytesRead, bytesWritten } = this.link;
-    return { bytesIn: bytesRead, bytesOut: bytesWritten, commands: this.runner.answeredCount };
+    const { earlierBytes, link } = this;
+    return {
+      bytesIn: earlierBytes.bytesRead + link.bytesRead,
+      bytesOut: earlierBytes.bytesWritten + link.bytesWritten,
+      commands: this.runner.answeredCount,
+    };
   }
 
   get authenticated(): boolean {
@@ -347,7 +385,7 @@ export class Session extends ClientData implements Client, MemoryHolder {
     this.isProbe = true;
     this.output.isCounted = false;
     statistics.connectionsReceived = Math.max(0, statistics.connectionsReceived - 1);
-    statistics.bytesReceived = Math.max(0, statistics.bytesReceived - this.link.bytesRead);
+    statistics.bytesReceived = Math.max(0, statistics.bytesReceived - this.totals.bytesIn);
   }
 
   push(reply: Reply): void {

@@ -78,9 +78,11 @@ export class ClientOutput implements OutputHolder {
   /** Since when the client is expected to read, and for how long it may read nothing. */
   private awaited = { sinceMs: 0, timeoutMs: 0 };
   private closed = false;
+  /** The endpoint has a copy of the socket, and keeps that open for the client's last reads. */
+  private isShared = false;
 
   constructor(
-    private readonly link: Link,
+    private link: Link,
     private readonly server: OutputContext,
     private readonly owner: OutputOwner,
   ) {
@@ -101,6 +103,18 @@ export class ClientOutput implements OutputHolder {
       },
     );
     this.spool = new ReplySpool(server.memory, server.scheduler, () => this.flushSoon());
+    this.listen();
+  }
+
+  /** Continues on a socket that the endpoint has handed over. All earlier replies must have left. */
+  takeOver(socket: Link): void {
+    this.link = socket;
+    this.isShared = true;
+    this.listen();
+  }
+
+  private listen(): void {
+    const { link, server } = this;
     link.on('drain', () => {
       link.setTimeout(0);
       this.isHurried = false;
@@ -226,7 +240,8 @@ export class ClientOutput implements OutputHolder {
   end(last = '', lingerMs = LINGER_MS): void {
     if (this.link.writableEnded) return;
     this.link.end(last, () => {
-      if (!this.closed)
+      if (this.isShared) this.link.destroy();
+      else if (!this.closed)
         this.lingerTimer = this.server.scheduler.timeouts.start(lingerMs, () => this.link.destroy(), {
           excuses: SLOW_MACHINE,
         });

@@ -59,6 +59,7 @@ const connections = fields({
   tools: few(fields({ clockAheadMs: number(-MS_MAX, MS_MAX), hasLongReplies: v.boolean() })),
   deafClients: whole(0, 1000),
   endpointStops: few(fields({ atMs: moment, isKill: v.boolean() })),
+  handoverChance: v.optional(number(0, 1)),
   links,
   workMs: number(0, 10),
   pipelineDepthMax: count,

@@ -70,7 +70,11 @@ export class Connections {
     this.peers = connections.peers && new PeerNetwork(this.machine, connections.peers, network);
     const promises = promisesOf(plan);
     this.kept = plan.proxy === undefined ? null : new KeptConnections(this.machine);
-    this.endpoint = new EndpointProcess(this.machine, () => promises.losesNoReply && !this.areNodesServing);
+    this.endpoint = new EndpointProcess(
+      this.machine,
+      () => promises.losesNoReply && !this.areNodesServing,
+      (id) => this.servers.get(id)?.channel,
+    );
     const world: ClientWorld = {
       ...this.machine,
       ...promises,

@@ -1,6 +1,6 @@
 /** The real endpoint in a simulated process, which is stopped or killed from time to time. */
 
-import { Endpoint } from '../../../cluster/endpoint/endpoint.js';
+import { Endpoint, type EndpointOptions } from '../../../cluster/endpoint/endpoint.js';
 import type { ServedCluster } from '../../../cluster/endpoint/node-check.js';
 import { CLUSTER_ID, deployedAddressesOf, ENDPOINT_PORT, type Machine, Program } from './machine.js';
 
@@ -15,6 +15,7 @@ export class EndpointProcess {
   constructor(
     private readonly machine: Machine,
     private readonly isRestarting: () => boolean,
+    private readonly channelTo: EndpointOptions['channelTo'],
   ) {
     this.start();
     for (const { atMs, isKill } of machine.connections.endpointStops)
@@ -53,6 +54,7 @@ export class EndpointProcess {
       refresh: () => endpoint.update(this.cluster),
       killScripts: async () => false,
       admits: async () => true,
+      channelTo: this.channelTo,
     });
     this.machine.loopback.listen(ENDPOINT_PORT, program.process, (link) => {
       endpoint.accept(link).catch(program.failed);

@@ -5,6 +5,7 @@ import { pollUntil, type TimeLimit } from '../../../base/host/waiting.js';
 import type { Timeouts } from '../../../base/progress/timeouts.js';
 import { REPLY_BYTES_MAX, REQUEST_BYTES_MAX } from '../../../base/resp/limits.js';
 import type { NodeConfiguration } from '../../../contracts/configuration/configuration.js';
+import type { Channel } from '../../../contracts/handover/handover.js';
 import { PeerTraffic } from '../../../contracts/report/peer-traffic.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
@@ -26,12 +27,15 @@ import { simulatedMachineDisk } from '../world/disk/machine-disk.js';
 import type { NodeProcess, Server } from '../world/node-process.js';
 import type { SimulatedReplica } from '../world/replicas.js';
 import type { SimulatedNode } from '../world/simulated-node.js';
+import { SimulatedLink } from './links/simulated-link.js';
 import { addressesOf, CLUSTER_ID, type Machine, SimulatedProcess } from './machine.js';
 import { NodePeers } from './peers/node-peers.js';
 import type { PeerNetwork } from './peers/peer-network.js';
 
 const HALF_REQUEST_MS = 30_000;
 const CONNECTIONS_MAX = 4096;
+/** A socket may wait behind many others, so its session can have ended meanwhile. */
+const HANDOVER_MS = [0.1, 0.1, 2, 200];
 
 const SYSTEM: SystemFacts = {
   pid: 0,
@@ -54,6 +58,8 @@ export class NodeServer implements Server {
   readonly host: Host;
   readonly process: SimulatedProcess;
   readonly peers: NodePeers | undefined;
+  /** Undefined if this process is no partner of the endpoint, which then relays. */
+  readonly channel: Channel | undefined;
   /** Null until the replica has started. */
   clients: ClientServer | null = null;
   stage: 'starting' | 'serving' | 'draining' | 'drained' | 'ended' = 'starting';
@@ -75,6 +81,9 @@ export class NodeServer implements Server {
     const newProcess = (): SimulatedProcess =>
       new SimulatedProcess(own, node.clock, host.timeouts ?? missing('witness'));
     this.process = newProcess();
+    const { handoverChance = 0 } = connections;
+    if (handoverChance > 0 && machine.random.of('partners').chance(handoverChance))
+      this.channel = this.openChannel();
     // Virtual time otherwise stands still during a turn, so no turn would ever be used up.
     this.loop = new EventLoop(this.process.scheduler.defer, () => {
       queue.standStill(connections.workMs);
@@ -134,6 +143,21 @@ export class NodeServer implements Server {
     this.machine.loopback.close(this.address.clientPort, this.process);
     this.process.closeLinks();
     this.peers?.ended();
+  }
+
+  private openChannel(): Channel {
+    const { machine, process } = this;
+    const isOpen = (): boolean => this.stage !== 'ended';
+    return {
+      get isOpen(): boolean {
+        return isOpen();
+      },
+      send: (handover, link) => {
+        if (!(link instanceof SimulatedLink)) missing('real sockets');
+        const delayMs = machine.random.of('partners').pick(HANDOVER_MS);
+        link.sendTo(process, delayMs, (copy) => this.clients?.takeOver(handover, copy));
+      },
+    };
   }
 
   private async awaitOtherDrains(limit: TimeLimit): Promise<readonly NodeId[]> {

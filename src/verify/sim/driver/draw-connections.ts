@@ -106,6 +106,7 @@ function drawConnections(random: Random, { durationMs, engine }: Plan, isGentle:
     pipelineDepthMax: random.pick([4, 16_384, 16_384]),
     memoryBytesMax: 4 * MEBIBYTE,
     dataBytesMax: MEBIBYTE,
+    handoverChance: random.pick([0, 0.5, 1, 1]),
   };
 }
 

@@ -45,6 +45,22 @@ test.each(['crash', 'pause', 'stop', 'partition'])(
   },
 );
 
+test.each([0, 1])(
+  'the clients leave a paused proxy if its chance to get their sockets is %d',
+  async (handoverChance) => {
+    let repliesMeanwhile = 0;
+    const onStep: RunOptions['onStep'] = (step) => {
+      const isMeanwhile = step.timeMs > STRIKE_MS + 400 && step.timeMs < 2400;
+      if (isMeanwhile && step.type === 'completed' && step.client.startsWith('a1')) repliesMeanwhile += 1;
+    };
+    const plan = planOf({}, strike('pause', ['p1']));
+    const links = { ...plan.connections!.links, stallChance: 0 };
+    const connections = { ...plan.connections!, handoverChance, links };
+    expect((await simulate({ ...plan, connections }, { onStep })).violation).toBeNull();
+    expect(repliesMeanwhile).toBeGreaterThan(0);
+  },
+);
+
 test('a Paxos run ends although a client observes a lock that nobody has taken', async () => {
   const plan = planOf({ engine: 'paxos', durationMs: 50 }, []);
   const connections = { ...plan.connections!, applications: [], programs: ['locks' as const] };

@@ -30,6 +30,8 @@ const deaf =
   (count: number): Trait =>
   ({ connections }) =>
     connections!.deafClients === count;
+const handsOver: Trait = ({ connections }) => connections!.handoverChance === 1;
+const endpointKills: Trait = ({ connections }) => connections!.endpointStops.some(({ isKill }) => isKill);
 const smallBuffers: Trait = ({ connections }) => connections!.links.bufferBytes < 20_000;
 
 const SITUATIONS: [title: string, runs: number, choices: PlanChoices, traits: Trait[]][] = [
@@ -44,6 +46,18 @@ const SITUATIONS: [title: string, runs: number, choices: PlanChoices, traits: Tr
     3,
     {},
     [fault('clogged-link', 2200), application('streams', true)],
+  ],
+  [
+    'the endpoint gives up a node that has its sockets',
+    1,
+    {},
+    [handsOver, leaderFault('pause', 2200), application('streams', true)],
+  ],
+  [
+    'the endpoint is killed while a node has its sockets',
+    1,
+    {},
+    [handsOver, endpointKills, application('streams', true)],
   ],
   ['own clients lose their node', 4, {}, [tools, leaderFault('partition', 1500)]],
   [

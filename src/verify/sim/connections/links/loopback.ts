@@ -5,6 +5,7 @@ import type { LinkPlan } from '../../plan.js';
 import type { EventQueue } from '../../world/event-queue.js';
 import type { RandomStreams } from '../../world/random-streams.js';
 import { type LinkOwner, SimulatedLink } from './simulated-link.js';
+import { SimulatedSocket } from './simulated-socket.js';
 
 const FIRST_FREE_PORT = 32_768;
 
@@ -38,10 +39,15 @@ export class Loopback {
     const { plan, queue } = this;
     this.freePort += 1;
     const medium = { plan, queue, random: this.random.of(`port ${port}`) };
-    const link = new SimulatedLink(medium, owner, this.freePort, port, false, onread);
+    const link = new SimulatedLink(new SimulatedSocket(medium, this.freePort, port), owner, false, onread);
     const listener = this.listeners.get(port);
     const accepted =
-      listener && new SimulatedLink(medium, listener.owner, port, this.freePort, listener.allowsHalfOpen);
+      listener &&
+      new SimulatedLink(
+        new SimulatedSocket(medium, port, this.freePort),
+        listener.owner,
+        listener.allowsHalfOpen,
+      );
     link.connectTo(accepted ?? null);
     if (listener === undefined || accepted === undefined) return link;
     listener.owner.plan(0, () => {

@@ -6,16 +6,11 @@
  */
 
 import type { Link, LinkEvents, LinkTarget } from '../../../../base/host/link.js';
-import type { Random } from '../../../../base/random/random.js';
-import type { LinkPlan } from '../../plan.js';
-import type { EventQueue } from '../../world/event-queue.js';
+import { type SimulatedSocket, type SocketUser, TRAVEL_MS } from './simulated-socket.js';
 
 /** As in Node.js: a write that leaves this much unsent returns false, and one read takes at most this much. */
 const WRITE_BYTES_HIGH = 16 * 1024;
 const READ_BYTES_MAX = 64 * 1024;
-const TRAVEL_MS = 0.05;
-const SPLIT_MS_MAX = 2;
-const STALL_MS_MAX = 300;
 
 export interface LinkOwner {
   /** The open ones, which close when the process ends. */
@@ -24,23 +19,13 @@ export interface LinkOwner {
   soon(action: () => void): void;
 }
 
-export interface Medium {
-  readonly queue: EventQueue;
-  readonly random: Random;
-  readonly plan: LinkPlan;
-}
-
-interface Segment {
-  /** Null: the sender has closed its side. */
-  bytes: Buffer | null;
-  readonly readableMs: number;
-}
-
 type Listener = (value: never) => void;
 
-export class SimulatedLink implements Link {
+export class SimulatedLink implements Link, SocketUser {
   readonly localAddress = '127.0.0.1';
   readonly remoteAddress = '127.0.0.1';
+  readonly localPort: number;
+  readonly remotePort: number;
   bytesRead = 0;
   bytesWritten = 0;
   readableEnded = false;
@@ -49,18 +34,15 @@ export class SimulatedLink implements Link {
   writableEnded = false;
   writableCorked = 0;
   destroyed = false;
-  /** Null until it is connected. */
-  private peer: SimulatedLink | null = null;
   private readonly listeners = new Map<keyof LinkEvents, readonly Listener[]>();
-  /** What the process has written and the system has not taken, and what the system holds for the process. */
+  /** What the process has written and the system has not taken. */
   private readonly unsent: Buffer[] = [];
-  private unread: Segment[] = [];
-  private unreadBytes = 0;
+  /** What was given back with `unshift`. As with the endpoint's sockets, that fills the buffer, so the link reads nothing from the system. */
+  private held: Buffer | null = null;
   /** Null until someone has said whether to read. */
   private isFlowing: boolean | null;
   private isReadPlanned = false;
-  private isReset = false;
-  private isClogged = false;
+  private isOnItsWay = false;
   private hasSentEnd = false;
   private afterEnd: (() => void) | undefined;
   private idle: { readonly timeoutMs: number } | null = null;
@@ -68,15 +50,30 @@ export class SimulatedLink implements Link {
 
   /** Unless `allowsHalfOpen`, it closes its own side once the other has. */
   constructor(
-    private readonly medium: Medium,
+    private readonly socket: SimulatedSocket,
     private readonly owner: LinkOwner,
-    readonly localPort: number,
-    readonly remotePort: number,
     private readonly allowsHalfOpen: boolean,
     private readonly onread?: LinkTarget['onread'],
   ) {
     this.isFlowing = onread === undefined ? null : true;
+    this.localPort = socket.localPort;
+    this.remotePort = socket.remotePort;
+    socket.users.add(this);
     owner.links.add(this);
+  }
+
+  /** Opens the same socket in another process. On its way, it keeps the socket open and notices nothing. */
+  sendTo(owner: LinkOwner, delayMs: number, arrived: (copy: SimulatedLink) => void): void {
+    new SimulatedLink(this.socket, owner, this.allowsHalfOpen).travel(delayMs, arrived);
+  }
+
+  private travel(delayMs: number, arrived: (copy: SimulatedLink) => void): void {
+    this.isOnItsWay = true;
+    this.owner.plan(delayMs, () => {
+      this.isOnItsWay = false;
+      arrived(this);
+      this.planRead();
+    });
   }
 
   get readable(): boolean {
@@ -84,13 +81,13 @@ export class SimulatedLink implements Link {
   }
 
   get hasEndedAtBothSides(): boolean {
-    return this.destroyed && this.peer?.destroyed !== false;
+    return this.destroyed && this.socket.peer?.isClosed !== false;
   }
 
   /** Null: nothing listens at the other side. */
   connectTo(peer: SimulatedLink | null): void {
-    if (peer !== null) peer.peer = this;
-    this.peer = peer;
+    if (peer !== null) peer.socket.peer = this.socket;
+    this.socket.peer = peer?.socket ?? null;
     this.owner.plan(TRAVEL_MS, () => {
       if (peer === null) this.close('ECONNREFUSED');
       else if (!this.destroyed) this.emit('connect');
@@ -167,8 +164,12 @@ export class SimulatedLink implements Link {
     return this.isFlowing === false;
   }
 
+  unshift(chunk: Buffer): void {
+    this.held = chunk;
+  }
+
   setTimeout(timeoutMs: number): this {
-    const { queue } = this.medium;
+    const { queue } = this.socket.medium;
     const idle = { timeoutMs };
     const check = (): void => {
       if (this.idle !== idle || this.destroyed) return;
@@ -188,7 +189,7 @@ export class SimulatedLink implements Link {
   }
 
   resetAndDestroy(): this {
-    if (!this.destroyed) this.peer?.takeReset();
+    if (!this.destroyed) this.socket.resetsAtClose = true;
     return this.destroy();
   }
 
@@ -207,19 +208,14 @@ export class SimulatedLink implements Link {
 
   /** Nothing arrives in a clogged direction, so the buffers fill up, until a later call frees it. */
   clog(output: boolean, input: boolean): void {
-    this.clogInput(input);
-    this.peer?.clogInput(output);
+    this.socket.clog(input);
+    this.socket.peer?.clog(output);
   }
 
   /** The network resets the connection, so both sides get an error. */
   breakOff(): void {
-    this.takeReset();
-    this.peer?.takeReset();
-  }
-
-  private clogInput(isClogged: boolean): void {
-    this.isClogged = isClogged;
-    this.planRead();
+    this.socket.takeReset();
+    this.socket.peer?.takeReset();
   }
 
   private emit<Event extends keyof LinkEvents>(event: Event, value?: Parameters<LinkEvents[Event]>[0]): void {
@@ -233,10 +229,8 @@ export class SimulatedLink implements Link {
     if (this.destroyed) return;
     this.destroyed = true;
     this.owner.links.delete(this);
-    if (this.unreadBytes > 0) this.peer?.takeReset();
-    else if (!this.hasSentEnd) this.peer?.take(null);
+    this.socket.release(this);
     this.unsent.length = 0;
-    this.unread = [];
     this.writableLength = 0;
     this.writableNeedDrain = false;
     if (code !== null) this.owner.soon(() => this.emit('error', Object.assign(new Error(code), { code })));
@@ -245,22 +239,23 @@ export class SimulatedLink implements Link {
 
   /** Passes to the system as much as its buffers take. */
   private send(): void {
-    const { peer, unsent } = this;
+    const { socket, unsent } = this;
+    const { peer } = socket;
     if (peer === null || this.destroyed || this.writableCorked > 0) return;
-    if (this.isReset && unsent.length > 0) this.close('EPIPE');
-    const room = peer.destroyed ? this.writableLength : this.medium.plan.bufferBytes - peer.unreadBytes;
+    if ((socket.isReset || socket.isShutDown) && unsent.length > 0) this.close('EPIPE');
+    const room = peer.isClosed ? this.writableLength : socket.medium.plan.bufferBytes - peer.unreadBytes;
     if (unsent.length > 0 && room > 0) {
       const bytes = takeBytes(unsent, Math.min(room, this.writableLength));
       this.writableLength -= bytes.length;
-      this.activeMs = this.medium.queue.nowMs;
-      if (peer.destroyed) this.takeReset();
+      this.activeMs = this.nowMs;
+      if (peer.isClosed) socket.takeReset();
       else peer.take(bytes);
     }
     if (unsent.length > 0 || this.destroyed) return;
     if (this.writableNeedDrain) this.owner.soon(() => this.drain());
     if (!this.writableEnded || this.hasSentEnd) return;
     this.hasSentEnd = true;
-    peer.take(null);
+    socket.shutDown();
     this.owner.soon(() => {
       this.afterEnd?.();
       if (this.readableEnded) this.destroy();
@@ -273,86 +268,59 @@ export class SimulatedLink implements Link {
     this.emit('drain');
   }
 
-  /** The system has taken this from the other side. */
-  private take(bytes: Buffer | null): void {
-    if (this.destroyed || this.isReset) return;
-    const { plan, queue, random } = this.medium;
-    const add = (part: Buffer | null, afterMs: number): void => {
-      const readableMs = Math.max(queue.nowMs + TRAVEL_MS, this.unread.at(-1)?.readableMs ?? 0) + afterMs;
-      this.unread.push({ bytes: part, readableMs });
-      this.unreadBytes += part?.length ?? 0;
-    };
-    const isSplit = bytes !== null && bytes.length > 1 && random.chance(plan.splitChance);
-    const at = isSplit ? random.integer(1, bytes.length - 1) : 0;
-    if (isSplit) add(bytes.subarray(0, at), 0);
-    const stallMs = random.chance(plan.stallChance) ? random.between(0, STALL_MS_MAX) : 0;
-    add(bytes?.subarray(at) ?? null, stallMs + (isSplit ? random.between(0, SPLIT_MS_MAX) : 0));
-    this.planRead();
-  }
-
-  /** What has arrived stays readable, unless the process writes first. */
-  private takeReset(): void {
-    if (this.destroyed || this.isReset) return;
-    this.isReset = true;
-    this.unread = this.unread.filter(({ readableMs }) => readableMs <= this.medium.queue.nowMs + TRAVEL_MS);
-    this.unreadBytes = this.unread.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0);
-    this.owner.plan(0, () => this.send());
-    this.planRead();
-  }
-
   /** Even a paused link notices an end or a reset, unless bytes are unread before it. */
   private get mayRead(): boolean {
-    const [first] = this.unread;
-    if (!this.readable || this.isClogged) return false;
-    return first === undefined ? this.isReset : first.bytes === null || this.isFlowing === true;
+    const { isClogged, isReset, unread } = this.socket;
+    const [first] = unread;
+    if (!this.readable || isClogged || this.isOnItsWay) return false;
+    if (this.held !== null) return this.isFlowing === true;
+    return first === undefined ? isReset : first.bytes === null || this.isFlowing === true;
   }
 
-  private planRead(): void {
+  planRead(): void {
     if (this.isReadPlanned || !this.mayRead) return;
     this.isReadPlanned = true;
-    this.owner.plan((this.unread[0]?.readableMs ?? 0) - this.medium.queue.nowMs, () => {
+    const readableMs = this.held === null ? (this.socket.unread[0]?.readableMs ?? 0) : 0;
+    this.owner.plan(readableMs - this.nowMs, () => {
       this.isReadPlanned = false;
       if (this.mayRead) this.read();
       this.planRead();
     });
   }
 
+  planSend(cause: 'room' | 'reset'): void {
+    if (cause === 'reset') this.owner.plan(0, () => this.send());
+    else if (this.unsent.length > 0) this.owner.plan(TRAVEL_MS, () => this.send());
+  }
+
   private read(): void {
-    const [first] = this.unread;
-    if (first === undefined) this.close('ECONNRESET');
+    const { held } = this;
+    const [first] = this.socket.unread;
+    this.held = null;
+    if (held !== null) this.emit('data', held);
+    else if (first === undefined) this.close('ECONNRESET');
     else if (first.bytes === null) {
       this.readableEnded = true;
       this.emit('end');
       if (this.hasSentEnd) this.destroy();
       else if (!this.allowsHalfOpen) this.end();
-    } else this.deliver(this.takeReadable(Math.max(first.readableMs, this.medium.queue.nowMs)));
+    } else this.deliver(Math.max(first.readableMs, this.nowMs));
   }
 
-  private takeReadable(nowMs: number): Buffer {
-    const parts: Buffer[] = [];
-    let room = Math.min(READ_BYTES_MAX, this.onread?.buffer.length ?? READ_BYTES_MAX);
-    for (
-      let [next] = this.unread;
-      next?.bytes && next.readableMs <= nowMs && room > 0;
-      [next] = this.unread
-    ) {
-      const part = next.bytes.subarray(0, room);
-      parts.push(part);
-      room -= part.length;
-      next.bytes = next.bytes.subarray(part.length);
-      if (next.bytes.length === 0) this.unread.shift();
-    }
-    return Buffer.concat(parts);
-  }
-
-  private deliver(chunk: Buffer): void {
-    const { onread, peer } = this;
-    this.unreadBytes -= chunk.length;
+  private deliver(untilMs: number): void {
+    const { onread } = this;
+    const chunk = this.socket.read(
+      untilMs,
+      Math.min(READ_BYTES_MAX, onread?.buffer.length ?? READ_BYTES_MAX),
+    );
     this.bytesRead += chunk.length;
-    this.activeMs = this.medium.queue.nowMs;
-    if (peer !== null && peer.unsent.length > 0) peer.owner.plan(TRAVEL_MS, () => peer.send());
+    this.activeMs = this.nowMs;
     if (onread === undefined) this.emit('data', chunk);
     else if (!onread.callback(chunk.copy(onread.buffer))) this.pause();
+  }
+
+  private get nowMs(): number {
+    return this.socket.medium.queue.nowMs;
   }
 }
 
