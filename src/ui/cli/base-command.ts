@@ -66,6 +66,8 @@ export abstract class BaseCommand extends Command {
 
   private described: Promise<DescribedProject> | undefined;
 
+  private isJson: boolean | undefined;
+
   private endExplicitTimeout: (() => void) | undefined;
 
   private readonly uses = new Map<string, ClusterUse>();
@@ -335,6 +337,12 @@ export abstract class BaseCommand extends Command {
     }))
       this.warning(sentence);
     return parsed;
+  }
+
+  /** oclif looks through the environment each time, which takes longer than printing a line. */
+  override jsonEnabled(): boolean {
+    this.isJson ??= super.jsonEnabled();
+    return this.isJson;
   }
 
   override logJson(json: unknown): void {
