@@ -22,8 +22,14 @@ export interface AnsweredLine extends ReadLine {
   readonly reply: Reply;
 }
 
+interface Opened {
+  readonly backend: Backend;
+  readonly atMs: number;
+  hasOperations?: boolean;
+}
+
 export class ArrivedLines {
-  private opened: { readonly backend: Backend; readonly atMs: number } | null = null;
+  private opened: Opened | null = null;
   /** The next line is the last one. */
   private answered: AnsweredLine[] = [];
   private wasQuick = true;
@@ -39,6 +45,14 @@ export class ArrivedLines {
 
   set backend(backend: Backend | undefined) {
     this.opened = backend === undefined ? null : { backend, atMs: performance.now() };
+  }
+
+  /** Whether `backend` is open and has no unfinished operation, such as a rewind. */
+  get isSettled(): boolean {
+    const { opened } = this;
+    if (opened === null) return false;
+    opened.hasOperations ??= opened.backend.operations.length > 0;
+    return !opened.hasOperations;
   }
 
   /** Whether the next command has its reply already. */

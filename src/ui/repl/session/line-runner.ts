@@ -3,7 +3,7 @@
 import { InterruptedError } from '../../../base/errors/interrupted.js';
 import { attempt } from '../../../base/errors/user-error.js';
 import { blockingMsOf } from '../../../base/resp/blocking-time.js';
-import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import type { BinaryString, Reply, Words } from '../../../base/resp/reply.js';
 import { seconds } from '../../../base/text/figures.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { replyToJson, withLines } from '../../../base/text/reply-text.js';
@@ -199,15 +199,17 @@ export class LineRunner {
     arrived: ArrivedLines,
   ): Promise<AnsweredLine | undefined> {
     const { at, timer } = this.options.settings;
-    if (readOf(first.request) === null || timer !== 'off' || run.showsTables) return undefined;
+    if (readOf(first.request) === null || timer !== 'off' || run.showsTables || !this.redis.isPlain)
+      return undefined;
     const backend = await this.wake(arrived);
     // A selector such as `random` chooses anew for each line.
     if (backend === undefined || (at !== null && !backend.nodes.some(({ id }) => id === at)))
       return undefined;
     run.wokenBackend = backend;
     const route = await this.route(run);
+    const ask = (words: Words): Promise<Reply> => this.send(run, route, words);
     const understand = (line: string): Understood => this.understand(line);
-    arrived.keep(await readAhead(first, arrived, { run, redis: this.redis, route, understand }));
+    arrived.keep(await readAhead(first, arrived, { ask, run, redis: this.redis, route, understand }));
     return arrived.take(first.line);
   }
 
@@ -261,8 +263,15 @@ export class LineRunner {
     if (isFollowed(words) && !this.redis.inTransaction) return this.follow(run, route, words);
     await run.confirmCommand(route.backend, words, route.options.timeoutMs);
     this.reportKeyUse(run, words);
+    const reply = await this.send(run, route, words);
+    const table = run.showsTables ? replyTable(words, reply, run.formatValue) : null;
+    if (table === null) this.show(run, withLines(words, reply));
+    else run.write(table);
+  }
+
+  private send(run: Run, route: Route, words: Words): Promise<Reply> {
     const startedMs = performance.now();
-    const reply = await run
+    return run
       .whileQuerying(
         [words],
         () => this.redis.call(route, words),
@@ -278,9 +287,6 @@ export class LineRunner {
         const explained = await backend.explain(error, options.nodes, performance.now() - startedMs);
         throw explainUnknownCommand(explained, words, this.verbs);
       });
-    const table = run.showsTables ? replyTable(words, reply, run.formatValue) : null;
-    if (table === null) this.show(run, withLines(words, reply));
-    else run.write(table);
   }
 
   /** The writes of a transaction enter the log together, with EXEC. */

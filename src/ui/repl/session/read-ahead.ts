@@ -1,6 +1,6 @@
 /** Sends the consecutive reads of a script together. No read passes another line, and an error is left to the line that it concerns. */
 
-import { attempt } from '../../../base/errors/user-error.js';
+import { attempt, hasCode } from '../../../base/errors/user-error.js';
 import { changesNothing } from '../../../base/resp/catalog/read-commands.js';
 import type { BinaryString, Reply, Words } from '../../../base/resp/reply.js';
 import { toBinary } from '../../../base/text/binary-text.js';
@@ -13,6 +13,8 @@ interface Reading {
   readonly run: Run;
   readonly redis: RedisLine;
   readonly route: Route;
+  /** Sends one command in the usual way. */
+  readonly ask: (words: Words) => Promise<Reply>;
   readonly understand: (line: string) => Understood;
 }
 
@@ -34,16 +36,17 @@ export function readOf(request: Request): Words | null {
 export async function readAhead(
   first: ReadLine,
   arrived: ArrivedLines,
-  { redis, route, run, understand }: Reading,
+  { ask, redis, route, run, understand }: Reading,
 ): Promise<readonly AnsweredLine[]> {
+  // `get` has a connection of its own, which matters if reads may be stale. It also warns while keys may be missing.
+  const takesGet = (): boolean =>
+    route.options.consistency === 'linearizable' && !redis.hasSetup && arrived.isSettled;
   const lines: ReadLine[] = [];
   const sent: Words[] = [];
   function* commands(): Generator<Words> {
-    let isGetAlike: boolean | undefined;
     for (const each of linesFrom(first, arrived, understand)) {
-      if (each.request.kind === 'verb') isGetAlike ??= actsLikeGet(redis, route);
       const words = readOf(each.request);
-      if (words === null || (each.request.kind === 'verb' && !isGetAlike)) return;
+      if (words === null || (each.request.kind === 'verb' && !takesGet())) return;
       lines.push(each);
       sent.push(words);
       yield words;
@@ -55,12 +58,18 @@ export async function readAhead(
     return replies;
   };
   const replies = await run.whileQuerying(sent, reading, () => redis.disconnect());
+  if (replies.length === 0 && first.request.kind === 'verb' && takesGet()) return getAlone(first, ask);
   return lines.slice(0, replies.length).map((each, at) => ({ ...each, reply: replies[at] ?? null }));
 }
 
-/** `get` has a connection of its own, which matters if reads may be stale. It also warns while keys may be missing. */
-function actsLikeGet(redis: RedisLine, { backend, options }: Route): boolean {
-  return options.consistency === 'linearizable' && !redis.hasSetup && backend.operations.length === 0;
+/** Parsing the flags of `get` would take longer than the read. Only the command itself can show a collection. */
+async function getAlone(first: ReadLine, ask: Reading['ask']): Promise<readonly AnsweredLine[]> {
+  try {
+    return [{ ...first, reply: await ask(readOf(first.request) ?? []) }];
+  } catch (error) {
+    if (hasCode(error, 'WRONGTYPE')) return [];
+    throw error;
+  }
 }
 
 /** Leaves out comments, and ends before a line that is repeated or has a mistake. */

@@ -59,10 +59,14 @@ export class RedisLine {
     return reply;
   }
 
-  /** See `Keys.readAhead`. */
+  /** See `Keys.readAhead`, and ask `isPlain` first. */
   async readAhead(route: Route, commands: Iterable<Words>): Promise<readonly Reply[]> {
-    const isPlain = !this.inTransaction && !this.isWatching && this.lost === null;
-    return isPlain ? (await this.keysFor(route)).readAhead(commands) : [];
+    return (await this.keysFor(route)).readAhead(commands);
+  }
+
+  /** Whether neither a transaction nor WATCH is open, not even a lost one. */
+  get isPlain(): boolean {
+    return !this.inTransaction && !this.isWatching && this.lost === null;
   }
 
   /** Whether commands have set options such as READONLY, which conclave's commands do not follow. */
