@@ -186,6 +186,13 @@ test('if the node is lost among the reads, another one answers the rest', async 
   expect(await ended).toEqual({ exitCode: 0, output: '7\n8\n8\n7\n', messages: '' });
 });
 
+test('the reads of a transaction move with it to another node', async () => {
+  const { cluster, runLines } = await openScript();
+  await runLines(['MULTI', 'GET a', 'GET b']);
+  await cluster.node('n1').stop();
+  expect(await runLines(['GET a', 'EXEC'])).toMatchObject({ output: 'QUEUED\n1) 1\n2) 2\n3) 1\n' });
+});
+
 test('get warns on each line while keys may be missing', async () => {
   const { cluster, runLines } = await openScript();
   cluster.operations = [{ kind: 'rewind', undoRevision: 1, command: 'conclave rewind 5m' }];
