@@ -3,7 +3,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { ErrorReply, OK, type Words } from '../../../src/base/resp/reply.js';
 import { processHost } from '../../../src/base/system/process-host.js';
 import { ClusterKeys } from '../../../src/cluster/client/cluster-keys.js';
-import { orderingOf } from '../../../src/cluster/client/read-pipeline.js';
+import { NodeConnection } from '../../../src/cluster/client/node-connection.js';
+import { orderingOf, ReadPipeline } from '../../../src/cluster/client/read-pipeline.js';
 import { ENGINES, type EngineName } from '../../../src/contracts/report/engines.js';
 import { type Behaviour, greeting, ListeningNode } from './listening-node.js';
 
@@ -61,8 +62,12 @@ test('of endless reads, only a bounded number is taken', async () => {
 });
 
 test('large replies end a pipeline early, and make the next one short', async () => {
-  const value = 'x'.repeat(3 * 2 ** 20);
-  const { keys } = await open(([, key]) => (key === 'large' ? value : key));
-  expect((await keys.readAhead(gets(...Array(6).fill('large')))).length).toBeLessThan(4);
-  expect((await keys.readAhead(gets(...'abcdef'))).length).toBeLessThan(3);
+  const large = Buffer.from(`$${2 ** 20}\r\n${'x'.repeat(2 ** 20)}\r\n`);
+  const { node } = await open(() => large);
+  const connection = await NodeConnection.open(node.address, { host: processHost, timeoutMs: 60_000 }, {});
+  onTestFinished(() => connection.close());
+  const pipeline = new ReadPipeline(processHost, 'log');
+  const reads = gets(...'abcdefghijkl');
+  expect((await pipeline.send(connection, reads, 60_000)).length).toBeLessThan(reads.length);
+  expect(pipeline.take(reads)).toHaveLength(2);
 });
