@@ -357,3 +357,46 @@ describe('after a refused MULTI', () => {
     expect((await client.ask('RESET', 'MULTI', 'DISCARD', 'AUTH secret', 'INCR k')).at(-1)).toBe(2);
   });
 });
+
+describe('pipelined transactions', () => {
+  /** How many of the requests reach the engine before it answers any. */
+  async function started(...requests: string[]): Promise<number> {
+    const host = await startHost({ engine: new LocalEngine('manually') });
+    (await host.connect()).send(...requests);
+    await until(() => host.engine.asked.length > 0);
+    await turns();
+    return host.engine.asked.length;
+  }
+  const around = (...commands: string[]) => ['MULTI', ...commands, 'EXEC'];
+
+  it('of plain writes share a commit with each other and with single writes', async () => {
+    expect(await started(...around('INCR a', 'EXPIRE a 9'), 'SET b 1', ...around('INCR a'))).toBe(3);
+  });
+
+  it.each([
+    ['a read, whose reply may be long', 'GET a'],
+    ['a pop', 'LPOP a'],
+    ['a message', 'PUBLISH a b'],
+    ['a change of the database', 'SELECT 1'],
+    ['a long value', `SET a ${'x'.repeat(20_000)}`],
+  ])('run alone if they have %s', async (_, command) => {
+    expect(await started(...around('INCR a', command), ...around('INCR a'))).toBe(1);
+  });
+
+  it('run alone for a client that caches keys', async () => {
+    const requests = [...around('INCR a'), ...around('INCR a')];
+    expect(await started('HELLO 3', 'CLIENT TRACKING ON', ...requests)).toBe(1);
+  });
+
+  it('are bounded in number', async () => {
+    expect(await started(...Array.from({ length: 200 }, () => around('INCR a')).flat())).toBeLessThanOrEqual(
+      128,
+    );
+  });
+
+  it('keep their order, also with a read between them', async () => {
+    const client = await (await startHost()).connect();
+    const replies = await client.ask(...around('INCR a'), 'GET a', ...around('INCR a'), 'INCR a');
+    expect(replies).toEqual(['OK', 'QUEUED', [1], '1', 'OK', 'QUEUED', [2], 3]);
+  });
+});

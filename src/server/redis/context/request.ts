@@ -34,6 +34,8 @@ export interface LoneTask {
   readonly subject?: ClientCommand;
   /** Whether it may wait for as long as it takes. */
   readonly isBlocking?: boolean;
+  /** A transaction that does no more than a few plain writes, so it need not run alone where one log orders it with other writes. */
+  readonly isLikeWrite?: boolean;
   run(answer: Answer): void;
   /** For a transaction: like `run`, but `write` takes the place of the engine. */
   runWith?(write: TransactionWrite, answer: Answer): void;

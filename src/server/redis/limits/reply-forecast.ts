@@ -62,6 +62,10 @@ export class ReplyForecast {
   }
 }
 
+export function hasShortReply(route: Route): boolean {
+  return guessFor(route) === 0;
+}
+
 /** Most writes answer with a number or a status, and a bulk load should not wait to learn that. */
 function guessFor({ isScript, specification: { description } }: Route): number {
   if (isScript) return WRITE_GUESS_BYTES;

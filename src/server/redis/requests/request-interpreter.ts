@@ -293,6 +293,7 @@ export class RequestInterpreter {
     return {
       type: 'alone',
       subject: command,
+      isLikeWrite: transaction.isPlain && watched.length === 0 && client.interceptor === null,
       run: (answer) =>
         runWith((written, done) => {
           if (!record.isFollowed) writer.write(written, done);

@@ -1,16 +1,10 @@
 /** Runs the requests of one client, and puts their replies into its output in the order of the requests. */
 
-import { scriptTraits } from '../../../base/resp/catalog/scripts.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
-import { shardOfSlot } from '../../../contracts/shards/slots.js';
-import { invariant } from '../../../protocols/consensus/invariant.js';
-import type { Term } from '../../../protocols/consensus/types.js';
-import type { Answer, Engine, EnginePipeline } from '../../replica/contract/engine.js';
+import type { Answer, EnginePipeline } from '../../replica/contract/engine.js';
 import type { ReadRequest } from '../../replica/services/dispatch.js';
-import { slotOfCommand } from '../../replica/shared/command-shard.js';
 import type { SingleCommand } from '../../store/command.js';
 import type { ConsumerRequests } from '../consumers/consumer-requests.js';
-import type { ClientCache } from '../context/client-cache.js';
 import { isBlocking, isQuick, NO_REPLY, type Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 import { ReadWeight } from '../limits/read-weight.js';
@@ -23,13 +17,14 @@ import type { ReplySlot } from '../replies/reply-queue.js';
 import { PipelinedReads } from './pipelined-reads.js';
 import { PutOffReads } from './put-off-reads.js';
 import { askingForCalls, type RequestRecord, withoutCalls } from './request-record.js';
+import { RunningRequests } from './running-requests.js';
 
 /** Requests that are not answered at once. */
 type RunningRequest = Exclude<Request, { readonly type: 'answered' }>;
 
 /** The work of a command grows with its arguments. A pipeline with more would wait longer than the request timeout. */
 const RUNNING_ARGUMENTS_MAX = 32_768;
-/** A script runs many commands, so it counts as at least this many arguments. */
+/** A script or a transaction runs many commands, so it counts as at least this many arguments. */
 const SCRIPT_ARGUMENTS_MIN = 256;
 
 export class RequestRunner {
@@ -158,7 +153,8 @@ export class RequestRunner {
 
   private leastArgumentsOf(request: RunningRequest): number {
     if (request.type === 'read') return this.readWeight.of(request);
-    return request.type === 'write' && request.isScript ? SCRIPT_ARGUMENTS_MIN : 1;
+    const isCompound = request.type === 'write' ? request.isScript : request.type === 'alone';
+    return isCompound ? SCRIPT_ARGUMENTS_MIN : 1;
   }
 
   /**
@@ -302,114 +298,4 @@ export class RequestRunner {
 /** The name of a command without its subcommand. */
 export function nameIn(name: BinaryString): BinaryString {
   return name.split('|', 1)[0] ?? '';
-}
-
-/**
- * With this many running, a read waits for the writes after all. In a longer batch, each read would wait for
- * the whole batch, which on a busy machine can exceed the request timeout.
- */
-const FOLLOWED_MAX = 1000;
-
-type RunningType = Request['type'] | 'message' | 'script' | `write to shard ${number}`;
-
-function runsScript({ arguments: [name = ''] }: SingleCommand): boolean {
-  return scriptTraits(name) !== undefined;
-}
-
-/**
- * Tracks the running requests of a connection, and decides what may start next to them. Reads run in parallel with
- * reads, and writes with writes. Switching from one to the other waits, so that a client sees its own writes, and a
- * read never sees a later write.
- *
- * On a Raft leader and on a gateway to etcd, most reads need not wait for earlier writes: they follow them in order.
- */
-class RunningRequests {
-  private count = 0;
-  /**
-   * The type of the running requests: reads, writes (including reads that follow them), messages that no log
-   * orders with writes, scripts that are ordered only among themselves, writes to one shard, or one that runs alone.
-   */
-  private type: RunningType = 'read';
-  /** The term in which the log keeps the order of all running writes; null if there is no such term. */
-  private orderedTerm: Term | null = null;
-
-  private readonly hasOneLog: boolean;
-
-  constructor(
-    private readonly engine: Engine,
-    private readonly cache: Pick<ClientCache, 'options'>,
-    private readonly monitors: { readonly size: number },
-    private readonly notifications: { readonly needsOrder: boolean },
-  ) {
-    this.hasOneLog = engine.hasOwnLog && engine.shards === null;
-  }
-
-  /** Nothing may start until the running request is answered. */
-  get isAlone(): boolean {
-    return this.count > 0 && this.type === 'alone';
-  }
-
-  mayStart(request: Request): boolean {
-    const type = this.typeOf(request);
-    if (this.count === 0) return true;
-    // An invalidation follows all replies that are known, and that of a client's own write must precede the next reply.
-    if (type === 'answered' || type === 'free')
-      return this.cache.options === null || !this.type.startsWith('write');
-    return type === this.type || (request.type === 'read' && this.mayFollowWrites(request));
-  }
-
-  /**
-   * Counts a request that may start. Returns true for a read that follows writes and must go through the log.
-   */
-  start(request: Request): boolean {
-    invariant(!this.isAlone, 'a request has started next to one that runs alone');
-    if (request.type === 'free' || request.type === 'answered') return false;
-    if (request.type === 'write') this.noteOrder();
-    const followsWrites = request.type === 'read' && this.count > 0 && this.type === 'write';
-    if (!followsWrites) this.type = this.typeOf(request);
-    this.count += 1;
-    return followsWrites;
-  }
-
-  /** Call this once the request is answered. */
-  end(type: Request['type']): void {
-    if (type !== 'free') this.count -= 1;
-    invariant(this.count >= 0, 'more requests were answered than had started');
-  }
-
-  /** An engine without a log of its own orders writes by their keys, so it cannot place one whose keys are not known beforehand. */
-  private typeOf(request: Request): RunningType {
-    // A message that announces a write must not arrive before it. With shards, messages have their own log, and in etcd their own key.
-    if (!this.hasOneLog && request.type === 'write' && isPublishing(request.command.arguments[0] ?? ''))
-      return 'message';
-    if (request.type !== 'write') return request.type;
-    if (!request.choosesKeys) return this.typeOfWrite(request.command);
-    // The reply to a script waits for its invalidations, so those to later writes must wait, too.
-    // MONITOR likewise shows the calls of a script before the next command.
-    const isAwaited = request.isScript && (this.cache.options !== null || this.monitors.size > 0);
-    if (isAwaited) return 'alone';
-    if (this.engine.hasOwnLog) return this.typeOfWrite(request.command);
-    return this.engine.pipeline !== undefined && runsScript(request.command) ? 'script' : 'alone';
-  }
-
-  /** Each shard reports its own events, so those of a pipeline keep their order only if it waits whenever it turns to another shard. */
-  private typeOfWrite(command: SingleCommand): RunningType {
-    const { shards } = this.engine;
-    const slot = shards !== null && this.notifications.needsOrder ? slotOfCommand(command) : null;
-    if (shards === null || typeof slot !== 'number') return 'write';
-    return `write to shard ${shardOfSlot(slot, shards.all.length)}`;
-  }
-
-  private mayFollowWrites(request: ReadRequest): boolean {
-    if (this.type !== 'write' || !request.mayBeLogged || this.count >= FOLLOWED_MAX) return false;
-    return this.orderedTerm !== null && this.orderedTerm === this.engine.orderedTerm;
-  }
-
-  /**
-   * Writes that were forwarded, or proposed in another term, may be ordered after what is proposed here now.
-   */
-  private noteOrder(): void {
-    if (this.count === 0) this.orderedTerm = this.engine.orderedTerm;
-    else if (this.orderedTerm !== this.engine.orderedTerm) this.orderedTerm = null;
-  }
 }

@@ -12,7 +12,8 @@ import { CONTROL_COMMANDS } from '../catalog/transaction-commands.js';
 import type { NodeCommand } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
 import { type SentCommand, sentCommand } from '../faults/command-match.js';
-import { withReceivers } from '../pubsub/publishing.js';
+import { hasShortReply } from '../limits/reply-forecast.js';
+import { isPublishing, withReceivers } from '../pubsub/publishing.js';
 import { type KnownRecord, type RequestRecord, withoutCalls } from './request-record.js';
 import type { SubscribingTransaction } from './subscribing-transaction.js';
 
@@ -22,11 +23,18 @@ const TOO_MANY_COMMANDS = new ErrorReply(
 );
 /** From this size on, encoding a transaction takes a noticeable part of an election timeout. */
 const LONG_BYTES_MIN = 4 * 1024 * 1024;
+/** A pipeline may have many such transactions under way. */
+const PLAIN_BYTES_MAX = 16 * 1024;
 /** How long the node's own commands in a transaction run before other work gets a turn. */
 const SLICE_MS = 10;
 /** The approximate memory of a queued command besides the bytes of its arguments. */
 const COMMAND_BYTES = 128;
 const ARGUMENT_BYTES = 16;
+
+function isPlainWrite({ arguments: [name = ''], command, route }: KnownRecord): boolean {
+  if (command !== null || route === null) return false;
+  return hasShortReply(route) && !route.concernsConsumers && !isPublishing(name);
+}
 
 export class Transaction {
   private readonly queued: KnownRecord[] = [];
@@ -51,6 +59,11 @@ export class Transaction {
   /** Whether any of the queued commands changes a key. */
   get writes(): boolean {
     return this.queued.some(({ route }) => route?.isWrite === true);
+  }
+
+  /** Whether it is short, has short replies, and depends on nothing of its connection that a later request could change. */
+  get isPlain(): boolean {
+    return this.bytes <= PLAIN_BYTES_MAX && this.writes && this.queued.every(isPlainWrite);
   }
 
   get commands(): readonly SentCommand[] {
