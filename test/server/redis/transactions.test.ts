@@ -377,15 +377,48 @@ describe('pipelined transactions', () => {
     ['a read, whose reply may be long', 'GET a'],
     ['a pop', 'LPOP a'],
     ['a message', 'PUBLISH a b'],
+    ['a command on consumers, whose reply the node follows', 'XGROUP CREATECONSUMER s g c'],
     ['a change of the database', 'SELECT 1'],
     ['a long value', `SET a ${'x'.repeat(20_000)}`],
   ])('run alone if they have %s', async (_, command) => {
     expect(await started(...around('INCR a', command), ...around('INCR a'))).toBe(1);
   });
 
-  it('run alone for a client that caches keys', async () => {
-    const requests = [...around('INCR a'), ...around('INCR a')];
-    expect(await started('HELLO 3', 'CLIENT TRACKING ON', ...requests)).toBe(1);
+  it.each([
+    ['caches keys', ['HELLO 3', 'CLIENT TRACKING ON']],
+    ['watches a key', ['WATCH a']],
+  ])('run alone if their client %s', async (_, setup) => {
+    const host = await startHost();
+    const client = await host.connect();
+    await client.ask(...setup);
+    host.engine.answers = 'manually';
+    host.engine.asked.length = 0;
+    client.send(...around('INCR a'), 'SET b 1');
+    await until(() => host.engine.asked.length > 0);
+    await turns();
+    expect(host.engine.asked).toEqual(['write [INCR a]']);
+  });
+
+  it('run alone on an engine that does not order them in one log', async () => {
+    const engine = Object.assign(new LocalEngine('manually'), { hasOwnLog: false });
+    (await (await startHost({ engine })).connect()).send(...around('INCR a'), ...around('INCR b'));
+    await until(() => engine.asked.length > 0);
+    await turns();
+    expect(engine.asked).toHaveLength(1);
+  });
+
+  it('let a read follow them through the log only in the term that orders them', async () => {
+    const engine = new LocalEngine();
+    const client = await (await startHost({ engine })).connect();
+    engine.orderedTerm = 1;
+    await client.call('SET a 1');
+    [engine.answers, engine.orderedTerm] = ['manually', null];
+    client.send(...around('INCR a'));
+    await until(() => engine.open === 1);
+    engine.orderedTerm = 1;
+    client.send('GET a');
+    await turns();
+    expect(engine.open).toBe(1);
   });
 
   it('are bounded in number', async () => {

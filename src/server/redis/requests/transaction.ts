@@ -63,7 +63,7 @@ export class Transaction {
 
   /** Whether it is short, has short replies, and depends on nothing of its connection that a later request could change. */
   get isPlain(): boolean {
-    return this.bytes <= PLAIN_BYTES_MAX && this.writes && this.queued.every(isPlainWrite);
+    return this.bytes <= PLAIN_BYTES_MAX && this.queued.every(isPlainWrite);
   }
 
   get commands(): readonly SentCommand[] {

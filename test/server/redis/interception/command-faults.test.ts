@@ -480,3 +480,12 @@ function recordingFolderOf({ clusterFolder }: Host): string {
   mkdirSync(folder);
   return folder;
 }
+
+it('a transaction runs alone while a fault may strike its connection', async () => {
+  const [host, client] = await hostWith('DEL error READONLY');
+  host.engine.answers = 'manually';
+  client.send('MULTI', 'INCR a', 'EXEC', 'SET b 1');
+  await until(() => host.engine.asked.length > 0);
+  await turns();
+  expect(host.engine.asked).toEqual(['write [INCR a]']);
+});
