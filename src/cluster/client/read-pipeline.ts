@@ -25,7 +25,7 @@ type Ordering = 'log' | 'transaction';
 /** Null if a node runs reads side by side that are decided separately, as it does with shards and under Paxos. */
 export function orderingOf(traits: EngineTraits, hasShards: boolean): Ordering | null {
   if (hasShards || !traits.hasTransactions) return null;
-  // A gateway has several calls to etcd under way, which may overtake each other.
+  // A gateway of `FLOOR` lets the reads of a pipeline overtake each other.
   return traits.hasOwnData ? 'log' : 'transaction';
 }
 

@@ -7,7 +7,13 @@ import { ErrorReply, type Reply } from '../../base/resp/reply.js';
 import type { Consistency } from '../../contracts/report/engines.js';
 import { type EtcdStatus, isServing } from '../../contracts/report/etcd-report.js';
 import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
-import type { Answer, EnginePipeline, EtcdNodeEngine, KeyCopy } from '../replica/contract/engine.js';
+import type {
+  Answer,
+  EnginePipeline,
+  EtcdNodeEngine,
+  KeyCopy,
+  RevisionAnswer,
+} from '../replica/contract/engine.js';
 import { asReadReply, stopping } from '../replica/contract/error-replies.js';
 import { type Host, isLeftBehind } from '../replica/contract/host.js';
 import { RequestBatcher, Turns } from '../replica/shared/batcher.js';
@@ -235,13 +241,20 @@ export class EtcdEngine implements EtcdNodeEngine {
   }
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
+    this.readWithRevision(command, consistency, (reply) => answer(reply));
+  }
+
+  readWithRevision(command: ReadCommand, consistency: Consistency, answer: RevisionAnswer): void {
+    let last: Look | undefined;
+    const end: Answer = (reply) => answer(reply, last?.revision ?? null);
     const isListing = isAboutDatabases(command);
-    if (isListing && scanByType(command, (part, done) => this.read(part, consistency, done), answer)) return;
-    const attempt = (look: Look, done: Answer): void =>
-      isListing
-        ? this.listing.read(command, consistency, look, done)
-        : this.readKeys(command, consistency, look, done);
-    const reply = this.explained(answer);
+    if (isListing && scanByType(command, (part, done) => this.read(part, consistency, done), end)) return;
+    const attempt = (look: Look, done: Answer): void => {
+      last = look;
+      if (isListing) this.listing.read(command, consistency, look, done);
+      else this.readKeys(command, consistency, look, done);
+    };
+    const reply = this.explained(end);
     this.admit(() => this.open.read(consistency, attempt, reply), reply);
   }
 
@@ -364,7 +377,8 @@ export class EtcdEngine implements EtcdNodeEngine {
     const reply = this.counted(answer);
     const run = (known: States): Trial =>
       new Trial(command, nowMs, machine, names, (name) => clock.view(name, known.get(name), nowMs), host.log);
-    const done = (trial: Trial): void => {
+    const done = (trial: Trial, _: States, revision: number): void => {
+      look.revision = revision;
       this.sweeper.note(trial);
       look.note(trial.looked);
       reply(trial.reply);

@@ -27,7 +27,7 @@ it('catches up only when a late stream has brought the newest messages, and watc
     client: { obstacle: null },
     names,
     reader: {
-      read: (_names, done) => done(new Map([['/p/pubsub/messages', { ...ABSENT, modRevision: 7 }]])),
+      read: (_names, done) => done(new Map([['/p/pubsub/messages', { ...ABSENT, modRevision: 7 }]]), 7),
     },
     readPast: async () => null,
     host: { nowMs: () => 0 },

@@ -33,6 +33,8 @@ export class Look {
   /** The keys whose expiry an open write may still undo. */
   readonly doubtful = new Set<string>();
   readonly unproven: Version[] = [];
+  /** At which it has read its keys. Null if it has read none, or has listed a database. */
+  revision: number | null = null;
 
   constructor(
     private readonly clock: ExpiryClock,

@@ -21,13 +21,15 @@ const LOSSES_MAX = 5;
 
 export interface TrialRequest {
   run(states: States): Trial;
-  done(trial: Trial, states: States): void;
+  /** `revision` is the one at which the keys were read. */
+  done(trial: Trial, states: States, revision: number): void;
   failed(reply: ErrorReply): void;
 }
 
 interface Reading {
   readonly request: TrialRequest;
   names: readonly string[];
+  revision: number;
   /** When its timeout began. Loading moves it, because that is progress. */
   sinceMs: number;
   /** The heads whose parts etcd did not have. */
@@ -44,13 +46,16 @@ export class TrialReader {
   ) {}
 
   read(names: readonly string[], request: TrialRequest): void {
-    this.readKeys({ request, names, sinceMs: this.host.nowMs(), lost: [] });
+    this.readKeys({ request, names, revision: 0, sinceMs: this.host.nowMs(), lost: [] });
   }
 
   private readKeys(reading: Reading): void {
     this.reader.read(
       reading.names,
-      (states) => this.run(reading, states),
+      (states, revision) => {
+        reading.revision = revision;
+        this.run(reading, states);
+      },
       (reply, waitedMs) => reading.request.failed(reply ?? noMajority(waitedMs)),
     );
   }
@@ -63,7 +68,7 @@ export class TrialReader {
     );
     const trial = request.run(states);
     if (trial.reply instanceof ContentNeeded) void this.load(reading, states, trial.reply);
-    else if (trial.missing.size === 0) request.done(trial, states);
+    else if (trial.missing.size === 0) request.done(trial, states, reading.revision);
     // A script may ask for other names each time.
     else if (hasTimedOut(this.host, reading.sinceMs, this.options.timeoutMs))
       request.failed(writtenByOthers());

@@ -35,7 +35,7 @@ interface ReadRequest {
   readonly startedMs: number;
   /** Whether its keys are read one by one, because etcd refused the transaction that they were in. */
   readonly isAlone?: boolean;
-  readonly done: (states: States) => void;
+  readonly done: (states: States, revision: number) => void;
   readonly failed: (reply: ErrorReply | null, waitedMs: number) => void;
 }
 
@@ -96,7 +96,7 @@ export class KeyReader {
       this.foreign.resolve(
         this.statesIn(names, answer.answers, cached),
         (states) => {
-          for (const { done } of requests) done(states);
+          for (const { done } of requests) done(states, answer.header?.revision ?? 0);
         },
         (failure) => this.failed(requests, failure),
       );
@@ -110,7 +110,11 @@ export class KeyReader {
     const readFrom = (start: number, revision: number): void => {
       const names = request.names.slice(start, start + (request.isAlone ? 1 : this.client.operationsMax));
       if (names.length === 0) {
-        this.foreign.resolve(states, request.done, (failure) => this.failed([request], failure));
+        this.foreign.resolve(
+          states,
+          (resolved) => request.done(resolved, revision),
+          (failure) => this.failed([request], failure),
+        );
         return;
       }
       this.call(names, revision, [request], (answer) => {

@@ -16,6 +16,7 @@ import type { ClientOutput, PushOrder } from '../replies/client-output.js';
 import type { ReplySlot } from '../replies/reply-queue.js';
 import { PipelinedReads } from './pipelined-reads.js';
 import { PutOffReads } from './put-off-reads.js';
+import { readOrderOf } from './read-orders.js';
 import { askingForCalls, type RequestRecord, withoutCalls } from './request-record.js';
 import { RunningRequests } from './running-requests.js';
 
@@ -37,7 +38,7 @@ export class RequestRunner {
   private readonly share: WindowShare;
   private readonly forecast: ReplyForecast;
   private readonly putOff: PutOffReads;
-  /** Null in a cluster without shards. */
+  /** Null unless reads may overtake each other. */
   private readonly pipelined: PipelinedReads | null;
   private readonly ordered: EnginePipeline;
   /** When the last reply was timed; 0 once it has left. */
@@ -60,8 +61,8 @@ export class RequestRunner {
     this.readWeight = new ReadWeight(client.server.engine);
     this.share = new WindowShare(client.server.writeWindow);
     this.forecast = new ReplyForecast(client.server.memory);
-    const { engine } = client.server;
-    this.pipelined = engine.shards && new PipelinedReads(engine, engine.shards, this.forecast);
+    const order = readOrderOf(client.server.engine);
+    this.pipelined = order && new PipelinedReads(order, this.forecast);
     this.putOff = new PutOffReads(
       (request, answer) => this.readAgain(request, answer),
       output,

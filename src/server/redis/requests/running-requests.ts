@@ -8,6 +8,7 @@ import type { Engine } from '../../replica/contract/engine.js';
 import type { ReadRequest } from '../../replica/services/dispatch.js';
 import { slotOfCommand } from '../../replica/shared/command-shard.js';
 import type { SingleCommand } from '../../store/command.js';
+import { isAboutDatabases } from '../../store/fetched-keys.js';
 import type { ClientCache } from '../context/client-cache.js';
 import type { Request } from '../context/request.js';
 import { isPublishing } from '../pubsub/publishing.js';
@@ -92,6 +93,9 @@ export class RunningRequests {
     if (!this.hasOneLog && request.type === 'write' && isPublishing(request.command.arguments[0] ?? ''))
       return 'message';
     if (request.type === 'alone' && request.isLikeWrite && this.hasOneLog && !this.isWatched) return 'write';
+    // Without a revision, nothing would show that it has overtaken another read.
+    if (request.type === 'read' && this.engine.readWithRevision && isAboutDatabases(request.command))
+      return 'alone';
     if (request.type !== 'write') return request.type;
     if (!request.choosesKeys) return this.typeOfWrite(request.command);
     if (request.isScript && this.isWatched) return 'alone';

@@ -67,6 +67,9 @@ export interface ListeningGateways {
   read(): Promise<unknown>;
 }
 
+/** `revision` is that of the keys which the reply shows. Null if it shows none, or all keys of a database. */
+export type RevisionAnswer = (reply: Reply, revision: number | null) => void;
+
 /** Its commands take effect in the order of the calls. */
 export interface EnginePipeline {
   write(command: SingleCommand, answer: Answer): void;
@@ -87,6 +90,8 @@ interface ReplicatedMachine {
   /** For an engine that otherwise orders writes only by their keys. Each connection takes one. */
   pipeline?(): EnginePipeline;
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
+  /** Like `read`, for an engine on which a read may show an older revision than one that began before it. */
+  readWithRevision?(command: ReadCommand, consistency: Consistency, answer: RevisionAnswer): void;
   /**
    * While this term lasts, writes take effect in the order in which they were submitted. Null if there is no such order, as when
    * this node is not the leader or has writes waiting to be sent.
