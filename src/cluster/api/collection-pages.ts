@@ -1,4 +1,4 @@
-/** Reads a collection of any size page by page. */
+/** Reads a collection of any size page by page. It uses Redis's own commands, so a backup does not depend on the store's layout. */
 import { flatReply } from '../../base/resp/flat-reply.js';
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import type { CollectionType, Element } from '../../contracts/archive/elements.js';
