@@ -81,7 +81,7 @@ export class NodeGroups {
     const mover = new ShardMover(settings.raft.electionTimeoutTicksMax);
     const host = this.turns.hostOf(shard);
     const record: Host['record'] = (event) => {
-      if (event.type === 'roleChanged') mover.observe(event);
+      if (event.type === 'roleChanged') mover.leadership.observe(event);
       host.record(event);
     };
     this.movers.set(shard, mover);

@@ -188,7 +188,8 @@ export class ShardedReplica implements NodeReplica {
     for (const replica of this.replicas) replica.peerDown(peer);
     for (const route of this.routes) route.peerLost(peer);
     for (const { streams } of this.routes) streams.peerLost(peer);
-    for (const [shard, mover] of this.groups.movers) mover.peerLost(peer, this.placements.targetOf(shard));
+    for (const [shard, mover] of this.groups.movers)
+      mover.leadership.peerLost(peer, this.placements.targetOf(shard));
     this.groups.turns.ticks.awaitTick();
   }
 

@@ -20,7 +20,7 @@ test.each([
   const engine = { transferLeadership: (id: string) => successors.push(id) };
   const followers = () => [{ id: 'n1', recentlyActive: true, state: 'replicate', matchIndex: 9 }];
   const leader = { id: 'n2', role: 'leader', term: 5, commitIndex: 9, followers, changeMembers: () => ({}) };
-  mover.observe({ to: 'candidate', reason: 'leadership transfer' } as never);
+  mover.leadership.observe({ to: 'candidate', reason: 'leadership transfer' } as never);
   for (let tick = 0; tick < 10; tick += 1) {
     const configuration = tick === 0 ? configurationOf(version, voters) : configurationOf(2, TARGET.nodes);
     mover.tick(
