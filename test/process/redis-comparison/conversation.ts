@@ -79,7 +79,7 @@ export async function playAtOnce(
   }
 }
 
-class Connection {
+export class Connection {
   private readonly decoder = new ReplyDecoder(LIMITS);
   private received = '';
   private replies = 0;
