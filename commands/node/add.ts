@@ -1,6 +1,6 @@
 /** `conclave node add`. */
 import { custom as customArgument } from '@oclif/core/args';
-import { boolean, custom } from '@oclif/core/flags';
+import { boolean, custom, string } from '@oclif/core/flags';
 import { usageError } from '../../src/base/errors/user-error.js';
 import { quoted, readFrom } from '../../src/base/errors/wrong-value.js';
 import { parseWhole } from '../../src/base/text/duration.js';
@@ -37,6 +37,7 @@ An even number of nodes survives no more failures than one node less.`;
     '<%= config.bin %> node add 2',
     '<%= config.bin %> node add --name backup --learner',
     '<%= config.bin %> node add --weight 2',
+    '<%= config.bin %> node add --zone c',
   ];
 
   static override args = {
@@ -52,11 +53,15 @@ An even number of nodes survives no more failures than one node less.`;
       description: 'With shards: their share of the replicas, compared with other nodes (default: 1).',
       helpValue: 'NUMBER',
     }),
+    zone: string({
+      description: 'With zones: their zone (default: the one with the fewest nodes).',
+      helpValue: 'NAME',
+    }),
   };
 
   async run(): Promise<NodeActionOutput> {
     const { args, flags } = await this.parse(NodeAdd);
-    const { learner: asLearners, name = null, weight } = flags;
+    const { learner: asLearners, name = null, weight, zone } = flags;
     const { count } = args;
     if (name !== null && count > 1) {
       throw usageError(
@@ -66,7 +71,7 @@ An even number of nodes survives no more failures than one node less.`;
       );
     }
     return this.change(flags, (control, patience, onProgress) =>
-      control.add({ count, name, asLearners, weight }, patience, onProgress),
+      control.add({ count, name, asLearners, weight, zone }, patience, onProgress),
     );
   }
 }

@@ -170,10 +170,13 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     BAD_SETTING: 'A stored setting is neither text nor a number.',
     BAD_SIZE: 'A size of memory cannot be read, or is out of range.',
     BAD_SPEED: 'A speed is not written like `1MB/s`.',
-    BAD_TIMING: 'The election timeout is out of range, or less than twice the heartbeat.',
+    BAD_TIMING:
+      'The election timeout is out of range, less than twice the heartbeat, or too short for the delay between zones.',
     BAD_URL: 'The URL of a Redis server is invalid.',
     BAD_WEIGHT:
       'The weight of a node is not a number within its range, or was given to a cluster without shards.',
+    BAD_ZONES: 'A list of zones cannot be read, or a zone has or would have no node.',
+    BAD_ZONE_DELAY: 'A delay between zones cannot be read, is out of range, or lacks two zones.',
     CLUSTER_DIFFERS: 'The existing cluster cannot get a setting that was asked for; the hint has the remedy.',
     CLUSTER_NOT_NAMED:
       'The config file is missing or belongs to another user, so name the cluster with `--cluster`.',
@@ -248,6 +251,7 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     UNKNOWN_SCENARIO: 'There is neither a scenario nor a file with this name.',
     UNKNOWN_SETTING: 'There is no setting with this name.',
     UNKNOWN_SHARD: 'The value names no shard of the cluster.',
+    UNKNOWN_ZONE: 'The cluster has no zone with this name.',
     USAGE:
       'The arguments or flags are missing, invalid or contradictory, in a way that has no more specific code.',
     WEIGHTS_UNSUPPORTED: 'Jump hash was given a node with a weight.',

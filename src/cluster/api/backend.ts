@@ -4,6 +4,7 @@ import { UserError, usageError } from '../../base/errors/user-error.js';
 import { PROXY_WORD } from '../../contracts/faults/proxy-faults.js';
 import type { EngineName, EngineTraits } from '../../contracts/report/engines.js';
 import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
+import type { ZoneMembers } from '../../contracts/zones/zones.js';
 import type { Condition } from './condition.js';
 import type { Control, Patience, WaitPatience } from './control.js';
 import type { Keys, KeysOptions } from './keys.js';
@@ -40,6 +41,8 @@ export interface Backend extends NamedCluster {
   readonly nodes: readonly NodeAddress[];
   /** The one of `nodes` that holds the connections of the endpoint, under `keep-connections`. */
   readonly proxy?: string | undefined;
+  /** Empty if the cluster has no zones. */
+  readonly zones?: ZoneMembers;
   /** One port for the whole cluster, on the host of its nodes and on `endpointHost`; null if it has no endpoint. */
   readonly endpointPort: number | null;
   /** The address of the endpoint that applications are given, if there is an endpoint. */

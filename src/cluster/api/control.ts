@@ -23,6 +23,8 @@ export interface AddRequest {
   readonly asLearners: boolean;
   /** Their share of the replicas of shards, compared with the 1 of other nodes. */
   readonly weight?: number | undefined;
+  /** By default, each goes to the zone that has the fewest nodes. */
+  readonly zone?: string | undefined;
 }
 
 /** How much of the data a new node has. With shards: how many replicas have moved since the nodes `id` changed. */

@@ -6,10 +6,14 @@ import type { NamedCluster } from './backend.js';
 import { clusterOption } from './clusters.js';
 import type { AddRequest } from './control.js';
 
-export function addCommand(cluster: NamedCluster, { asLearners, count, name, weight }: AddRequest): string {
+export function addCommand(
+  cluster: NamedCluster,
+  { asLearners, count, name, weight, zone }: AddRequest,
+): string {
   const flags = `${asLearners ? ' --learner' : ''}${name === null ? '' : ` --name ${name}`}`;
   const weighted = weight === undefined ? '' : ` --weight ${weight}`;
-  return `conclave node add${count === 1 ? '' : ` ${count}`}${flags}${weighted}${clusterOption(cluster)}`;
+  const located = zone === undefined ? '' : ` --zone ${zone}`;
+  return `conclave node add${count === 1 ? '' : ` ${count}`}${flags}${weighted}${located}${clusterOption(cluster)}`;
 }
 
 /** `survivor`: null lets the command find the node with the newest data. */

@@ -1,5 +1,5 @@
 /**
- * Node selectors: `n1`, `n1,n3`, `proxy`, `leader`, `followers`, `random`, `minority`, `majority`, `all`, and for one shard `leader:3`,
+ * Node selectors: `n1`, `n1,n3`, `zone:b`, `proxy`, `leader`, `followers`, `random`, `minority`, `majority`, `all`, and for one shard `leader:3`,
  * `followers:3` and `replicas:key=user:1001`.
  */
 
@@ -15,8 +15,10 @@ import {
   type SelectorWord,
   type ShardSelector,
   shardSelectorOf,
+  zoneSelectorOf,
 } from '../../contracts/report/node-names.js';
 import { chooseShard } from '../../contracts/shards/shard-choice.js';
+import { requireZone, type ZoneMembers } from '../../contracts/zones/zones.js';
 import { clusterOption } from './clusters.js';
 import type { ShardStatus } from './status.js';
 
@@ -70,14 +72,38 @@ export function refuseMissingProxy(name: string, members: readonly string[]): vo
   );
 }
 
-/** The form that the other functions expect: `N1, n2` becomes `n1,n2`, `Leader` becomes `leader`, and `proxy` becomes its name. */
-export function normalSelector(typed: string, members: readonly string[], proxy?: string): string {
+/**
+ * The form that the other functions expect: `N1, n2` becomes `n1,n2`, `Leader` becomes `leader`, and `proxy` and `zone:b` become
+ * names. Throws usage errors for a zone that is unknown or empty.
+ */
+export function normalSelector(
+  typed: string,
+  members: readonly string[],
+  proxy?: string,
+  zones: ZoneMembers = new Map(),
+): string {
   const ofShard = shardSelectorOf(typed);
   if (ofShard !== null) return `${ofShard.word}:${ofShard.shard}`;
   const known = [...members, ...SELECTOR_WORDS];
   return splitList(typed)
-    .map((name) => findChoice(name, known) ?? actualName(name, members, proxy))
+    .flatMap(
+      (name) => nodesOfZone(name, zones) ?? findChoice(name, known) ?? actualName(name, members, proxy),
+    )
     .join();
+}
+
+/** Null unless `name` has the form `zone:b`. */
+function nodesOfZone(name: string, zones: ZoneMembers): readonly string[] | null {
+  const typed = zoneSelectorOf(name);
+  if (typed === null) return null;
+  const zone = requireZone(typed, [...zones.keys()]);
+  const nodes = zones.get(zone) ?? [];
+  if (nodes.length > 0) return nodes;
+  throw usageError(
+    'BAD_ZONES',
+    `The zone ${zone} has no nodes.`,
+    `To add one: conclave node add --zone ${zone}`,
+  );
 }
 
 /** Checks names without querying the cluster, so that typos are reported at once. */

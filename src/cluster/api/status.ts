@@ -10,6 +10,7 @@ import type { ShardingReport } from '../../contracts/report/shard-report.js';
 import type { ShardState } from '../../contracts/report/shard-state.js';
 import type { StoredSettings } from '../../contracts/settings/cluster-settings.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
+import type { ZoneStatus } from '../../contracts/zones/zone-loss.js';
 import type { ClusterFault } from './faults/fault-control.js';
 import type { PrefixGateways } from './gateways.js';
 import type { UnfinishedOperation } from './operation.js';
@@ -40,6 +41,8 @@ type ReportedField =
 /** Fields from the node's report are null if the node did not answer. */
 export interface NodeStatus extends Reported {
   readonly id: string;
+  /** Present in a cluster with zones, except for the proxy. */
+  readonly zone?: string;
   readonly process: NodeProcessState;
   /** The node answered, and it is the right node of the right cluster. */
   readonly reachable: boolean;
@@ -180,6 +183,10 @@ export interface ClusterStatus extends Mode {
   readonly otherVersions?: readonly OtherVersion[];
   /** Without the proxy, which belongs to `endpoint`. */
   readonly nodes: readonly NodeStatus[];
+  /** Present if the cluster was created with zones. */
+  readonly zones?: readonly ZoneStatus[];
+  /** Present if messages between zones take time: the setting `zone-delay`. */
+  readonly zoneDelay?: string;
   /** Present if the cluster was created with shards. */
   readonly sharding?: Sharding;
   /** With shards, if a node answers: the nodes of the ring that places them, with their weights. */

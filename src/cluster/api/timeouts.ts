@@ -1,6 +1,8 @@
 /** How long the tools wait for a cluster. The limits follow from its timing. */
 
-export interface ClusterTiming {
+import { longestDelayMs, type ZoneSettings } from '../../contracts/zones/zone-delay.js';
+
+export interface ClusterTiming extends ZoneSettings {
   readonly electionTimeoutMs: number;
   /** Missing: no delay. */
   readonly messageDelayMs?: number;
@@ -17,8 +19,13 @@ const TIMEOUTS_PER_ELECTION = 4;
  * How long a running node may take to answer, even if it has to ask its peers. A cluster tolerates silence for an election
  * timeout, so the tools do, too. Nodes that are paused or down are known from their processes, and are not waited for.
  */
-export function answerTimeoutMs({ electionTimeoutMs, messageDelayMs = 0 }: ClusterTiming): number {
-  return STALL_MS_MAX + Math.min(electionTimeoutMs, ELECTION_SHARE_MS_MAX) + 2 * messageDelayMs;
+export function answerTimeoutMs(timing: ClusterTiming): number {
+  return STALL_MS_MAX + Math.min(timing.electionTimeoutMs, ELECTION_SHARE_MS_MAX) + 2 * travelMsMax(timing);
+}
+
+/** The longest time that a message between two nodes takes on purpose. */
+export function travelMsMax(timing: ClusterTiming): number {
+  return (timing.messageDelayMs ?? 0) + longestDelayMs(timing);
 }
 
 /** How long a majority may take to elect a leader. */

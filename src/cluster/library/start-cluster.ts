@@ -86,6 +86,7 @@ function readOption(option: string, setting: Setting, given: unknown): unknown {
       .map((file) =>
         typeof file === 'string' && file !== '' ? resolvePath(file) : refuse('a path or a list of paths'),
       );
+  // The text of an array is its items with commas between them, as in a list of zones.
   if (value.type === 'size' || !('minimum' in value)) return parseSettingValue(setting, String(given));
   const isInRange =
     Number.isInteger(given) && Number(given) >= value.minimum && Number(given) <= value.maximum;

@@ -34,6 +34,10 @@ export interface ClusterOptions {
   readonly replicas?: number | undefined;
   /** With `shards`: nodes answer `MOVED` as Redis Cluster does, instead of forwarding. Default: false. */
   readonly redirects?: boolean | undefined;
+  /** Such as `['a', 'b', 'c']`. The nodes take these zones in turn, and the replicas of a shard lie in different ones. Not on etcd. */
+  readonly zones?: string | readonly string[] | undefined;
+  /** With `zones`: how long a message takes from one to another, in milliseconds or such as `'2ms,a:c=70ms'`. Default: no time. */
+  readonly zoneDelay?: number | string | readonly string[] | undefined;
   /** Memory for the data of each node, in bytes or such as `'64mb'`; by default a share of the machine's. */
   readonly maxMemory?: number | string | undefined;
   /** Redis's `notify-keyspace-events`, such as `'Ex'`, for every node from its start. Only under Raft. By default none are sent. */
@@ -55,7 +59,7 @@ export interface ClusterOptions {
 /**
  * Names nodes: `n1`, `n1,n3` or `['n1', 'n3']`, `leader`, `followers`, `random`, `minority`, `majority` or `all`. A random choice
  * is made among the nodes on which the action has an effect. For one shard: `leader:3`, `followers:3`, `replicas:key=user:1001`.
- * With `keepConnections`, `proxy` can stand wherever a name can.
+ * With `keepConnections`, `proxy` can stand wherever a name can. With `zones`, so can `zone:b`.
  */
 export type Selector = string | readonly string[];
 

@@ -13,6 +13,8 @@ import {
   type Setting,
   settingsFor,
 } from '../../contracts/settings/cluster-settings.js';
+import { parseZoneDelay } from '../../contracts/zones/zone-delay.js';
+import { parseZones } from '../../contracts/zones/zones.js';
 import { asFlag, checkEndpointChoice, type Spelling } from '../api/endpoint.js';
 import { shardingOf } from '../api/sharding.js';
 
@@ -41,6 +43,10 @@ export function parseSettingValue({ noun = 'valid value', value }: Setting, text
       throw usageError('USAGE', `${quoted(text)} is not a ${noun}.`, `Example: ${value.example}`);
     case 'address':
       return parseBindAddress(text);
+    case 'zones':
+      return parseZones(text);
+    case 'delays':
+      return parseZoneDelay(text);
     case 'files':
       if (text.trim() !== '' && text !== '-') return resolve(parsePath(text));
       throw usageError(

@@ -14,6 +14,7 @@ export const MEMBER_FIELDS = {
   peerPort: numberOrNull,
   /** Only if it was given one, in a cluster with shards. */
   weight: optional(fraction),
+  zone: optional(text),
 };
 
 export type MemberReport = Described<typeof MEMBER_FIELDS>;

@@ -32,6 +32,11 @@ export function shardSelectorOf(selector: string): ShardSelector | null {
   return word === undefined ? null : { word, shard };
 }
 
+/** The zone of a name such as `zone:b`, as typed; null for any other name. */
+export function zoneSelectorOf(name: string): string | null {
+  return /^zone:(.*)$/is.exec(name)?.[1] ?? null;
+}
+
 /** Whether the selector can only be resolved if it is known who leads. */
 export function needsLeader(selector: string): boolean {
   const word = shardSelectorOf(selector)?.word ?? selector;

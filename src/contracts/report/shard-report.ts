@@ -1,5 +1,6 @@
 /** What a node of a cluster with shards adds to its report. */
 import { ROLES } from '../../protocols/consensus/events.js';
+import type { Holder } from '../shards/spread.js';
 import {
   type Described,
   type Field,
@@ -10,6 +11,7 @@ import {
   oneOf,
   optional,
   optionalNumber,
+  optionalText,
   text,
   textOrNull,
 } from './fields.js';
@@ -18,6 +20,17 @@ import {
 export const fraction: Field<number> = {
   write: (value) => String(value),
   read: (reply) => (typeof reply === 'string' && Number(reply) > 0 ? Number(reply) : undefined),
+};
+
+const holderFields = mapOf({ name: text, weight: fraction, zone: optionalText });
+
+/** Only a cluster with zones has that field, also in the JSON of its status. */
+const holder: Field<Holder> = {
+  write: ({ name, weight, zone = null }) => holderFields.write({ name, weight, zone }),
+  read: (reply) => {
+    const read = holderFields.read(reply);
+    return read && { name: read.name, weight: read.weight, ...(read.zone !== null && { zone: read.zone }) };
+  },
 };
 
 /** This node's replica of one shard. The fields mean the same as in the report of the node. */
@@ -52,7 +65,7 @@ export const SHARDING_FIELDS = {
   /** The newest placement that this node knows to be committed, with its algorithm and the nodes that it is made of. */
   placementVersion: number,
   placementAlgorithm: number,
-  holders: listOf(mapOf({ name: text, weight: fraction })),
+  holders: listOf(holder),
   /** In the order of the shards. */
   held: listOf(mapOf(REPLICA_FIELDS)),
 };

@@ -25,7 +25,9 @@ export type ValueType =
     }
   | { readonly type: 'choice'; readonly choices: readonly string[] }
   | { readonly type: 'text'; readonly pattern: string; readonly example: string }
-  | { readonly type: 'address' | 'file' | 'files' };
+  | { readonly type: 'address' | 'file' | 'files' }
+  /** A list with commas, which a file or a program can also give as an array. */
+  | { readonly type: 'zones' | 'delays' };
 
 /** Who sets a setting. `run` includes `explore`, and `file` is that of a project. */
 export type Setter = 'up' | 'dev' | 'restore' | 'file' | 'run' | 'library';
@@ -76,6 +78,8 @@ const PORT = { type: 'port', minimum: PORT_MIN, maximum: PORT_MAX } as const;
 const ONLY_RAFT_NOTIFIES =
   'Keyspace notifications need Raft, under which every node knows the command that changed a key.';
 
+const NO_ZONES = 'Zones need Raft or Paxos: the members of etcd send their messages past conclave.';
+
 const KEPT_WHILE =
   "so that an application gets every reply while a majority of the nodes lives, or with shards a majority of each shard's replicas";
 
@@ -110,6 +114,24 @@ const TABLE = {
     value: { type: 'switch' },
     description: 'With --shards, answer MOVED as Redis Cluster does, instead of forwarding.',
     changes: 'rebuild',
+  },
+  zones: {
+    value: { type: 'zones' },
+    description:
+      'Put the nodes of a new cluster into these zones in turn, such as a,b,c. The replicas of a shard then lie in different zones, and zone:b names the nodes of one.',
+    changes: 'rebuild',
+    field: 'zones',
+    noun: 'choice of zones',
+    refusedBy: { etcd: NO_ZONES },
+  },
+  'zone-delay': {
+    value: { type: 'delays' },
+    description:
+      'With --zones, how long a message takes from one zone to another, such as 2ms. A pair can have its own: 2ms,a:c=70ms. The election timeout grows to fit.',
+    changes: 'restart',
+    field: 'zoneDelay',
+    noun: 'delay between zones',
+    refusedBy: { etcd: NO_ZONES },
   },
   standalone: {
     value: { type: 'switch', isNegatable: true },

@@ -81,7 +81,5 @@ export function fewestMoves({ after, before, holders }: Relocation): number {
     const costs = holders.map(({ name }): [NodeId, number] => [name, held.includes(name) ? 0 : 1]);
     return new Map(costs.sort(([, one], [, other]) => one - other));
   });
-  return replicasMoved(
-    movesBetween(before, evenHolders(distances, count, fairBounds(holders, after.length, count))),
-  );
+  return replicasMoved(movesBetween(before, evenHolders(distances, count, holders)));
 }

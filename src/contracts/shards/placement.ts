@@ -1,16 +1,19 @@
 /**
- * Shard to nodes: consistent hashing with bounded loads. A placement depends only on the nodes, their weights and the number of the
+ * Shard to nodes: consistent hashing with bounded loads. A placement depends only on the nodes, their weights and zones, and the number of the
  * algorithm, so every node and tool computes the same one. It is a stored format, so the results of an algorithm never change.
  *
- * Algorithm 1 has only an upper bound on the replicas of a node, and may leave one empty. Algorithm 2 has a lower bound too.
+ * Algorithm 1 has only an upper bound on the replicas of a node, and may leave one empty. Algorithm 2 has a lower bound too, and
+ * spreads the replicas of each shard over zones if the nodes have any.
  */
 import type { Configuration, NodeId, PlacementNote } from '../../protocols/consensus/types.js';
 import { BoundedLoads } from '../../protocols/ring/bounded-loads.js';
 import type { WeightedNode } from '../../protocols/ring/placement.js';
 import { RING_SIZE, Ring } from '../../protocols/ring/ring.js';
 import { FORMATS } from '../versions/formats.js';
-import { type Bounds, type Distances, evenHolders, fairBounds } from './even-holders.js';
+import type { NodeZones } from '../zones/zones.js';
+import { type Distances, evenHolders, fairBounds } from './even-holders.js';
 import { type ShardId, type Sharding, shardIds } from './slots.js';
+import type { Bounds, Holder } from './spread.js';
 
 /** That of a new cluster. */
 export const PLACEMENT_ALGORITHM = FORMATS.placement.version;
@@ -46,9 +49,19 @@ export function reasonAgainstWeight(weight: number): string | null {
 export function holdersOf({
   placement,
   voters,
-}: Pick<Configuration, 'placement' | 'voters'>): readonly WeightedNode[] {
+}: Pick<Configuration, 'placement' | 'voters'>): readonly Holder[] {
   const weights = new Map(Object.entries(placement?.weights ?? {}));
-  return voters.map((name) => ({ name, weight: weights.get(name) ?? 1 }));
+  const zones = placement?.zones;
+  return voters.map((name) => ({
+    name,
+    weight: weights.get(name) ?? 1,
+    ...(zones && { zone: zones[name] }),
+  }));
+}
+
+/** The note with which a cluster begins. */
+export function firstNote(algorithm: number, zones: NodeZones | undefined): PlacementNote {
+  return placementNote({ version: 1, ...(zones && { zones }) }, algorithm);
 }
 
 /** The placement that a configuration of the metadata group stands for. */
@@ -70,23 +83,22 @@ export function placementNote(note: PlacementNote, algorithm: number): Placement
 
 /** `nodes` must not be empty; their order does not matter. Throws `RingError` for a bad name or weight. */
 export function placeShards(
-  nodes: readonly WeightedNode[],
+  nodes: readonly Holder[],
   { shards, replicas }: Pick<Sharding, 'replicas' | 'shards'>,
   algorithm: number,
 ): ShardPlacement {
   const count = Math.min(replicas, nodes.length);
-  const bounds = boundsOf(nodes, { shards, replicas }, algorithm);
   const holders =
     algorithm === 1
-      ? cappedHolders(Ring.of(nodes), shards, count, bounds)
-      : evenHolders(distancesOf(nodes, shards), count, bounds);
+      ? cappedHolders(Ring.of(nodes), shards, count, boundsOf(nodes, { shards, replicas }, algorithm))
+      : evenHolders(distancesOf(nodes, shards), count, nodes);
   const leaders = assign(holders, 1, () => 1);
   return holders.map((held, shard) => [...new Set([...(leaders[shard] ?? []), ...held])]);
 }
 
 /** How many replicas the algorithm lets each node have. */
 export function boundsOf(
-  nodes: readonly WeightedNode[],
+  nodes: readonly Holder[],
   { shards, replicas }: Pick<Sharding, 'replicas' | 'shards'>,
   algorithm: number,
 ): ReadonlyMap<NodeId, Bounds> {

@@ -1,9 +1,9 @@
 /** Explains a placement: the nodes that follow each shard clockwise on the ring, which of them get a replica, and why one is skipped. */
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { WeightedNode } from '../../protocols/ring/placement.js';
-import type { Bounds } from './even-holders.js';
 import { boundsOf, distancesOf, placeOnRing, placeShards } from './placement.js';
 import type { Sharding } from './slots.js';
+import type { Bounds } from './spread.js';
 
 /** The next ring token of one node. */
 export interface WalkStop {

@@ -32,14 +32,15 @@ export const FORMATS = {
    * with shards has version 3, and version 2 of `node`. Only an attachment with a standalone gateway has version 4, and only a cluster
    * whose first placement is even has version 5, and version 4 of `node`. Only a cluster that keeps connections has version 6 under
    * Raft, and version 7 under another engine. Only a local etcd, whose members have sockets, has version 8, and version 5 of `node`.
+   * Only a cluster with zones has version 9, and version 6 of `node`.
    */
-  cluster: { version: 8, title: 'cluster record', code: 'HOME_TOO_NEW' },
+  cluster: { version: 9, title: 'cluster record', code: 'HOME_TOO_NEW' },
   /** The version is in the name of the file. */
   moveJournal: { version: 1, title: 'move journal', code: 'HOME_TOO_NEW' },
   /** The version is in the name of the folder. A release ignores a pin that it does not know. */
   pin: { version: 1, title: 'pinned history', code: 'DATA_TOO_NEW' },
   /** Only gateways to an attached etcd have version 3. */
-  node: { version: 5, title: 'node configuration', code: 'HOME_TOO_NEW' },
+  node: { version: 6, title: 'node configuration', code: 'HOME_TOO_NEW' },
   /** Version 2 adds `standalone`, and version 3 `bind`. */
   endpoint: { version: 3, title: 'endpoint', code: 'HOME_TOO_NEW' },
   /** Each version adds effects on commands. */
@@ -84,9 +85,10 @@ interface Versioned {
   readonly keepsConnections?: unknown;
   readonly proxy?: unknown;
   readonly sharding?: unknown;
+  readonly zones?: unknown;
 }
 
-/** The oldest version that keeps out the releases that would misread the shards of a cluster, its proxy, its parts or sockets on etcd, or its standalone gateway. */
+/** The oldest version that keeps out the releases that would misread the shards or zones of a cluster, its proxy, its parts or sockets on etcd, or its standalone gateway. */
 export function versionFor(
   format: 'cluster' | 'node',
   {
@@ -97,8 +99,10 @@ export function versionFor(
     keepsConnections,
     proxy,
     sharding,
+    zones,
   }: Versioned,
 ): number {
+  if (zones !== undefined) return format === 'cluster' ? 9 : 6;
   if (etcdProgram) return format === 'cluster' ? 8 : 5;
   if (format === 'cluster' && (keepsConnections || proxy !== undefined)) return engine === 'raft' ? 6 : 7;
   if (firstPlacementAlgorithm !== undefined) return format === 'cluster' ? 5 : 4;

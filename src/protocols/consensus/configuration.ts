@@ -66,14 +66,15 @@ function isText(value: unknown): value is string {
 
 function isPlacement(value: unknown): value is PlacementNote {
   if (typeof value !== 'object' || value === null) return false;
-  const { algorithm = 1, version, weights = {} } = value as Partial<Record<string, unknown>>;
+  const { algorithm = 1, version, weights = {}, zones = {} } = value as Partial<Record<string, unknown>>;
   if (!Number.isInteger(version) || !Number.isInteger(algorithm)) return false;
   if (typeof weights !== 'object' || weights === null) return false;
+  if (typeof zones !== 'object' || zones === null || !Object.values(zones).every(isText)) return false;
   return Object.values(weights).every((weight) => typeof weight === 'number' && weight > 0);
 }
 
 function isAddress(value: unknown): value is MemberAddress {
   if (typeof value !== 'object' || value === null) return false;
-  const { id, host, clientPort, peerPort } = value as Partial<Record<string, unknown>>;
-  return isText(id) && isText(host) && Number.isInteger(clientPort) && Number.isInteger(peerPort);
+  const { id, host, clientPort, peerPort, zone = '' } = value as Partial<Record<string, unknown>>;
+  return [id, host, zone].every(isText) && Number.isInteger(clientPort) && Number.isInteger(peerPort);
 }

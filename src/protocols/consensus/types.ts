@@ -91,6 +91,8 @@ export interface MemberAddress {
   readonly host: string;
   readonly clientPort: number;
   readonly peerPort: number;
+  /** Only in a cluster with zones. The core keeps it, and does not read it. */
+  readonly zone?: string | undefined;
 }
 
 /**
@@ -122,6 +124,8 @@ export interface PlacementNote {
   readonly algorithm?: number;
   /** By node; 1 if left out. */
   readonly weights?: Readonly<Record<NodeId, number>>;
+  /** By node, in a cluster with zones. The first note has those of the founders, whose addresses may be gone. */
+  readonly zones?: Readonly<Record<NodeId, string>>;
 }
 
 /** What a snapshot covers: every entry up to and including `index`, and the configuration at that index. */

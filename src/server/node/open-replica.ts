@@ -4,6 +4,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { basename, join } from 'node:path';
 import { type NodeConfiguration, SURVIVOR_FILE } from '../../contracts/configuration/configuration.js';
+import { longestDelayMs } from '../../contracts/zones/zone-delay.js';
 import { newConfiguration } from '../../protocols/consensus/configuration.js';
 import type { Configuration } from '../../protocols/consensus/types.js';
 import type { Host } from '../replica/contract/host.js';
@@ -60,7 +61,7 @@ async function openEngine(
   isSoleSurvivor: boolean,
   host: Host,
 ): Promise<NodeReplica> {
-  const { engine, firstPlacementAlgorithm = 1, sharding } = configuration;
+  const { engine, firstPlacementAlgorithm = 1, sharding, zones } = configuration;
   const survivor = { isSoleSurvivor, intactFolders: isSoleSurvivor ? intactFolders(configuration) : [] };
   if (engine === 'paxos') return PaxosReplica.open({ ...paxosSettings(configuration), ...survivor }, host);
   if (engine === 'raft') {
@@ -71,7 +72,7 @@ async function openEngine(
             ...host,
             fileSystem: await fileSystemWithPast(configuration, host),
           })
-        : await ShardedReplica.open({ ...settings, firstPlacementAlgorithm, sharding }, host);
+        : await ShardedReplica.open({ ...settings, firstPlacementAlgorithm, sharding, zones }, host);
     await outlastEarlierPromise(configuration.dataFolder, settings.leaseMs ?? 0);
     return replica;
   }
@@ -170,17 +171,19 @@ const PAXOS_TICK_MS = 5;
 
 export function paxosSettings(configuration: NodeConfiguration): PaxosReplicaSettings {
   const { limits } = configuration;
+  const distanceMs = longestDelayMs(configuration);
   const ticksOf = (ms: number): number => Math.max(1, Math.ceil(ms / PAXOS_TICK_MS));
   return {
     ...commonSettings(configuration),
     configuration: configurationAtStart(configuration),
     tickMs: PAXOS_TICK_MS,
-    messageDelayMs: configuration.messageDelayMs ?? 0,
+    messageDelayMs: configuration.messageDelayMs + distanceMs,
     paxos: {
       requestTicks: ticksOf(limits.requestTimeoutMs),
-      resendTicks: ticksOf(RESEND_MS),
+      resendTicks: ticksOf(RESEND_MS + 2 * distanceMs),
       roundsMax: 1000,
-      backoffTicksMax: ticksOf(BACKOFF_MS_MAX),
+      // The winner of a duel needs the time for both its rounds.
+      backoffTicksMax: ticksOf(BACKOFF_MS_MAX + 4 * distanceMs),
       waitingPerKeyMax: 10_000,
       requestsMax: 100_000,
       preparesAhead: true,

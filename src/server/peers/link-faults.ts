@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { FaultyLink, type LinkCondition } from '../../contracts/faults/faulty-link.js';
 import { isSlowing, type LinkRule } from '../../contracts/faults/link-rule.js';
 import { concerns, type LinkDirection, type LinkFault } from '../../contracts/faults/node-fault.js';
-import type { NodeId } from '../../protocols/consensus/types.js';
+import type { MemberAddress, NodeId } from '../../protocols/consensus/types.js';
 
 export class LinkFaults {
   private faults: readonly LinkFault[] = [];
@@ -19,21 +19,39 @@ export class LinkFaults {
     in: new Map<NodeId, FaultyLink | null>(),
   };
 
+  /** How much longer a message takes to the peers that are far away. */
+  private readonly distances = new Map<NodeId, number>();
+
   /** Called after `set`. */
   changed = (): void => undefined;
 
-  /** `travelMs`: how long each message to a peer takes on purpose, faults apart, so that people can follow it. */
+  /**
+   * `travelMs`: how long each message to a peer takes on purpose, faults apart, so that people can follow it. `distanceMs`: what the way
+   * to a zone adds to that.
+   */
   constructor(
     private readonly random: () => number,
     private readonly travelMs = 0,
+    private readonly distanceMs: (zone: string | undefined) => number = () => 0,
   ) {
     this.isActive = travelMs > 0;
+  }
+
+  /** A member never changes its zone, and one that has left stays as far away, so that its last messages keep their order. */
+  locate(members: readonly MemberAddress[]): void {
+    for (const { id, zone } of members) {
+      const ms = this.distanceMs(zone);
+      if (ms === 0 || this.distances.has(id)) continue;
+      this.distances.set(id, ms);
+      this.links.out.delete(id);
+      this.isActive = true;
+    }
   }
 
   /** Replaces all faults. A link whose rules stay the same keeps its queue. */
   set(faults: readonly LinkFault[]): void {
     this.faults = faults;
-    this.isActive = this.travelMs > 0 || faults.length > 0;
+    this.isActive = this.travelMs > 0 || this.distances.size > 0 || faults.length > 0;
     for (const direction of ['out', 'in'] as const) {
       const links = this.links[direction];
       for (const [peer, link] of links) {
@@ -57,7 +75,7 @@ export class LinkFaults {
     const known = this.links[direction].get(peer);
     if (known !== undefined) return known;
     const rules = this.rulesOf(direction, peer);
-    const travelMs = direction === 'out' ? this.travelMs : 0;
+    const travelMs = direction === 'out' ? this.faultlessMsTo(peer) : 0;
     const isAffected = rules.length > 0 || travelMs > 0;
     const link = isAffected ? new FaultyLink(rules, this.random, () => travelMs) : null;
     this.links[direction].set(peer, link);
@@ -69,11 +87,15 @@ export class LinkFaults {
     const link = this.on('out', peer);
     if (link === null) return 0;
     const delays = link.rules.map((rule) => (rule.type === 'delay' ? rule.delayMs : 0));
-    return link.isCut ? null : delays.reduce((total, delayMs) => total + delayMs, this.travelMs);
+    return link.isCut ? null : delays.reduce((total, delayMs) => total + delayMs, this.faultlessMsTo(peer));
   }
 
   conditionOf(direction: LinkDirection, peer: NodeId): LinkCondition {
     return this.on(direction, peer)?.condition ?? 'ok';
+  }
+
+  private faultlessMsTo(peer: NodeId): number {
+    return this.travelMs + (this.distances.get(peer) ?? 0);
   }
 
   private rulesOf(direction: LinkDirection, peer: NodeId): readonly LinkRule[] {

@@ -101,6 +101,7 @@ export class PeerTransport {
     const others = members.filter(({ id }) => id !== this.options.self.id);
     for (const member of others) checkName(member.id);
     this.members = new Map(others.map((member) => [member.id, member]));
+    this.faults.locate(others);
     this.formerMembers = formerMembers;
     for (const id of formerMembers) {
       const connection = this.incoming.get(id);

@@ -9,6 +9,7 @@ import { killScripts } from '../../../contracts/liveness/script-files.js';
 import type { PastBeginning } from '../../../contracts/past/past.js';
 import { ENGINES, type EngineName, type EngineTraits, hasPast } from '../../../contracts/report/engines.js';
 import type { ShardId, Sharding } from '../../../contracts/shards/slots.js';
+import type { ZoneMembers } from '../../../contracts/zones/zones.js';
 import type { Backend, NodeAddress } from '../../api/backend.js';
 import { ClientError, withClusterOption } from '../../api/client-error.js';
 import { clusterOption } from '../../api/clusters.js';
@@ -19,7 +20,7 @@ import type { Observer } from '../../api/observer.js';
 import type { Operation, OperationEnd, OperationState } from '../../api/operation.js';
 import type { Past, PastOptions } from '../../api/past.js';
 import { type ClusterStatus, type Mode, modeOf } from '../../api/status.js';
-import { answerTimeoutMs } from '../../api/timeouts.js';
+import { answerTimeoutMs, travelMsMax } from '../../api/timeouts.js';
 import type { Entrances } from '../../client/application-node.js';
 import { refuseOldProcesses } from '../processes/old-processes.js';
 import { removalCommand } from '../registry/cluster-kind.js';
@@ -29,6 +30,7 @@ import {
   idsOf,
   readClusterRecord,
   settledMembersOf,
+  zonesOf,
 } from '../registry/cluster-record.js';
 import { hostOf, readEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
@@ -65,6 +67,10 @@ export class LocalBackend implements Backend {
 
   get nodes(): readonly NodeAddress[] {
     return settledMembersOf(this.record);
+  }
+
+  get zones(): ZoneMembers {
+    return zonesOf(this.record);
   }
 
   get proxy(): string | undefined {
@@ -162,7 +168,7 @@ export class LocalBackend implements Backend {
       nodes === null ? this.nodes : this.record.members.filter(({ id }) => nodes.includes(id));
     const cluster = (): ClusterRecord => this.record;
     const { password, patienceMs } = this;
-    const { messageDelayMs, sharding } = this.record;
+    const { sharding } = this.record;
     const entrances = async (timeoutMs: number): Promise<Entrances> =>
       (await import('../state/entrances.js')).entrancesOf(this.home, this.record, timeoutMs);
     const options = {
@@ -176,7 +182,7 @@ export class LocalBackend implements Backend {
       cluster,
       sharding,
       patienceMs,
-      messageDelayMs,
+      messageDelayMs: travelMsMax(this.record),
     };
     return new ClusterKeys(options, this.traits);
   }

@@ -217,6 +217,7 @@ export class LocalControl implements Control {
       selector,
       this.backend.nodes.map(({ id }) => id),
       this.backend.proxy,
+      this.backend.zones,
     );
   }
 

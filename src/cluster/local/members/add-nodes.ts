@@ -8,6 +8,7 @@ import { ENGINES } from '../../../contracts/report/engines.js';
 import type { ShardState } from '../../../contracts/report/shard-state.js';
 import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import { reasonAgainstWeight } from '../../../contracts/shards/placement.js';
+import { requireZone, zoneNames } from '../../../contracts/zones/zones.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { AddRequest, NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
@@ -42,7 +43,8 @@ export function addNodes(
     const record = requireClusterRecord(home, cluster);
     if (request.asLearners) checkLearners(record);
     checkWeight(record, request);
-    const command = addCommand(home.named(cluster), request);
+    const zone = request.zone === undefined ? undefined : requireZone(request.zone, zoneNames(record.zones));
+    const command = addCommand(home.named(cluster), { ...request, zone });
     const earlier = earlierChange(record, (one) => one.command === command);
     if (earlier === undefined) checkSize(record, request.count);
     const change = earlier ?? { kind: 'node add', command, joining: [], nodes: [] };
@@ -51,7 +53,7 @@ export function addNodes(
     const known = await askForMembers(asked);
     const before = request.asLearners ? [] : await requireShardMajorities(asked);
     const movesReplicas = before.length > 0;
-    const added = await joinNodes(asked, known, { ...request, change }, async (requests, ids) => {
+    const added = await joinNodes(asked, known, { ...request, zone, change }, async (requests, ids) => {
       if (request.asLearners) await awaitCaughtUp(requests, ids, options.onProgress);
       else if (!areVoters(known, ids)) {
         await whileCatchingUp(requests, ids, options.onProgress, (watched) =>

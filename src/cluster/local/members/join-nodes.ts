@@ -16,7 +16,7 @@ import { chooseNames, startJoining, startNewNodes } from './start-new-nodes.js';
 const ROLLBACK_MS_MAX = 3000;
 
 /** `change` has new nodes already if an earlier command began it. */
-interface Join extends Pick<AddRequest, 'count' | 'name' | 'weight'> {
+interface Join extends Pick<AddRequest, 'count' | 'name' | 'weight' | 'zone'> {
   readonly change: MemberChange;
 }
 
@@ -27,7 +27,7 @@ interface Join extends Pick<AddRequest, 'count' | 'name' | 'weight'> {
 export async function joinNodes(
   asked: RequestContext,
   known: readonly MemberReport[],
-  { change, count, name, weight }: Join,
+  { change, count, name, weight, zone }: Join,
   complete: (requests: RequestContext, ids: readonly string[]) => Promise<void>,
 ): Promise<readonly NodeActionResult[]> {
   const { home, sent } = asked;
@@ -38,17 +38,20 @@ export async function joinNodes(
   const names = isContinued
     ? change.joining
     : chooseNames(asked.record, known, count, name, change.isOfProxy ? PROXY_LETTER : 'n');
-  const fresh = isContinued ? null : await startNewNodes(asked, { ...change, joining: names });
+  const fresh = isContinued ? null : await startNewNodes(asked, { ...change, joining: names }, zone);
   const record = fresh?.record ?? asked.record;
   const requests: RequestContext = { ...asked, record };
   try {
     const started = fresh?.started ?? (await startJoining(requests, names));
-    const words = record.members
-      .filter(({ id }) => names.includes(id) && !areMembers(known, [id]))
-      .flatMap((one) => [one.id, one.host, `${one.clientPort}`, `${one.peerPort}`]);
-    const weighted = weight === undefined ? [] : ['WEIGHT', `${weight}`];
-    if (words.length > 0)
-      await requestChange(requests, ['ADD', ...words, ...weighted], (members) => areMembers(members, names));
+    const added = record.members.filter(({ id }) => names.includes(id) && !areMembers(known, [id]));
+    const zones = added.flatMap((one) => one.zone ?? []);
+    const words = [
+      ...added.flatMap((one) => [one.id, one.host, `${one.clientPort}`, `${one.peerPort}`]),
+      ...(weight === undefined ? [] : ['WEIGHT', `${weight}`]),
+      ...(zones.length === 0 ? [] : ['ZONES', zones.join()]),
+    ];
+    if (added.length > 0)
+      await requestChange(requests, ['ADD', ...words], (members) => areMembers(members, names));
     await complete(requests, names);
     return started.map((node) => ({ ...node, outcome: 'added' }));
   } catch (error) {

@@ -1,8 +1,9 @@
 /** What is left of each shard on the nodes whose data is intact, running or not. */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { holdersOf, placeShards } from '../../../contracts/shards/placement.js';
+import { firstNote, placementIn } from '../../../contracts/shards/placement.js';
 import { groupOf, type ShardId, type Sharding, shardOfGroup } from '../../../contracts/shards/slots.js';
+import { zonesOfFounders } from '../../../contracts/zones/zones.js';
 import type { Configuration } from '../../../protocols/consensus/types.js';
 import { DiskFailureError } from '../../../server/wal/errors.js';
 import { readOnlyNodeFileSystem } from '../../../server/wal/files/node-file-system.js';
@@ -38,11 +39,9 @@ export async function findLostShards(
     for (const copy of await copiesOn(home, record, node))
       copies.push({ ...copy, id, isWhole: losses.get(groupOf(copy.shard))?.of !== 'disk' });
   }
-  const founders = placeShards(
-    holdersOf({ voters: foundersOf(record) }),
-    sharding,
-    record.firstPlacementAlgorithm ?? 1,
-  );
+  const voters = foundersOf(record);
+  const placement = firstNote(record.firstPlacementAlgorithm ?? 1, zonesOfFounders(voters, record.zones));
+  const founders = placementIn({ placement, voters }, sharding);
   const empty: ShardId[] = [];
   const withoutMajority: ShardId[] = [];
   for (const { id: shard } of observeShards(record, nodes).filter(({ quorum }) => !quorum)) {

@@ -62,7 +62,8 @@ export function replaceNode(
     const { asLearners = false } = change;
     const before = await requireShardMajorities(asked);
     const weight = known.find(({ id }) => id === former)?.weight ?? undefined;
-    const added = await joinNodes(asked, known, { count: 1, name, weight, change }, (requests, ids) => {
+    const zone = record.members.find(({ id }) => id === former)?.zone;
+    const added = await joinNodes(asked, known, { count: 1, name, weight, zone, change }, (requests, ids) => {
       const exchange = { former, ids, known, asLearners };
       return record.sharding === undefined || asLearners
         ? exchangeAtOnce(requests, exchange, options)

@@ -2,6 +2,7 @@
 
 import type { MemberReport } from '../../../contracts/report/member-report.js';
 import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
+import { smallestZone, zoneMembers } from '../../../contracts/zones/zones.js';
 import { checkNewName } from '../../api/clusters.js';
 import { type NodeActionResult, NodesFailedError } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
@@ -9,7 +10,7 @@ import { start } from '../nodes/start-actions.js';
 import { PORT_ATTEMPTS_MAX, Ports } from '../ports/ports.js';
 import { processesBeforeStart, ROLLBACK_GRACE_MS, stopNodes } from '../processes/stop-nodes.js';
 import { kindOf } from '../registry/cluster-kind.js';
-import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
+import { type ClusterRecord, type MemberAddress, votingMembersOf } from '../registry/cluster-record.js';
 import { firstPortOf, portsOf } from '../registry/node-ports.js';
 import type { RequestContext } from './request-change.js';
 import { forgetMembers, registerMembers } from './save-members.js';
@@ -23,7 +24,11 @@ export interface NewNodes {
 /**
  * Chooses other ports if a program takes one before the node opens it. All nodes run, or none is left: then it throws why.
  */
-export async function startNewNodes(requests: RequestContext, change: MemberChange): Promise<NewNodes> {
+export async function startNewNodes(
+  requests: RequestContext,
+  change: MemberChange,
+  zone?: string,
+): Promise<NewNodes> {
   const { home, record: known } = requests;
   const names = change.joining;
   const avoid = new Set([...known.members.flatMap(portsOf), requests.endpointPort]);
@@ -31,7 +36,8 @@ export async function startNewNodes(requests: RequestContext, change: MemberChan
   const first = firstPortOf(known.members) + (change.isOfProxy ? NODES_MAX : 0);
   for (let attempt = 1; ; attempt += 1) {
     const ports = new Ports(home, known.name, avoid);
-    const addresses = await ports.forNodes(names, first, kindOf(known).runsEtcd);
+    const free = await ports.forNodes(names, first, kindOf(known).runsEtcd);
+    const addresses = change.isOfProxy ? free : withZones(known, free, zone);
     const record = registerMembers(home, known, addresses, change);
     try {
       return { record, addresses, started: await startJoining({ ...requests, record }, names) };
@@ -42,6 +48,23 @@ export async function startNewNodes(requests: RequestContext, change: MemberChan
       for (const port of addresses.flatMap(portsOf)) avoid.add(port);
     }
   }
+}
+
+/** Without a chosen zone, each node goes to the one that has the fewest voters by then. */
+function withZones(
+  record: ClusterRecord,
+  added: readonly MemberAddress[],
+  chosen?: string,
+): readonly MemberAddress[] {
+  if (record.zones === undefined) return added;
+  const voters = record.members.filter(({ id }) => votingMembersOf(record).includes(id));
+  const located: MemberAddress[] = [];
+  for (const address of added)
+    located.push({
+      ...address,
+      zone: chosen ?? smallestZone(zoneMembers(record.zones, [...voters, ...located])),
+    });
+  return located;
 }
 
 /** Starts those of the registered nodes that are down. Throws unless all of them run. */

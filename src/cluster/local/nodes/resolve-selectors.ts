@@ -9,7 +9,13 @@ import { checkSelector, normalSelector, resolveSelector } from '../../api/select
 import type { ClusterStatus } from '../../api/status.js';
 import { readNodeProcess } from '../processes/node-files.js';
 import { kindOf } from '../registry/cluster-kind.js';
-import { type ClusterRecord, idsOf, settledMembersOf, votingMembersOf } from '../registry/cluster-record.js';
+import {
+  type ClusterRecord,
+  idsOf,
+  settledMembersOf,
+  votingMembersOf,
+  zonesOf,
+} from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { observeFor } from '../state/after-election.js';
 import { nodeProcessStateNow } from '../state/status.js';
@@ -27,7 +33,7 @@ export async function resolveSelectors(
   atOnce = false,
 ): Promise<readonly string[]> {
   const members = idsOf(record);
-  const selectors = typed.map((selector) => normalSelector(selector, members, record.proxy));
+  const selectors = typed.map((selector) => normalSelector(selector, members, record.proxy, zonesOf(record)));
   const settled = settledMembersOf(record).map(({ id }) => id);
   for (const selector of selectors) checkSelector(selector, members, ENGINES[record.engine].hasLeader);
   const cluster = { cluster: record.name, members, voters: votingMembersOf(record), engine: record.engine };

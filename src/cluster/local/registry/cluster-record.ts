@@ -17,6 +17,7 @@ import { STORED_SETTINGS, type StoredSettings } from '../../../contracts/setting
 import { SHARDS_MAX, type Sharding } from '../../../contracts/shards/slots.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS, versionFor } from '../../../contracts/versions/formats.js';
+import { type ZoneMembers, zoneMembers } from '../../../contracts/zones/zones.js';
 import type { NamedCluster } from '../../api/backend.js';
 import { checkClusterName, clusterOption, type ProjectSummary } from '../../api/clusters.js';
 import type { Operation } from '../../api/operation.js';
@@ -135,6 +136,11 @@ export interface CommonRecord extends NamedCluster, StoredSettings {
 
 export function idsOf({ members }: ClusterRecord): readonly string[] {
   return members.map(({ id }) => id);
+}
+
+/** Without nodes that are being added. */
+export function zonesOf(record: ClusterRecord): ZoneMembers {
+  return zoneMembers(record.zones, settledMembersOf(record));
 }
 
 /** Nodes that are being added. */
@@ -320,6 +326,7 @@ const member = v.object({
   clientPort: v.number(),
   peerPort: v.number(),
   etcdPort: v.optional(v.number()),
+  zone: v.optional(v.string()),
 });
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
 const sharding = v.object({
@@ -328,7 +335,7 @@ const sharding = v.object({
   redirects: v.boolean(),
 });
 const RECORD = v.object({
-  version: v.picklist([1, 2, 3, 4, 5, 6, 7, FORMATS.cluster.version]),
+  version: v.picklist([1, 2, 3, 4, 5, 6, 7, 8, FORMATS.cluster.version]),
   engine: v.picklist(ENGINE_NAMES),
   ...v.entriesFromList(['name', 'clusterId', 'clusterSecret'], v.string()),
   ...v.entriesFromList(['heartbeatMs', 'electionTimeoutMs', 'createdMs'], v.number()),

@@ -45,12 +45,21 @@ export const ASPECTS: readonly Aspect[] = [
   },
   { keys: ['ephemeral'], fields: ['ephemeral'], describe: () => 'it is not ephemeral' },
   {
-    keys: ['tempo', 'heartbeat', 'election-timeout'],
-    fields: ['heartbeatMs', 'electionTimeoutMs', 'messageDelayMs'],
-    describe: (own) =>
-      `a heartbeat of ${own.heartbeatMs} ms and an election timeout of ${own.electionTimeoutMs} ms`,
+    keys: ['zones'],
+    fields: ['zones'],
+    describe: (own, { zones }) =>
+      own.zones ? `its zones are ${own.zones}, not ${zones ?? 'none'}` : 'it has no zones',
   },
-  ...STORED_SETTINGS.map(
+  {
+    // The election timeout follows the delay between zones, so they change together.
+    keys: ['tempo', 'heartbeat', 'election-timeout', 'zone-delay'],
+    fields: ['heartbeatMs', 'electionTimeoutMs', 'messageDelayMs', 'zoneDelay'],
+    describe: (own, wanted) =>
+      own.zoneDelay === wanted.zoneDelay
+        ? `a heartbeat of ${own.heartbeatMs} ms and an election timeout of ${own.electionTimeoutMs} ms`
+        : `${own.zoneDelay ? `a delay of ${own.zoneDelay}` : 'no delay'} between its zones`,
+  },
+  ...STORED_SETTINGS.filter(({ name }) => name !== 'zones' && name !== 'zone-delay').map(
     ({ field, name, type }): Aspect => ({
       keys: [name],
       fields: [field],

@@ -16,17 +16,25 @@ const TEMPOS: Readonly<Record<Tempo, Timing>> = {
   slow: { heartbeatMs: 1000, electionTimeoutMs: 5000, messageDelayMs: 500 },
 };
 
+/** Two rounds of votes take four messages. An election timeout of this many has room to spare. */
+const MESSAGES_PER_TIMEOUT = 10;
+
 /**
- * Explicit values override the tempo. Throws unless a follower can miss one heartbeat without starting an
- * election.
+ * Explicit values override the tempo. `distanceMs`: the longest delay between zones. Throws unless a follower can miss one heartbeat
+ * without starting an election, and an election can end in time.
  */
-export function chooseTiming(tempo: Tempo, heartbeatMs?: number, electionTimeoutMs?: number): Timing {
+export function chooseTiming(
+  tempo: Tempo,
+  heartbeatMs?: number,
+  electionTimeoutMs?: number,
+  distanceMs = 0,
+): Timing {
   const base = TEMPOS[tempo];
   const ratio = base.electionTimeoutMs / base.heartbeatMs;
   const heartbeat =
     heartbeatMs ?? Math.min(base.heartbeatMs, Math.floor((electionTimeoutMs ?? Infinity) / 2));
-  const election =
-    electionTimeoutMs ?? (heartbeatMs === undefined ? base.electionTimeoutMs : Math.ceil(heartbeat * ratio));
+  const usual = heartbeatMs === undefined ? base.electionTimeoutMs : Math.ceil(heartbeat * ratio);
+  const election = electionTimeoutMs ?? Math.max(usual, MESSAGES_PER_TIMEOUT * distanceMs);
   if (heartbeat < 1 || election > TIMING_MS_MAX) {
     throw usageError('BAD_TIMING', `The election timeout must be between 2 and ${TIMING_MS_MAX} ms.`);
   }
@@ -37,7 +45,24 @@ export function chooseTiming(tempo: Tempo, heartbeatMs?: number, electionTimeout
       `Use at least ${2 * heartbeat} ms, so that one late heartbeat does not trigger an election.`,
     );
   }
-  // Two rounds of votes have to fit into an election timeout with room to spare.
-  const messageDelayMs = Math.min(base.messageDelayMs, Math.floor(election / 10));
+  const shortest = 2 * heartbeat + 4 * distanceMs;
+  if (election < shortest) {
+    throw usageError(
+      'BAD_TIMING',
+      `An election timeout of ${election} ms is too short for zones that are ${distanceMs} ms apart.`,
+      `Use at least ${shortest} ms, so that the votes arrive in time, or leave it out to get one that fits.`,
+    );
+  }
+  const messageDelayMs = Math.min(base.messageDelayMs, Math.floor(election / MESSAGES_PER_TIMEOUT));
   return { heartbeatMs: heartbeat, electionTimeoutMs: election, messageDelayMs };
+}
+
+/** The timing of a cluster whose zones get another distance. A timeout that the user has chosen stays if it is long enough. */
+export function refitTiming(own: Timing, beforeMs: number, distanceMs: number): Timing {
+  if (distanceMs === beforeMs) return own;
+  const tempo = own.messageDelayMs > 0 ? 'slow' : 'normal';
+  const usualFor = (ms: number): Timing => chooseTiming(tempo, own.heartbeatMs, undefined, ms);
+  const usual = usualFor(distanceMs);
+  const isChosen = own.electionTimeoutMs !== usualFor(beforeMs).electionTimeoutMs;
+  return isChosen && own.electionTimeoutMs > usual.electionTimeoutMs ? own : usual;
 }

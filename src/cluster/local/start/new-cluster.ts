@@ -5,6 +5,7 @@ import { usageError } from '../../../base/errors/user-error.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { PLACEMENT_ALGORITHM } from '../../../contracts/shards/placement.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
+import { zonesOfFounders } from '../../../contracts/zones/zones.js';
 import type { UpRequest } from '../../api/clusters.js';
 import { Ports } from '../ports/ports.js';
 import type { ClusterRecord, RecordKind } from '../registry/cluster-record.js';
@@ -35,6 +36,7 @@ export async function newRecord(home: Home, request: UpRequest, plan: StartPlan)
       'Choose another --port, or leave out --base-port.',
     );
   }
+  const zones = zonesOfFounders(plan.nodes, shape.zones);
   const placement = sharding && { firstPlacementAlgorithm: PLACEMENT_ALGORITHM };
   return {
     version: versionFor('cluster', { ...plan.shape, ...kind, ...placement }),
@@ -44,7 +46,7 @@ export async function newRecord(home: Home, request: UpRequest, plan: StartPlan)
     ...shape,
     ...kind,
     ...placement,
-    members,
+    members: zones ? members.map((member) => ({ ...member, zone: zones[member.id] })) : members,
     // etcd makes no promise about its data without syncs, so it keeps them.
     ...(request.skipsSync && hasOwnData && { skipsSync: true }),
     ...(password !== undefined && { password }),

@@ -12,12 +12,14 @@ import {
   unstoredValueOf,
 } from '../../../contracts/settings/cluster-settings.js';
 import { DEFAULT_REPLICAS } from '../../../contracts/shards/slots.js';
+import { longestDelayMs } from '../../../contracts/zones/zone-delay.js';
 import type { Difference, UpRequest } from '../../api/clusters.js';
 import { checkEndpointChoice, type EndpointChoice } from '../../api/endpoint.js';
 import { shardingOf } from '../../api/sharding.js';
+import { checkZones } from '../../api/zones.js';
 import type { CommonRecord } from '../registry/cluster-record.js';
 import { endpointAfter } from '../registry/endpoint-file.js';
-import { chooseTiming } from './election-timing.js';
+import { chooseTiming, refitTiming } from './election-timing.js';
 import type { Observed } from './observe.js';
 import {
   blockedEdits,
@@ -108,11 +110,15 @@ function withChoices(base: Shape, { defaults, password, settings }: UpRequest, i
     const isImplied = value === CLUSTER_SETTINGS[name].default && value === unstoredValueOf(name);
     return value === undefined ? [] : [[field, isImplied ? undefined : value]];
   });
+  const chosen: Shape = { ...base, ...Object.fromEntries(stored) };
+  const distanceMs = longestDelayMs(chosen);
+  const timing =
+    (tempo ?? heartbeat ?? electionTimeoutMs) === undefined
+      ? refitTiming(chosen, longestDelayMs(base), distanceMs)
+      : chooseTiming(tempo ?? 'normal', heartbeat, electionTimeoutMs, distanceMs);
   return {
-    ...base,
-    ...Object.fromEntries(stored),
-    ...((tempo ?? heartbeat ?? electionTimeoutMs) !== undefined &&
-      chooseTiming(tempo ?? 'normal', heartbeat, electionTimeoutMs)),
+    ...chosen,
+    ...timing,
     nodes: settings.nodes ?? base.nodes,
     engine: settings.engine ?? base.engine,
     sharding: shards === undefined ? base.sharding : { shards, replicas, redirects },
@@ -165,6 +171,7 @@ function check(settings: ClusterSettings, observed: Observed, shape: Shape, endp
     const refusal = CLUSTER_SETTINGS[name].refusedBy?.[engine];
     if (refusal !== undefined && settings[name]) throw usageError('USAGE', refusal, `Leave out --${name}.`);
   }
+  checkZones(shape, observed.record === null ? nodes : undefined);
   checkEndpointChoice(endpoint, sharding !== undefined);
   checkProtected(endpointAfter(observed.endpoint, endpoint)?.bind, Boolean(password));
 }

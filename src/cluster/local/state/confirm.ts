@@ -6,7 +6,7 @@ import { leadershipOf } from '../../../contracts/report/leadership.js';
 import { keyInShard, type ShardId } from '../../../contracts/shards/slots.js';
 import { unanswered } from '../../api/client-error.js';
 import { nameShards } from '../../api/sharding.js';
-import { answerTimeoutMs, electionMsMax } from '../../api/timeouts.js';
+import { answerTimeoutMs, electionMsMax, travelMsMax } from '../../api/timeouts.js';
 import { nodeReport } from '../../client/node-report.js';
 import { quorumRead } from '../../client/quorum-read.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
@@ -125,13 +125,12 @@ function isSilentMember({ report }: ObservedNode, nodes: readonly ObservedNode[]
 function readMsOf(record: ClusterRecord, nodes: readonly ObservedNode[]): number {
   // An attached etcd that has just served may be far away.
   if (provenQuorum(nodes) === 'confirmed') return answerTimeoutMs(record);
-  const { messageDelayMs = 0 } = record;
   const hasSlowLinks = nodes.some(({ report }) =>
     report?.peers.some(({ receiving, sending }) =>
       [sending, receiving].some((link) => link === 'slow' || link === 'lossy'),
     ),
   );
-  return READ_MS + MESSAGES_MAX * messageDelayMs + (hasSlowLinks ? SLOW_LINKS_MS : 0);
+  return READ_MS + MESSAGES_MAX * travelMsMax(record) + (hasSlowLinks ? SLOW_LINKS_MS : 0);
 }
 
 /** A leader with the same term before and after the round has led during the whole round. */

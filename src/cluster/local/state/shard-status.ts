@@ -7,8 +7,9 @@ import { canShard } from '../../../contracts/report/engines.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { placementOf, type ShardState, shardStates } from '../../../contracts/report/shard-state.js';
 import { type Sharding, slotsOf } from '../../../contracts/shards/slots.js';
+import { describeZones } from '../../../contracts/zones/zone-loss.js';
 import type { ClusterStatus, ShardStatus } from '../../api/status.js';
-import { type ClusterRecord, votingMembersOf } from '../registry/cluster-record.js';
+import { type ClusterRecord, votingMembersOf, zonesOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { queryNode } from './node-probe.js';
 import { asSeen, type ObservedNode } from './observed-node.js';
@@ -42,8 +43,26 @@ export function describeShards(
   ];
 }
 
+/** Empty for a cluster without zones. */
+export function zoneStatus(
+  record: ClusterRecord,
+  shards: readonly ShardStatus[],
+): Pick<ClusterStatus, 'zoneDelay' | 'zones'> {
+  if (record.zones === undefined) return {};
+  const placement = record.sharding === undefined ? [] : shards.map(({ replicas }) => replicas);
+  const { zoneDelay } = record;
+  return {
+    zones: describeZones(zonesOf(record), votingMembersOf(record), placement),
+    ...(zoneDelay && { zoneDelay }),
+  };
+}
+
 function unseenShards(record: ClusterRecord, sharding: Sharding): readonly ShardState[] {
-  const holders = votingMembersOf(record).map((name) => ({ name, weight: 1 }));
+  const holders = votingMembersOf(record).map((name) => ({
+    name,
+    weight: 1,
+    zone: record.members.find(({ id }) => id === name)?.zone,
+  }));
   const placementAlgorithm = record.firstPlacementAlgorithm ?? 1;
   return placementOf({ ...sharding, holders, placementAlgorithm }).map((planned, id) => ({
     id,

@@ -48,7 +48,7 @@ import {
   reportsOf,
 } from './observed-node.js';
 import { otherVersionsOf } from './other-versions.js';
-import { describeShards } from './shard-status.js';
+import { describeShards, zoneStatus } from './shard-status.js';
 
 export { hasStarted, type ObservedNode, reportsOf };
 
@@ -276,7 +276,8 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
     ...(record.sharding === undefined ? {} : { sharding: record.sharding }),
     ...(ring ? { holders: ring.holders, placementAlgorithm: ring.placementAlgorithm } : {}),
   };
-  return { ...status, shards: describeShards(record, nodes, status) };
+  const shards = describeShards(record, nodes, status);
+  return { ...status, ...zoneStatus(record, shards), shards };
 }
 
 /**
@@ -339,6 +340,7 @@ function describeNode({ engine }: ClusterRecord, node: ObservedNode, commitIndex
   const ofProcess = place === undefined ? report : null;
   return {
     id: member.id,
+    ...(member.zone !== undefined && { zone: member.zone }),
     process,
     reachable: report !== null,
     ...(node.health && { health: node.health }),

@@ -19,7 +19,13 @@ const whole = (least: number): v.GenericSchema<number> =>
 
 const STORED_TYPES = { boolean: v.boolean(), number: whole(0), string: v.string() };
 
-const MEMBER = v.object({ id: text, host: text, clientPort: whole(0), peerPort: whole(0) });
+const MEMBER = v.object({
+  id: text,
+  host: text,
+  clientPort: whole(0),
+  peerPort: whole(0),
+  zone: v.optional(text),
+});
 const NODE = v.object({
   version: whole(1),
   ...v.entriesFromList(['clusterName', 'clusterId', 'nodeId', 'dataFolder'], text),

@@ -70,6 +70,7 @@ function takeOptions(client: Caller, options: readonly BinaryString[]): ErrorRep
 
 function describe(client: Caller): Reply {
   const { seconds } = client.server.keepalive;
+  const { zone } = client.server.information.address;
   return new MapReply([
     ['server', 'redis'],
     ['version', REDIS_VERSION],
@@ -78,6 +79,7 @@ function describe(client: Caller): Reply {
     ['mode', modeOf(client)],
     ['role', isMaster(client) && !client.interceptor?.failures.isOnReplica ? 'master' : 'replica'],
     ['modules', []],
+    ...(zone === undefined ? [] : [['availability_zone', zone] as const]),
     ...(client.isProbe && client.server.pause.isByClient ? [[PAUSED_FIELD, 1] as const] : []),
     ...(client.isProbe && seconds !== KEEPALIVE_SECONDS ? [[KEEPALIVE_FIELD, seconds] as const] : []),
   ]);

@@ -125,6 +125,7 @@ function renderFields(title: string, fields: readonly Field[]): string {
 function serverFields(client: InfoViewer): readonly Field[] {
   const { server } = client;
   const { information } = server;
+  const { zone } = information.address;
   const uptimeSeconds = Math.floor((server.scheduler.nowMs() - information.startedMs) / 1000);
   return [
     ['redis_version', REDIS_VERSION],
@@ -142,6 +143,7 @@ function serverFields(client: InfoViewer): readonly Field[] {
     ['uptime_in_days', Math.floor(uptimeSeconds / 86_400)],
     ['executable', server.system.executable],
     ['config_file', ''],
+    ...(zone === undefined ? [] : [['availability_zone', zone] as const]),
     ['injected_faults', server.faults.names.join('; ')],
   ];
 }

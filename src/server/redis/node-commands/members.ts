@@ -12,6 +12,7 @@ import { MEMBER_FIELDS } from '../../../contracts/report/member-report.js';
 import { reasonAgainstName } from '../../../contracts/report/node-names.js';
 import type { RaftStatus } from '../../../contracts/report/raft-report.js';
 import { reasonAgainstWeight } from '../../../contracts/shards/placement.js';
+import { reasonAgainstZone, zoneNames } from '../../../contracts/zones/zones.js';
 import { type MemberChange, memberRole, NO_CHANGE } from '../../../protocols/consensus/member-change.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
 import type { Configuration, MemberAddress } from '../../../protocols/consensus/types.js';
@@ -25,14 +26,14 @@ const GATEWAYS = new ErrorReply(
 /** For `RAFT HELP`, `PAXOS HELP` and `ETCD HELP`. */
 export const MEMBER_HELP: Readonly<Record<EngineName, readonly string[]>> = {
   raft: [
-    'RAFT ADD node host port peer-port [node host port peer-port ...] [WEIGHT weight]: add nodes that receive the data, but do not vote. A weight needs shards.',
+    'RAFT ADD node host port peer-port [node host port peer-port ...] [WEIGHT weight] [ZONES zone,zone...]: add nodes that receive the data, but do not vote. A weight needs shards.',
     'RAFT PROMOTE node [node ...] [REPLACING|DEMOTING node [node ...]]: give nodes a vote, and remove or demote others in the same step.',
     'RAFT DEMOTE node [node ...]: take away the vote of nodes, which still receive the data.',
     'RAFT REMOVE node [node ...]: remove nodes for good.',
     'RAFT MEMBERS: the members with their roles and addresses, and the names of former members.',
   ],
   paxos: [
-    'PAXOS ADD node host port peer-port [node host port peer-port ...]: connect new nodes. They serve clients, but store nothing and do not vote.',
+    'PAXOS ADD node host port peer-port [node host port peer-port ...] [ZONES zone,zone...]: connect new nodes. They serve clients, but store nothing and do not vote.',
     'PAXOS PROMOTE node [node ...] [REPLACING node [node ...]]: give nodes a vote and a copy of every key, and remove others in the same step.',
     'PAXOS REMOVE node [node ...]: remove nodes for good.',
     'PAXOS MEMBERS: the members with their roles and addresses, and the names of former members.',
@@ -58,7 +59,11 @@ export function answerAboutMembers(
   if (change === undefined) return false;
   if (change instanceof ErrorReply) answer(change);
   else if (engine.changeMembers === null) answer(GATEWAYS);
-  else engine.changeMembers(change, answer);
+  else {
+    const refusal = refusalToPromote(change, engine.configuration);
+    if (refusal === null) engine.changeMembers(change, answer);
+    else answer(refusal);
+  }
   return true;
 }
 
@@ -77,7 +82,7 @@ function parseChange(
 ): MemberChange | ErrorReply | undefined {
   switch (subcommand) {
     case 'ADD':
-      return parseWeightedAddition(names, configuration);
+      return parseZonedAddition(names, configuration);
     case 'PROMOTE':
       return parsePromotion(names);
     case 'DEMOTE':
@@ -97,6 +102,34 @@ function parsePromotion(names: readonly BinaryString[]): MemberChange | ErrorRep
   if (promote.length === 0 || others.length === 0) return SYNTAX_ERROR;
   const isDemoting = upperCase(names[end] ?? '') === 'DEMOTING';
   return { ...NO_CHANGE, promote, ...(isDemoting ? { demote: others } : { remove: others }) };
+}
+
+/** A node without a zone, such as the proxy, can only be a learner of a cluster with zones. */
+function parseZonedAddition(
+  words: readonly BinaryString[],
+  configuration: Configuration,
+): MemberChange | ErrorReply {
+  const hasZones = words.length > ADDRESS_ARGUMENTS && upperCase(words.at(-2) ?? '') === 'ZONES';
+  const change = parseWeightedAddition(hasZones ? words.slice(0, -2) : words, configuration);
+  if (!hasZones || change instanceof ErrorReply) return change;
+  if (!isZoned(configuration)) return new ErrorReply('ERR this cluster has no zones');
+  const zones = zoneNames(words.at(-1));
+  const reason =
+    zones.length === change.add.length ? zones.map(reasonAgainstZone).find(Boolean) : 'each node needs one';
+  if (reason) return new ErrorReply(`ERR invalid zones: ${reason}`);
+  return { ...change, add: change.add.map((address, at) => ({ ...address, zone: zones[at] })) };
+}
+
+function isZoned({ addresses }: Configuration): boolean {
+  return addresses.some(({ zone }) => zone !== undefined);
+}
+
+function refusalToPromote({ promote }: MemberChange, configuration: Configuration): ErrorReply | null {
+  const lacking = configuration.addresses.find(({ id, zone }) => promote.includes(id) && zone === undefined);
+  if (lacking === undefined || !isZoned(configuration)) return null;
+  return new ErrorReply(
+    `ERR ${lacking.id} has no zone, so it cannot vote; remove it, and add a node with ZONES`,
+  );
 }
 
 function parseWeightedAddition(
@@ -162,6 +195,7 @@ function describeMembers(configuration: Configuration): Reply {
       port: address?.clientPort ?? null,
       peerPort: address?.peerPort ?? null,
       weight: weights.get(id) ?? null,
+      zone: address?.zone ?? null,
     });
   });
 }

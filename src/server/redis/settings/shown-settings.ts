@@ -124,6 +124,7 @@ function inForce(client: SettingsViewer): Readonly<Record<string, string | numbe
     ...CONSTANTS,
     ...(isStandalone(client) && NO_REPLICATION),
     appendfsync: configuration.skipsSync ? 'no' : configuration.sync === false ? 'everysec' : 'always',
+    ...(information.address.zone !== undefined && { 'availability-zone': information.address.zone }),
     bind: information.address.host,
     'client-output-buffer-limit': `normal 0 0 0 slave 0 0 0 pubsub ${outputBytesMax} 0 0`,
     'client-query-buffer-limit': requestBytesMax,

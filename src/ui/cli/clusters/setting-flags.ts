@@ -33,6 +33,8 @@ const PLACEHOLDERS = {
   address: 'ADDRESS',
   file: 'FILE',
   files: 'FILE',
+  zones: 'NAMES',
+  delays: 'DELAYS',
 };
 
 /** What only Raft has, as messages call it, and the flag that asks for it. */

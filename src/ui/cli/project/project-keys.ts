@@ -70,7 +70,9 @@ function valueSchema(value: ValueType): object {
   const text = { type: 'string' };
   if (value.type === 'switch') return { type: 'boolean' };
   if (value.type === 'choice') return { enum: value.choices };
-  if (value.type === 'files') return { anyOf: [{ type: 'array', items: text }, text] };
+  const list = [{ type: 'array', items: text }, text];
+  if (value.type === 'files' || value.type === 'zones') return { anyOf: list };
+  if (value.type === 'delays') return { anyOf: [...list, { type: 'integer' }] };
   if (value.type === 'text') return { ...text, pattern: value.pattern };
   if (value.type === 'size') return { type: ['integer', 'string'] };
   if (!('minimum' in value)) return text;

@@ -129,8 +129,9 @@ function declarationOf(key: string): Setting {
   );
 }
 
-function readValue(key: string, setting: Setting, { type, value }: Node, folder: string): unknown {
+function readValue(key: string, setting: Setting, node: Node, folder: string): unknown {
   const kind = setting.value.type;
+  const { type, value } = kind === 'zones' || kind === 'delays' ? asText(node) : node;
   const description = setting.descriptionFor?.file ?? setting.description;
   if (kind === 'switch') {
     if (type === 'boolean') return value;
@@ -153,6 +154,13 @@ function readValue(key: string, setting: Setting, { type, value }: Node, folder:
   } catch (error) {
     throw error instanceof UserError ? usageError(CODE, error.message, error.hint ?? description) : error;
   }
+}
+
+/** An array of strings means the same as its items with commas between them. */
+function asText(node: Node): Pick<Node, 'type' | 'value'> {
+  const { children = [], type } = node;
+  const isList = type === 'array' && children.every((item) => item.type === 'string');
+  return isList ? { type: 'string', value: children.map(({ value }) => value).join() } : node;
 }
 
 /** Returns the real path. Only a regular file is accepted, because reading a pipe or a device might never end. */

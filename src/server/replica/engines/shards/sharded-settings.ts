@@ -1,6 +1,7 @@
 /** The settings of a node with shards, and those of its groups that follow from them. */
-import { placementIn, placementNote, type ShardPlacement } from '../../../../contracts/shards/placement.js';
+import { firstNote, placementIn, type ShardPlacement } from '../../../../contracts/shards/placement.js';
 import { groupOf, type ShardId, type Sharding } from '../../../../contracts/shards/slots.js';
+import { zonesOfFounders } from '../../../../contracts/zones/zones.js';
 import { newConfiguration } from '../../../../protocols/consensus/configuration.js';
 import { HISTORY_BYTES_MAX } from '../../../store/changes/change-ring.js';
 import type { RaftReplicaSettings } from '../raft/raft-parts.js';
@@ -17,6 +18,8 @@ export interface ShardedSettings extends RaftReplicaSettings {
   readonly sharding: Sharding;
   /** The algorithm by which the founders place the shards. It never changes, unlike the one in the metadata group's configuration. */
   readonly firstPlacementAlgorithm: number;
+  /** The setting `zones`. */
+  readonly zones?: string | undefined;
 }
 
 export function firstPlacement(settings: ShardedSettings): ShardPlacement {
@@ -34,7 +37,10 @@ export function clusterGroupSettings(settings: ShardedSettings): ShardedSettings
   const pulseTicks = idleHeartbeatMs && Math.ceil(idleHeartbeatMs / (ticks * tickMs));
   return {
     ...settings,
-    bootstrap: { ...bootstrap, placement: placementNote(FIRST_PLACEMENT, algorithm) },
+    bootstrap: {
+      ...bootstrap,
+      placement: firstNote(algorithm, zonesOfFounders(bootstrap.voters, settings.zones)),
+    },
     // The groups become its own together: see `sole-survivor.ts`.
     isSoleSurvivor: false,
     tickMs: ticks * tickMs,

@@ -52,7 +52,15 @@ export async function becomeSoleSurvivor(
   const log = await openLog(settings, host);
   await continueAlone(log, host, GROUP_ID, copies.get(GROUP_ID), (copy) => {
     const last = copy.configuration ?? first;
-    return soleVoterChange(settings, { ...last, placement: { ...last.placement, version, weights } }, copy);
+    // The newest copy of the group may be older than this node's membership.
+    const zone = first.addresses.find(({ id }) => id === settings.id)?.zone;
+    const placement = {
+      ...last.placement,
+      version,
+      weights,
+      ...(zone && { zones: { [settings.id]: zone } }),
+    };
+    return soleVoterChange(settings, { ...last, placement }, copy);
   });
   for (const shard of shardIds(settings.sharding.shards)) {
     const ofShard = shardSettings(settings, shard, []);

@@ -11,6 +11,7 @@ import {
   type ShardPlacement,
 } from '../../../../../contracts/shards/placement.js';
 import { type ShardId, type Sharding, shardIds } from '../../../../../contracts/shards/slots.js';
+import type { NodeZones } from '../../../../../contracts/zones/zones.js';
 import type { MemberChange } from '../../../../../protocols/consensus/member-change.js';
 import { membersOf } from '../../../../../protocols/consensus/quorum.js';
 import type { Configuration } from '../../../../../protocols/consensus/types.js';
@@ -34,7 +35,8 @@ export class Placements {
     if (this.cached?.version !== version) {
       this.cached = { version, placement: placementIn(configuration, this.sharding) };
     }
-    return { version, nodes: this.cached.placement[shard] ?? [] };
+    const zones = configuration.placement?.zones;
+    return { version, nodes: this.cached.placement[shard] ?? [], ...(zones && { zones }) };
   }
 
   /** The change of all nodes with its placement, or why it is refused. Its own `placement` gives the weights of new nodes. */
@@ -48,7 +50,8 @@ export class Placements {
     const version = versionOf(configuration) + Number(changesVoters);
     // A cluster takes a newer algorithm only when its voters change, so an upgrade alone moves no data.
     const algorithm = changesVoters ? PLACEMENT_ALGORITHM : algorithmIn(configuration);
-    return { ...change, placement: placementNote({ version, weights }, algorithm) };
+    const zones = zonesAfter(configuration, change);
+    return { ...change, placement: placementNote({ version, weights, ...(zones && { zones }) }, algorithm) };
   }
 
   /** A removed node stops for good, so every shard must have left it, and must know not to come back. */
@@ -71,6 +74,15 @@ export class Placements {
       `TRYAGAIN shard ${pending} may still have a replica on ${remove.join(' or ')}; nothing was changed`,
     );
   }
+}
+
+/** A node that is demoted keeps its zone, because replicas still have to move away from it. Undefined without zones. */
+function zonesAfter({ placement }: Configuration, { add, remove }: MemberChange): NodeZones | undefined {
+  if (placement?.zones === undefined) return undefined;
+  const added = add.flatMap(({ id, zone }) => (zone === undefined ? [] : [[id, zone] as const]));
+  return Object.fromEntries(
+    [...Object.entries(placement.zones), ...added].filter(([id]) => !remove.includes(id)),
+  );
 }
 
 export function versionOf({ placement }: Configuration): number {
