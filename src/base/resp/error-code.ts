@@ -36,6 +36,8 @@ export type ErrorCode =
   | 'COMPACTED'
   /** Another node leads the shard of the key, in a cluster with redirects. */
   | 'MOVED'
+  /** An injected fault imitates a slot that migrates, and the key has moved already. */
+  | 'ASK'
   /** An injected fault imitates a replica of Redis. */
   | 'READONLY'
   /** The disk is full. */

@@ -87,11 +87,15 @@ export function formatSeconds(ms: number): string {
 }
 
 /** Checks names now. Who leads is only known when the step begins, but not every engine has a leader. */
-function withPlaceholders({ members, resolve, shards }: FaultCluster, hasLeader: boolean): FaultCluster {
+function withPlaceholders(
+  { members, resolve, sharding, shards }: FaultCluster,
+  hasLeader: boolean,
+): FaultCluster {
   const isFound = (selector: string): boolean =>
     (isSelectorWord(selector) || shardSelectorOf(selector) !== null) && (hasLeader || !needsLeader(selector));
   return {
     members,
+    sharding,
     resolve: async (selector) => {
       if (!isFound(selector.toLowerCase())) return resolve(selector);
       const ofShard = shardSelectorOf(selector);

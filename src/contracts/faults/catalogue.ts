@@ -7,6 +7,7 @@ import type { FaultKind, Rules } from './fault-kind.js';
 import { ACTION_KINDS } from './kinds/actions.js';
 import { command } from './kinds/command.js';
 import { delay, drop, duplicate, reorder, throttle } from './kinds/links.js';
+import { migrate } from './kinds/migrate.js';
 import { client, clock, failingDisk, fullDisk, slowDisk } from './kinds/nodes.js';
 import { isolate, partition } from './kinds/partition.js';
 import { preset } from './kinds/preset.js';
@@ -32,6 +33,7 @@ export const RULE_KINDS: readonly FaultKind<Rules>[] = [
   loading,
   evict,
   like,
+  migrate,
 ];
 
 /** What a seed draws depends on this order. */

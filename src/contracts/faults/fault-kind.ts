@@ -1,5 +1,7 @@
 /** A kind of fault, described as data: commands, their help, schedules and the library are made from it. */
 import type { Random } from '../../base/random/random.js';
+import type { ShardId, Sharding } from '../shards/slots.js';
+import type { MigrationRule } from './migration-rule.js';
 import type { NodeFault } from './node-fault.js';
 
 /** The effect of a fault that nodes keep in force by themselves. */
@@ -10,6 +12,8 @@ export interface Rules {
   readonly slot: string;
   /** Set if its words say how long it lasts, without `--for`. */
   readonly lastsMs?: number;
+  /** Replaces its words if the plan has chosen what they leave open. */
+  readonly text?: string;
   /** Keys to delete when it begins. */
   readonly eviction?: Eviction;
 }
@@ -87,9 +91,15 @@ export interface FaultCluster {
   readonly proxy?: string | undefined;
   /** The number of shards, if it is known. */
   readonly shards?: number;
+  /** Null if the cluster has no shards, and left out if that is not known. */
+  readonly sharding?: Sharding | null | undefined;
+  /** Null stands for any shard or node. Throws if there is no such choice. Left out while a schedule is only checked. */
+  chooseMigration?(shard: ShardId | null, selector: string | null): Promise<MigrationChoice>;
   /** The nodes that match a selector, such as `n1,n2` or `leader`. Throws if none does. */
   resolve(selector: string): Promise<readonly string[]>;
 }
+
+export type MigrationChoice = Pick<MigrationRule, 'shard' | 'target'>;
 
 export interface FaultDraw {
   readonly random: Random;

@@ -5,6 +5,7 @@ import { type ClockRule, describeClockRule } from './clock-rule.js';
 import { type CommandRule, describeCommandRule } from './command-rule.js';
 import { type DiskRule, describeDiskRule } from './disk-rule.js';
 import { describeRule, hasEffect, type LinkRule } from './link-rule.js';
+import { describeMigrationRule, type MigrationRule } from './migration-rule.js';
 import { describeRedisRule, type RedisRule } from './redis-rule.js';
 
 /** The peers that a fault concerns. Nodes that join later are among those of `except`. */
@@ -33,7 +34,8 @@ export type NodeFault =
   | { readonly of: 'clock'; readonly rule: ClockRule }
   | { readonly of: 'clients'; readonly rule: ClientRule }
   | { readonly of: 'commands'; readonly rule: CommandRule }
-  | { readonly of: 'redis'; readonly rule: RedisRule };
+  | { readonly of: 'redis'; readonly rule: RedisRule }
+  | { readonly of: 'slots'; readonly rule: MigrationRule };
 
 /** Whether conclave injects the fault where a node talks to its peers, its disk or its clock. Gateways to etcd do not. */
 export function needsOwnData({ of }: NodeFault): boolean {
@@ -63,6 +65,7 @@ export function isEffective(fault: NodeFault): boolean {
     case 'commands':
       return fault.rule.probability > 0;
     case 'redis':
+    case 'slots':
       return true;
   }
 }
@@ -82,6 +85,8 @@ export function describeNodeFault(fault: NodeFault): string {
       return `command ${describeCommandRule(fault.rule)}`;
     case 'redis':
       return describeRedisRule(fault.rule);
+    case 'slots':
+      return describeMigrationRule(fault.rule);
   }
 }
 

@@ -69,8 +69,8 @@ export async function planKind<Effect extends Rules | Action>(
   }
   const forMs = duration === undefined ? null : parseDuration(duration);
   const effect = await planBesideProxy(kind, words, cluster);
-  const lastsMs = 'parts' in effect ? effect.lastsMs : undefined;
-  return { ...effect, text: faultText(kind, words), forMs: lastsMs ?? forMs };
+  const rules: Partial<Rules> = 'parts' in effect ? effect : {};
+  return { ...effect, text: rules.text ?? faultText(kind, words), forMs: rules.lastsMs ?? forMs };
 }
 
 /** As typed after `conclave fault`, without the duration. */

@@ -31,6 +31,7 @@ export type FaultInForce = NodeFault & Pick<SavedFault, 'id' | 'sinceMs'>;
 /** Letters, digits, dots, dashes and underscores: also a file name. */
 const ID = /^[a-z0-9][a-z0-9._-]*$/i;
 const SUFFIX = '.json';
+const VERSION_WITHOUT_SLOTS = 5;
 
 function isFaultId(text: string): boolean {
   return ID.test(text);
@@ -46,8 +47,12 @@ export function faultIdOf(fileName: string): string | null {
   return isFaultId(id) ? id : null;
 }
 
+/** Nodes of the previous release must still read the faults that they know. */
 export function encodeFault(fault: SavedFault): string {
-  return `${JSON.stringify({ version: FORMATS.fault.version, ...fault })}\n`;
+  const version = fault.parts.some(({ of }) => of === 'slots')
+    ? FORMATS.fault.version
+    : VERSION_WITHOUT_SLOTS;
+  return `${JSON.stringify({ version, ...fault })}\n`;
 }
 
 /**

@@ -58,6 +58,7 @@ export const COMMANDS_BY_PAGE: Readonly<Record<string, readonly string[]>> = {
     'fault loading',
     'fault evict',
     'fault like',
+    'fault migrate',
   ],
   'docs/reference/performance.md': ['bench'],
   'docs/internals/simulator.md': ['sim'],

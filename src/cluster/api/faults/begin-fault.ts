@@ -3,16 +3,21 @@
 import type { FaultCluster, FaultPlan } from '../../../contracts/faults/fault-kind.js';
 import { planFault } from '../../../contracts/faults/plan-fault.js';
 import { type Backend, controlOf } from '../backend.js';
+import { chooseMigration } from './choose-migration.js';
 import { evictKeys } from './evict-keys.js';
 import type { ClusterFault } from './fault-control.js';
 
 /** `timeoutMs`: how long to wait for the leader if a selector needs it. See `Backend.resolve`. */
 export function faultCluster(backend: Backend, timeoutMs: number, atOnce = false): FaultCluster {
+  const resolve = (selector: string): Promise<readonly string[]> =>
+    backend.resolve([selector], timeoutMs, atOnce);
   return {
     members: backend.nodes.map(({ id }) => id),
     proxy: backend.proxy,
     shards: backend.sharding?.shards ?? 1,
-    resolve: (selector) => backend.resolve([selector], timeoutMs, atOnce),
+    sharding: backend.sharding,
+    resolve,
+    chooseMigration: (shard, selector) => chooseMigration(backend, resolve, shard, selector),
   };
 }
 

@@ -5,6 +5,7 @@ import type { MemberAddress } from '../../../protocols/consensus/types.js';
 import { echoed } from '../../store/commands/arity.js';
 import type { Viewer } from '../context/server-context.js';
 import { isReachable, nodeHash, type SlotGroup, visibleMembers } from './masters.js';
+import { migrationMarks } from './migration-marks.js';
 
 export function describeSlots(client: Viewer, groups: readonly SlotGroup[]): Reply {
   return groups.map(({ master, replicas, slots }) => [
@@ -77,6 +78,7 @@ function describeNode(client: Viewer, groups: readonly SlotGroup[], member: Memb
     newestEpoch(groupsOf(master ?? member, groups)),
     reachable ? 'connected' : 'disconnected',
     ...groupsOf(member, groups).map(({ slots }) => slots.join('-')),
+    ...(flags.includes('myself') ? migrationMarks(client) : []),
   ].join(' ');
 }
 

@@ -7,7 +7,7 @@ import type { ProcessReport } from '../../../contracts/report/process-report.js'
 import type { SlotRange } from '../../../contracts/shards/slots.js';
 import { isQuorum, isVoter } from '../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
-import type { NodeInformation, Viewer } from '../context/server-context.js';
+import type { NodeInformation, UsesServer, Viewer } from '../context/server-context.js';
 
 const ID_DIGITS = 40;
 
@@ -81,7 +81,7 @@ export function canServe({ server }: Viewer): boolean {
   return isQuorum(server.engine.configuration, (id) => connected.includes(id));
 }
 
-export function isReachable(client: Viewer, id: string): boolean {
+export function isReachable(client: UsesServer<'configuration' | 'information'>, id: string): boolean {
   const { configuration, information } = client.server;
   if (id === configuration.nodeId) return true;
   return information.peers().some((peer) => peer.id === id && peer.connected && !isCut(peer));

@@ -29,6 +29,7 @@ import { ServerStatistics } from '../context/server-statistics.js';
 import { Usage } from '../context/usage.js';
 import { ClientFaults } from '../faults/client-faults.js';
 import { CommandFaults } from '../faults/command-faults.js';
+import { Migrations } from '../faults/migrations.js';
 import { RedisFaults } from '../faults/redis-faults.js';
 import { Interceptor } from '../interception/interceptor.js';
 import { TrafficRecorder } from '../interception/traffic-recorder.js';
@@ -51,6 +52,7 @@ import { Subscriptions } from '../pubsub/subscriptions.js';
 import { answerScript } from '../requests/script-questions.js';
 import { announceFailovers } from '../sentinel/failover-news.js';
 import { resetStatistics } from '../settings/config.js';
+import { redirectBlocked } from '../shards/migrating-requests.js';
 import { ClientDrains } from './client-drains.js';
 import type { DrainClock } from './connection-drain.js';
 import type { RequestReports } from './lifeline.js';
@@ -141,6 +143,10 @@ export class ClientServer {
       commandFaults: new CommandFaults(options),
       redisFaults: new RedisFaults(options, (loss) => {
         for (const session of this.sessions) this.intercept(session)?.failures.loseServer(loss);
+      }),
+      migrations: new Migrations(options, (migration) => {
+        for (const session of this.sessions)
+          redirectBlocked(session, session.interpreter.blocking, migration);
       }),
       catalog: commandCatalog,
       drains: this.drains,
@@ -267,6 +273,7 @@ export class ClientServer {
     this.context.clientFaults.set(faults.filter((fault) => fault.of === 'clients'));
     this.context.commandFaults.set(faults.filter((fault) => fault.of === 'commands'));
     this.context.redisFaults.set(faults);
+    this.context.migrations.set(faults);
     this.context.incidents.faultsChanged(this.context.faults.inForce);
     if (this.context.clientFaults.refuses) this.port?.close();
     else this.port?.reopen();

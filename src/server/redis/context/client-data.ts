@@ -23,6 +23,8 @@ export class ClientData {
   database = 0;
   /** This node answers reads from its own state (READONLY). */
   stale = false;
+  /** Its last request was ASKING. */
+  hasSentAsking = false;
   /** Null unless the connection has come through the endpoint. `host` is where a client from beyond loopback has reached it. */
   endpoint: Readonly<{ isStandalone: boolean; port: number; host: string | undefined }> | null = null;
   generation: Requester['generation'] = undefined;

@@ -23,6 +23,7 @@ import type { SyncCount } from '../../wal/files/counted-syncs.js';
 import type { ClientFaults } from '../faults/client-faults.js';
 import type { CommandFaults } from '../faults/command-faults.js';
 import type { SentCommand } from '../faults/command-match.js';
+import type { Migrations } from '../faults/migrations.js';
 import type { RedisFaults } from '../faults/redis-faults.js';
 import type { FrontEndHost } from '../host.js';
 import type { ClientMemory } from '../limits/client-memory.js';
@@ -108,6 +109,7 @@ export interface ServerContext extends ClientServerOptions {
   readonly clientFaults: ClientFaults;
   readonly commandFaults: CommandFaults;
   readonly redisFaults: RedisFaults;
+  readonly migrations: Migrations;
   readonly statistics: ServerStatistics;
   readonly catalog: CommandCatalog;
   readonly pause: ClientPause;
@@ -189,7 +191,10 @@ export type Uses<Own extends keyof Client, OfServer extends keyof ServerContext 
 export type UsesServer<OfServer extends keyof ServerContext> = Uses<never, OfServer>;
 
 /** What decides how a node describes itself. A script has this too, although it has no connection. */
-export type Viewer = Uses<'endpoint' | 'isTool', 'configuration' | 'engine' | 'events' | 'information'>;
+export type Viewer = Uses<
+  'endpoint' | 'isTool',
+  'configuration' | 'engine' | 'events' | 'information' | 'migrations'
+>;
 
 /** One connected client. The path of a request sees all of it, and a handler only what it names in `Uses`. */
 export interface Client extends ClientData, Pick<Requester, 'hasLeft'> {

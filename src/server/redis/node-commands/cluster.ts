@@ -24,7 +24,8 @@ import {
   describeState,
 } from '../cluster/describe-groups.js';
 import { canServe, epochOf, masterFirst, nodeHash, type SlotGroup } from '../cluster/masters.js';
-import { immediately, type NodeBehaviour } from '../context/node-command.js';
+import { catchUp, type WritingClient } from '../context/catch-up.js';
+import type { NodeBehaviour } from '../context/node-command.js';
 import type { Uses, Viewer } from '../context/server-context.js';
 import { isRemote } from '../endpoint/identity.js';
 import { Topology } from '../shards/topology.js';
@@ -37,8 +38,21 @@ const INVALID_SLOT_OR_LIMIT = new ErrorReply('ERR Invalid slot or number of keys
 /** How clients of Redis Cluster find their masters. */
 const DISCOVERY: ReadonlySet<string> = new Set(['SLOTS', 'SHARDS', 'NODES']);
 
-/** Slots never migrate, so no client is sent here by ASK. */
-export const asking: NodeBehaviour = { inTransaction: true, run: immediately(() => OK) };
+/** The replica of the target then has the earlier writes, so it knows which keys of the next command exist. */
+export const asking: NodeBehaviour<WritingClient & Uses<'hasSentAsking' | 'isExecuting', 'migrations'>> = {
+  inTransaction: true,
+  run: (client, _words, answer) => {
+    client.hasSentAsking = !client.isExecuting;
+    const imported = client.server.migrations.all.filter(
+      ({ isImporting }) => isImporting && !client.isExecuting,
+    );
+    catchUp(
+      client,
+      imported.map(({ shard }) => shard),
+      () => answer(OK),
+    );
+  },
+};
 
 export const clusterCommand: NodeBehaviour<Caller> = {
   inTransaction: true,

@@ -1,7 +1,7 @@
 /** The blocking commands of one connection, and its reads that follow a push to which other clients have a claim. */
 import { keysOf } from '../../../base/resp/catalog/command-keys.js';
 import type { CommandSpecification } from '../../../base/resp/catalog/specification.js';
-import type { BinaryString } from '../../../base/resp/reply.js';
+import type { BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import type { Answer } from '../../replica/contract/engine.js';
 import { WITHDRAWN } from '../../replica/contract/error-replies.js';
 import { isNothing, type Wait } from '../../replica/services/blocking/wait.js';
@@ -50,6 +50,11 @@ export class BlockingRequests {
     if (this.end === null) return;
     this.client.closeWhenAnswered();
     this.end('LEFT');
+  }
+
+  /** Ends the blocking command, if there is one, with the error. */
+  fail(error: ErrorReply): void {
+    this.end?.(error);
   }
 
   /** Call it for each command of the machine, also for one that MULTI queues. */

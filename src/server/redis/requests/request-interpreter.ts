@@ -114,6 +114,7 @@ export class RequestInterpreter {
 
   /** Returns the valid command, which goes to `accept`, or the error that goes to `refuse`. */
   check(record: RequestRecord, unfit: ErrorReply | null): KnownRecord | ErrorReply {
+    this.sharded?.migrating.next(this.transaction !== null);
     if (!isKnown(record)) return this.client.authenticated ? unknownCommand(record.words) : NO_AUTHENTICATION;
     const refusal =
       this.refusalOf(record) ??

@@ -5,32 +5,37 @@ import { shardOfSlot } from '../../../contracts/shards/slots.js';
 import type { Answer, Shard, Shards } from '../../replica/contract/engine.js';
 import type { Route } from '../../replica/services/dispatch.js';
 import { refusalInTransaction, slotOfCommand, slotOfKeys } from '../../replica/shared/command-shard.js';
-import type { SingleCommand, TransactionCommand, WriteCommand } from '../../store/command.js';
+import type { ClientCommand, SingleCommand, TransactionCommand, WriteCommand } from '../../store/command.js';
 import { checkPatternSlots } from '../../store/commands/sort/patterns.js';
 import { isAboutDatabases } from '../../store/fetched-keys.js';
 import type { Request } from '../context/request.js';
 import type { Uses } from '../context/server-context.js';
+import { type MigratingClient, MigratingRequests } from './migrating-requests.js';
 import { coveredShards, type ScopedClient } from './shard-scope.js';
 import { Topology } from './topology.js';
 
 export class ShardRequests {
+  readonly migrating: MigratingRequests;
+
   constructor(
-    private readonly client: ScopedClient & Uses<'stale' | 'writtenShards'>,
+    private readonly client: ScopedClient & MigratingClient & Uses<'stale' | 'writtenShards'>,
     private readonly shards: Shards,
-  ) {}
+  ) {
+    this.migrating = new MigratingRequests(client);
+  }
 
   /** Null if this node takes the command, whose name is in upper case. */
   refusalOf(route: Route | null, words: readonly BinaryString[], isQueued: boolean): ErrorReply | null {
-    if (words[0] === 'WATCH') return this.admit(slotOfKeys(words.slice(1)), false);
-    if (route === null) return null;
     const command = { kind: 'single', database: 0, arguments: words } as const;
+    if (words[0] === 'WATCH') return this.admit(slotOfKeys(words.slice(1)), false, command);
+    if (route === null) return null;
     const refusal = isQueued ? refusalInTransaction(command, this.shards.all.length) : null;
-    return refusal ?? checkPatternSlots(words) ?? this.admit(slotOfCommand(command), route.isWrite);
+    return refusal ?? checkPatternSlots(words) ?? this.admit(slotOfCommand(command), route.isWrite, command);
   }
 
   /** Each queued command was admitted by itself, but they may not fit together, and the leader may have changed since. */
   refusalOfTransaction(command: TransactionCommand, writes: boolean): ErrorReply | null {
-    return this.admit(slotOfCommand(command), writes);
+    return this.admit(slotOfCommand(command), writes, command);
   }
 
   /** Null unless the scope of the connection decides where the command runs. */
@@ -60,12 +65,17 @@ export class ShardRequests {
     shards.write(command, covered, answer);
   }
 
-  private admit(slot: number | ErrorReply | null, isWrite: boolean): ErrorReply | null {
+  private admit(
+    slot: number | ErrorReply | null,
+    isWrite: boolean,
+    command: ClientCommand,
+  ): ErrorReply | null {
     if (typeof slot !== 'number') return slot;
     const { all, sharding } = this.shards;
     const shard = all[shardOfSlot(slot, all.length)];
     if (shard === undefined) return null;
-    const moved = sharding.redirects ? this.redirection(slot, shard, isWrite) : null;
+    let moved = this.migrating.refusalOf(slot, shard.id, command);
+    if (moved === undefined) moved = sharding.redirects ? this.redirection(slot, shard, isWrite) : null;
     if (moved === null && isWrite) this.client.writtenShards.add(shard);
     return moved;
   }

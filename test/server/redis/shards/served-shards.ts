@@ -2,7 +2,7 @@
 
 import { ShardedNodes } from '../../replica/engines/shards/sharded-nodes.js';
 import { UNTIMED } from '../../replica/script-cluster.js';
-import { type HostOptions, startHost } from '../harness.js';
+import { type Host, type HostOptions, startHost } from '../harness.js';
 
 /** Sends requests in one write, and lets virtual time pass until all are answered. */
 export type Ask = (...requests: readonly (string | readonly string[])[]) => Promise<unknown[]>;
@@ -35,6 +35,10 @@ export class ServedShards extends ShardedNodes {
   }
 
   async connect(id: string, options: HostOptions = {}): Promise<Ask> {
+    return this.connectTo(await this.startServer(id, options));
+  }
+
+  startServer(id: string, options: HostOptions = {}): Promise<Host> {
     const addressOf = (member: string) => ({
       id: member,
       host: '127.0.0.1',
@@ -48,7 +52,10 @@ export class ServedShards extends ShardedNodes {
       members: () => this.ids.map(addressOf),
       peers: () => this.ids.filter((peer) => peer !== id).map(peerOf),
     };
-    const host = await startHost({ ...options, id, realEngine: this.node(id).engine, information });
+    return startHost({ ...options, id, realEngine: this.node(id).engine, information });
+  }
+
+  async connectTo(host: Host): Promise<Ask> {
     const client = await host.connect();
     return async (...requests) => {
       const expected = client.replies.length + requests.length;

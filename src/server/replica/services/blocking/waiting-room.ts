@@ -20,7 +20,7 @@ export const UNBLOCKED = new ErrorReply('UNBLOCKED client unblocked via CLIENT U
 const ENDINGS = { TIMEOUT: NULL_ARRAY, ERROR: UNBLOCKED, LEFT: WITHDRAWN } as const;
 
 /** An attempt that is under way may still succeed, and the client then gets its reply. */
-export type EndWait = (reason: keyof typeof ENDINGS) => void;
+export type EndWait = (reason: keyof typeof ENDINGS | ErrorReply) => void;
 
 export interface BlockingSettings {
   readonly requestTimeoutMs: number;
@@ -71,7 +71,7 @@ export class WaitingRoom {
     this.unsubscribe ??= this.engine.changes?.subscribe(this.listener) ?? null;
     if (wait.timeoutMs > 0) this.endAfter(waiter, wait.timeoutMs);
     this.rounds.admit(waiter);
-    return (reason) => this.end(waiter, ENDINGS[reason]);
+    return (reason) => this.end(waiter, reason instanceof ErrorReply ? reason : ENDINGS[reason]);
   }
 
   isAwaited(database: number, key: BinaryString): boolean {
