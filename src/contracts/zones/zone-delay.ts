@@ -38,12 +38,23 @@ export function checkDelayedZones({ zoneDelay, zones }: ZoneSettings): void {
     for (const zone of pair.split(':')) requireZone(zone, zoneNames(zones));
 }
 
-/** A node without a zone, such as the proxy, stands beside the application, which is near to all nodes. */
 export function delayBetween(zoneDelay: string | undefined, one?: string, other?: string): number {
   if (one === undefined || other === undefined || one === other) return 0;
   const delays = delaysIn(zoneDelay);
   const delayOf = (wanted: string): number | undefined => delays.find(({ pair }) => pair === wanted)?.ms;
   return delayOf(pairOf([one, other])) ?? delayOf('') ?? 0;
+}
+
+/**
+ * For the links of a member. The proxy has no zone to fail with, but it is as far from the nodes as the first zone. Were it near to all of
+ * them, it would gather a majority under Paxos in no time.
+ */
+export function distanceFrom(
+  { zoneDelay, zones }: ZoneSettings,
+  own: string | undefined,
+): (zone: string | undefined) => number {
+  const [first] = zoneNames(zones);
+  return (zone) => delayBetween(zoneDelay, own ?? first, zone ?? first);
 }
 
 /** That between the two most distant zones. Timeouts must fit it. */

@@ -12,7 +12,7 @@ import {
 import { Generations } from '../../contracts/liveness/generations.js';
 import { describeEvent } from '../../contracts/trace/describe-event.js';
 import { isSample } from '../../contracts/trace/events.js';
-import { delayBetween } from '../../contracts/zones/zone-delay.js';
+import { distanceFrom } from '../../contracts/zones/zone-delay.js';
 import { LinkFaults } from '../peers/link-faults.js';
 import type { Host } from '../replica/contract/host.js';
 import { StepFeed } from '../replica/contract/step-feed.js';
@@ -83,8 +83,10 @@ export class Runtime {
     });
     this.generations = new Generations(this.clusterFolder);
     this.teardown.add(() => this.generations.close());
-    this.linkFaults = new LinkFaults(Math.random, configuration.messageDelayMs, (zone) =>
-      delayBetween(configuration.zoneDelay, self.zone, zone),
+    this.linkFaults = new LinkFaults(
+      Math.random,
+      configuration.messageDelayMs,
+      distanceFrom(configuration, self.zone),
     );
     this.faults = new NodeFaults({
       node: self.id,

@@ -67,6 +67,7 @@ export interface TestTransport {
 
 export interface TestTransportOptions {
   readonly clusterId?: string;
+  readonly faults?: LinkFaults;
   readonly offer?: Offer;
   readonly clusterVersion?: TransportOptions['clusterVersion'];
   readonly leaderDeaths?: TransportOptions['leaderDeaths'];
@@ -100,7 +101,7 @@ export function transportOf(
     self: address,
     clusterId: options.clusterId ?? CLUSTER_ID,
     secret: options.secret ?? SECRET,
-    faults: new LinkFaults(medium.host.random, options.messageDelayMs),
+    faults: options.faults ?? new LinkFaults(medium.host.random, options.messageDelayMs),
     offer: options.offer ?? OWN_OFFER,
     // Raw connections offer only the floor, so the version stays there.
     clusterVersion: options.clusterVersion ?? { inForce: FLOOR_OFFER.clusterVersion, raise: () => undefined },

@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import type { LinkRule } from '../../../src/contracts/faults/link-rule.js';
 import type { LinkDirection } from '../../../src/contracts/faults/node-fault.js';
+import { distanceFrom } from '../../../src/contracts/zones/zone-delay.js';
 import { encodedFrame } from '../../../src/server/peers/frames/frame-codec.js';
 import { LinkFaults } from '../../../src/server/peers/link-faults.js';
 import type { ReplicaMessage } from '../../../src/server/replica/contract/replica-message.js';
@@ -300,3 +301,26 @@ it.each(ENDS)(
     expect(b.roles.map(({ groupId }) => groupId)).not.toContain(2);
   },
 );
+
+it('distance delays messages to other zones, is no fault, and outlasts a heal', async () => {
+  // The sender has no zone, like the proxy.
+  const zones = [undefined, 'a', 'b'];
+  const all = (await members('n1', 'n2', 'n3')).map((member, at) => ({ ...member, zone: zones[at] }));
+  const faults = new LinkFaults(
+    Math.random,
+    0,
+    distanceFrom({ zones: 'a,b', zoneDelay: '1ms,a:b=70ms' }, undefined),
+  );
+  const [a, near, far] = [await start('n1', all, { faults }), await start('n2', all), await start('n3', all)];
+  await until('both to be up', () => a.transport.connected('n2') && a.transport.connected('n3'));
+  faults.set([ISOLATED]);
+  faults.set([]);
+  const sentMs = nowMs();
+  for (const id of [1, 2, 3]) for (const peer of ['n2', 'n3']) a.transport.send(peer, forward(id));
+  a.transport.flush();
+  await until('the near frames', () => near.frames.length === 3);
+  expect(far.frames).toEqual([]);
+  await until('the far frames', () => far.frames.length === 3);
+  expect(nowMs() - sentMs).toBeGreaterThanOrEqual(70);
+  expect([requestsOf(far), faults.conditionOf('out', 'n3')]).toEqual([[1, 2, 3], 'ok']);
+});

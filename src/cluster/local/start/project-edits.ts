@@ -151,6 +151,11 @@ function obstacleTo(
       hint: `To replace it yourself: conclave down${option} && conclave up --password-file FILE${option}`,
     };
   }
+  if (aspect.fields.includes('zoneDelay') && wanted.zoneDelay !== undefined && wanted.zones !== record.zones)
+    return {
+      reason: `The delay is for zones that the cluster "${record.name}" does not have.`,
+      hint: rebuildRemedy(record),
+    };
   if (isApplicable(aspect, isStopped)) return null;
   return {
     reason: reasonFor(record, aspect, shapeOf(record), wanted),

@@ -121,13 +121,13 @@ export class MemoryNode extends MemoryProcess {
 
   /** Only Raft without shards can recover here, because the others would also read the data of other nodes. */
   private open(host: Host, isSoleSurvivor: boolean): Promise<NodeReplica> {
-    const { engine, firstPlacementAlgorithm = 1, sharding } = this.configuration;
+    const { engine, firstPlacementAlgorithm = 1, sharding, zones } = this.configuration;
     const configuration = { dataBytesMax: 2 ** 30, ...this.configuration };
     if (engine === 'paxos')
       return PaxosReplica.open({ ...paxosSettings(configuration), segmentBytes: SEGMENT_BYTES }, host);
     const settings = { ...raftSettings(configuration), segmentBytes: SEGMENT_BYTES };
     return sharding
-      ? ShardedReplica.open({ ...settings, firstPlacementAlgorithm, sharding }, host)
+      ? ShardedReplica.open({ ...settings, firstPlacementAlgorithm, sharding, zones }, host)
       : RaftReplica.open({ ...settings, isSoleSurvivor }, host);
   }
 

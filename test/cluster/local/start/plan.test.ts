@@ -88,6 +88,13 @@ const CHANGES: Record<string, Change> = {
       return [name, { settings: { [name]: value }, says, changes: { [field]: value } }];
     }),
   ),
+  zones: { settings: { zones: 'a,b' }, says: 'it has no zones' },
+  'zone-delay': {
+    settings: { 'zone-delay': '70ms' },
+    record: { zones: 'a,b,c' },
+    says: 'running with no delay between its zones',
+    changes: { zoneDelay: '70ms', heartbeatMs: 50, electionTimeoutMs: 700 },
+  },
   'keep-connections': {
     settings: { 'keep-connections': false },
     says: 'Change keep-connections.',
