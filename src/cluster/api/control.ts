@@ -6,7 +6,7 @@ import type { Relocation, ShardMove } from '../../contracts/shards/moves.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { FaultControl } from './faults/fault-control.js';
 import type { Recorder } from './recorder.js';
-import type { ClusterStatus, Leadership } from './status.js';
+import type { ClusterStatus, Leadership, ShardTransfer } from './status.js';
 import type { OnUpgradeStep, UpgradeResult } from './upgrade.js';
 
 export const NODE_ACTIONS = ['start', 'stop', 'restart', 'kill', 'pause', 'resume'] as const;
@@ -40,6 +40,8 @@ export interface CatchingUp {
 }
 
 export type OnCatchingUp = (progress: readonly CatchingUp[]) => void;
+
+export type OnTransferring = (done: number, total: number) => void;
 
 export type OnRebuilding = (held: number, all: number, unit: 'entries' | 'shards') => void;
 
@@ -215,8 +217,14 @@ export interface Control {
     patience: Patience,
     onProgress: OnCatchingUp,
   ): Promise<readonly NodeActionResult[]>;
-  /** Resolves once the node that `selector` matches leads. `shard`: left out for the metadata group. */
+  /** Resolves once one of the nodes that `selector` matches leads. `shard`: left out for the metadata group. */
   transfer(selector: string, patience: Patience, shard?: ShardId): Promise<Leadership>;
+  /** Does so for every shard at once. A shard that fails does not stop the others. */
+  transferShards(
+    selector: string,
+    patience: Patience,
+    onProgress?: OnTransferring,
+  ): Promise<readonly ShardTransfer[]>;
   /** Starts the node if it is down; null: the one with the newest data. Throws `HAS_MAJORITY` if nothing has to be lost. */
   examineSurvivor(node: string | null, patience: Patience): Promise<Survivor>;
   /** Gives up all other nodes, and resolves once the survivor is a cluster of its own, under the same name. */

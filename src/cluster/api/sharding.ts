@@ -1,12 +1,14 @@
 /** Checks how a new cluster is to be split into shards, and names shards in messages. */
 
-import { usageError } from '../../base/errors/user-error.js';
+import { UserError, usageError } from '../../base/errors/user-error.js';
 import { formatCount, listed } from '../../base/text/count.js';
 import { canShard, type EngineName, type EngineWith } from '../../contracts/report/engines.js';
 import type { ClusterSettings } from '../../contracts/settings/cluster-settings.js';
 import { DEFAULT_REPLICAS, type Sharding } from '../../contracts/shards/slots.js';
+import type { NamedCluster } from './backend.js';
+import { clusterOption } from './clusters.js';
 import { asFlag } from './endpoint.js';
-import type { ShardStatus } from './status.js';
+import type { ShardStatus, ShardTransfer } from './status.js';
 
 export type ShardingChoice = Pick<ClusterSettings, 'shards' | 'replicas' | 'redirects'>;
 
@@ -73,4 +75,23 @@ export function nameShards(shards: readonly Pick<ShardStatus, 'id' | 'replicas'>
 /** Such as `shards 1 and 3 have no leader`. */
 export function shardsLack(shards: readonly Pick<ShardStatus, 'id' | 'replicas'>[], what: string): string {
   return `${nameShards(shards)} ${shards.length === 1 ? 'has' : 'have'} no ${what}`;
+}
+
+/** Why some shards have not got one of the chosen leaders; null if all have. */
+export function transferFailure(
+  transfers: readonly ShardTransfer[],
+  cluster: NamedCluster,
+): UserError | null {
+  const failed = transfers.filter(({ outcome }) => outcome === 'failed');
+  if (failed.length === 0) return null;
+  const sentences = [...Map.groupBy(failed, ({ reason }) => reason)].map(([reason, shards]) => {
+    const ids = listed(shards.map(({ shard }) => String(shard)));
+    return `${shards.length === 1 ? `Shard ${ids} was` : `Shards ${ids} were`} not transferred: ${reason}.`;
+  });
+  return new UserError('NO_SUCCESSOR', sentences.join('\n'), `See: conclave status${clusterOption(cluster)}`);
+}
+
+export function requireTransferred(transfers: readonly ShardTransfer[], cluster: NamedCluster): void {
+  const failure = transferFailure(transfers, cluster);
+  if (failure !== null) throw failure;
 }

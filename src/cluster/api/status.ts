@@ -9,7 +9,7 @@ import type { RaftReport } from '../../contracts/report/raft-report.js';
 import type { ShardingReport } from '../../contracts/report/shard-report.js';
 import type { ShardState } from '../../contracts/report/shard-state.js';
 import type { StoredSettings } from '../../contracts/settings/cluster-settings.js';
-import type { Sharding } from '../../contracts/shards/slots.js';
+import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
 import type { ZoneStatus } from '../../contracts/zones/zone-loss.js';
 import type { ClusterFault } from './faults/fault-control.js';
 import type { PrefixGateways } from './gateways.js';
@@ -263,6 +263,14 @@ export function describeApplyingNodes({ nodes }: ClusterStatus): readonly string
 export interface Leadership {
   readonly leader: string;
   readonly term: number | null;
+}
+
+/** What a transfer has done with one shard. `unchanged`: one of the chosen nodes led it already. */
+export interface ShardTransfer extends Pick<ShardStatus, 'leader' | 'term'> {
+  readonly shard: ShardId;
+  readonly outcome: 'moved' | 'unchanged' | 'failed';
+  /** Why it has failed. */
+  readonly reason?: string;
 }
 
 /** No node runs, and none has crashed. */

@@ -4,11 +4,13 @@ import { UserError, usageError } from '../../base/errors/user-error.js';
 import type { ActionName, FaultPlan } from '../../contracts/faults/fault-kind.js';
 import { planStep, type StepPlan } from '../../contracts/faults/plan-fault.js';
 import { hasOwnLog } from '../../contracts/report/engines.js';
+import { chooseShard, meansAllShards } from '../../contracts/shards/shard-choice.js';
 import { type Backend, controlOf, resolveOne } from '../api/backend.js';
 import { parseCondition } from '../api/condition.js';
 import type { Control, NodeAction, Patience } from '../api/control.js';
 import { beginPlan, faultCluster } from '../api/faults/begin-fault.js';
 import { type ClusterFault, isSameFault } from '../api/faults/fault-control.js';
+import { requireTransferred } from '../api/sharding.js';
 
 /** A fault that has begun. */
 export interface BegunAction {
@@ -29,6 +31,7 @@ interface Request extends Omit<BegunAction, 'end'> {
   /** Without the signal, for work that an interruption must not leave half done. */
   readonly toTheEnd: Patience;
   readonly isRolling: boolean;
+  readonly shard: string | undefined;
 }
 
 /** Returns what differs from the request. */
@@ -81,8 +84,12 @@ const EXECUTORS: Readonly<Record<ActionName, Executor | null>> = {
       await changeMembers(backend, patience, () => control.replace(node, null, toTheEnd, ignore));
     return { forMs: 0 };
   },
-  async transfer({ control, nodes, patience }) {
-    await control.transfer(nodes.join(), patience);
+  async transfer({ backend, control, nodes, patience, shard }) {
+    const { sharding } = backend;
+    if (shard === undefined || sharding === null) await control.transfer(nodes.join(), patience);
+    else if (meansAllShards(shard))
+      requireTransferred(await control.transferShards(nodes.join(), patience), backend);
+    else await control.transfer(nodes.join(), patience, chooseShard(shard, sharding.shards));
     return { forMs: 0 };
   },
   'power-loss': null,
@@ -118,7 +125,7 @@ export async function beginAction(
   const step = await planStep(words, faultCluster(backend, patience.timeoutMs, true));
   await planned?.(step);
   if ('parts' in step) return beginRules(backend, step, step.kind.process === 'ends', toTheEnd);
-  const { action, forMs, isRolling = false, nodes } = step;
+  const { action, forMs, isRolling = false, nodes, shard } = step;
   const begun = await realExecutorOf(action)({
     backend,
     control,
@@ -126,6 +133,7 @@ export async function beginAction(
     isRolling,
     nodes,
     patience,
+    shard,
     toTheEnd,
   });
   return { nodes, forMs, end: async () => {}, ...begun };

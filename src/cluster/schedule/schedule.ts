@@ -96,6 +96,7 @@ function withPlaceholders(
   return {
     members,
     sharding,
+    ...(shards !== undefined && { shards }),
     resolve: async (selector) => {
       if (!isFound(selector.toLowerCase())) return resolve(selector);
       const ofShard = shardSelectorOf(selector);

@@ -42,6 +42,8 @@ export interface Action {
   readonly delayMs?: number;
   /** A restart takes one node at a time. */
   readonly isRolling?: boolean;
+  /** The shard of a transfer as typed, or `all`. */
+  readonly shard?: string;
 }
 
 /** A fault whose nodes are known. */

@@ -16,14 +16,23 @@ export function chooseShard(text: string, shards: number): ShardId {
   return shardOfKey(toBinary(text.replace(KEY_PREFIX, '')), shards);
 }
 
-/** Needs no cluster. A list of shards must not pass for a key, which would choose the wrong nodes. */
+export function meansAllShards(text: string | undefined): boolean {
+  return text?.trim().toLowerCase() === 'all';
+}
+
+/** Needs no cluster. Several shards must not pass for a key, which would choose the wrong nodes. */
 export function checkShardChoice(text: string): void {
-  if (KEY_PREFIX.test(text) || (text.trim() !== '' && !text.includes(','))) return;
+  if (KEY_PREFIX.test(text) || (text.trim() !== '' && !text.includes(',') && !meansAllShards(text))) return;
   throw usageError(
     'UNKNOWN_SHARD',
     `${quoted(text)} does not name one shard.`,
-    'Use a number, such as 3, or a key, such as key=user:1001.',
+    `Use a number, such as 3, or a key, such as key=${meansAllShards(text) ? text.trim() : 'user:1001'}.`,
   );
+}
+
+/** Like `checkShardChoice`, where `all` is allowed. */
+export function checkShardsChoice(text: string): void {
+  if (!meansAllShards(text)) checkShardChoice(text);
 }
 
 function requireShard(digits: string, shards: number): ShardId {

@@ -14,6 +14,8 @@ export const GATES = {
   databaseRewind: { clusterVersion: 13 },
   /** The lease of a Raft proxy, which every new leader has to wait for. */
   proxyLease: { clusterVersion: 13 },
+  /** The message that tells the next leader of a shard that a user has chosen it. */
+  chosenLeader: { clusterVersion: 13 },
   /** The frame with which a Paxos acceptor tells the proxy of a change. */
   acceptorNotices: { peerProtocol: 9 },
 } as const;

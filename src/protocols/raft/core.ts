@@ -170,9 +170,17 @@ export class RaftCore extends CoreView {
     return this.state.transfer !== null;
   }
 
-  /** Returns null if the transfer has started, otherwise why not. `transferEnded` reports the outcome. */
-  transferLeadership(target: NodeId): string | null {
-    return transferLeadership(this.state, target);
+  /** Whether a user has chosen this node as the leader, and no other has led since. It is for the host: the core does not act on it. */
+  get isChosen(): boolean {
+    return this.state.isChosen;
+  }
+
+  /**
+   * Returns null if the transfer has started, otherwise why not. `transferEnded` reports the outcome. With `isChoice`, the target
+   * becomes `isChosen`, even if it leads already.
+   */
+  transferLeadership(target: NodeId, isChoice = false): string | null {
+    return transferLeadership(this.state, target, isChoice);
   }
 
   /** The disk has everything up to and including the `Persist` with this sequence number. */

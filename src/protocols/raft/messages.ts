@@ -110,6 +110,8 @@ export interface InstallSnapshotResponse extends Addressed {
 /** The leader transfers its leadership: start an election now, without PreVote (section 3.10). */
 export interface TimeoutNow extends Addressed {
   readonly type: 'timeoutNow';
+  /** A user has chosen the receiver: see `RaftCore.isChosen`. */
+  readonly isChoice?: true;
 }
 
 /** A follower requests an index from which it may serve reads (dissertation, section 6.4). */

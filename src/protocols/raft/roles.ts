@@ -33,6 +33,7 @@ export function setLeader(state: RaftState, leader: NodeId | null): void {
   if (leader !== null) state.leaderOfTerm = leader;
   if (state.leader === leader) return;
   state.leader = leader;
+  if (leader !== null && leader !== state.id) state.isChosen = false;
   state.leaderLostTick = state.nowTick;
   state.termsWithoutLeader = 0;
   state.diskWaitTicks = 0;

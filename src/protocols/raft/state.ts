@@ -41,6 +41,7 @@ export interface Campaign {
 /** A leadership transfer in progress. It outlives this node's leadership, until the next leader is known. */
 export interface LeadershipTransfer {
   readonly target: NodeId;
+  readonly isChoice: boolean;
   waitedTicks: number;
 }
 
@@ -92,6 +93,7 @@ export class RaftState {
   /** Ticks since this core was created. */
   nowTick = 0;
   transfer: LeadershipTransfer | null = null;
+  isChosen = false;
   /** One for each other member while this node is the leader, otherwise empty. */
   readonly progress = new Map<NodeId, Progress>();
   /** The index of this leader's first no-op. Entries from here on count as uncommitted bytes. */

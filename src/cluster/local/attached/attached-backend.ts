@@ -4,7 +4,7 @@
  */
 import type { UserError } from '../../../base/errors/user-error.js';
 import { isForEveryNode } from '../../../contracts/faults/node-fault.js';
-import { type Backend, resolveOne } from '../../api/backend.js';
+import type { Backend } from '../../api/backend.js';
 import { notStartedHere } from '../../api/clusters.js';
 import type { Condition } from '../../api/condition.js';
 import type { Control, Patience, WaitPatience } from '../../api/control.js';
@@ -74,8 +74,8 @@ function attachedControl(home: Home, backend: Backend): Control {
   const refuse = async (): Promise<never> => {
     throw notStartedHere(backend);
   };
-  const transferTo = (target: string, patience: Patience): Promise<Leadership> =>
-    transfer(home, backend, target, patience);
+  const transferTo = (candidates: readonly string[], patience: Patience): Promise<Leadership> =>
+    transfer(home, backend, candidates, patience);
   const faults = async (): Promise<FaultControl> => {
     const { LocalFaults } = await import('../backend/faults/local-faults.js');
     return new LocalFaults(home, requireClusterRecord(home, backend.name));
@@ -109,11 +109,12 @@ function attachedControl(home: Home, backend: Backend): Control {
       return upgradeCluster(home, backend.name, patience, onStep);
     },
     async transfer(selector, patience) {
-      return transferTo(await resolveOne(backend, selector, patience.timeoutMs), patience);
+      return transferTo(await backend.resolve([selector], patience.timeoutMs), patience);
     },
+    transferShards: refuse,
     async stepDown(patience) {
       const { bestSuccessor } = await import('../state/best-successor.js');
-      return transferTo(await bestSuccessor(home, requireClusterRecord(home, backend.name)), patience);
+      return transferTo([await bestSuccessor(home, requireClusterRecord(home, backend.name))], patience);
     },
   };
 }
@@ -121,15 +122,15 @@ function attachedControl(home: Home, backend: Backend): Control {
 async function transfer(
   home: Home,
   backend: Backend,
-  target: string,
+  candidates: readonly string[],
   { signal, timeoutMs }: Patience,
 ): Promise<Leadership> {
-  const [{ leadershipOf, waitFor }, { requireAbleToLead }] = await Promise.all([
+  const [{ leadershipOf, waitFor }, { leaderFrom }] = await Promise.all([
     import('../state/wait-for.js'),
     import('../state/best-successor.js'),
   ]);
   const record = requireClusterRecord(home, backend.name);
-  await requireAbleToLead(home, record, target);
+  const target = await leaderFrom(home, record, candidates);
   const keys = await backend.keys({ nodes: null, consistency: 'linearizable', timeoutMs });
   try {
     await keys.send(['ETCD', 'TRANSFER', target]);

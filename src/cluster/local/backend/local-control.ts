@@ -17,6 +17,7 @@ import type {
   NodeLoss,
   OnCatchingUp,
   OnRebuilding,
+  OnTransferring,
   Patience,
   RollingListener,
   Survivor,
@@ -25,7 +26,8 @@ import type { FaultControl } from '../../api/faults/fault-control.js';
 import type { KeysOptions } from '../../api/keys.js';
 import type { Recorder } from '../../api/recorder.js';
 import { actualName, normalSelector } from '../../api/selectors.js';
-import type { ClusterStatus, Leadership } from '../../api/status.js';
+import { requireTransferred } from '../../api/sharding.js';
+import type { ClusterStatus, Leadership, ShardTransfer } from '../../api/status.js';
 import type { OnUpgradeStep, UpgradeResult } from '../../api/upgrade.js';
 import { requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -123,28 +125,43 @@ export class LocalControl implements Control {
     return this.transfer(await bestSuccessor(this.home, record, shard), patience, shard);
   }
 
-  async transfer(selector: string, { timeoutMs, signal }: Patience, shard?: ShardId): Promise<Leadership> {
+  async transfer(selector: string, patience: Patience, shard?: ShardId): Promise<Leadership> {
     const { backend, home } = this;
-    const { randomSuccessor, requireAbleToLead } = await import('../state/best-successor.js');
+    const { signal, timeoutMs } = patience;
+    const { leaderFrom, randomSuccessor } = await import('../state/best-successor.js');
     const record = requireClusterRecord(home, backend.name);
-    const target =
-      this.normal(selector) === 'random'
-        ? await randomSuccessor(home, record, shard)
-        : await resolveOne(backend, selector, timeoutMs);
-    await requireAbleToLead(home, record, target, shard);
-    // Only the leader can transfer leadership.
-    const leader = await resolveOne(backend, shard === undefined ? 'leader' : `leader:${shard}`, timeoutMs);
-    if (leader !== target) {
+    const candidates = (await this.candidates(selector, patience)) ?? [
+      await randomSuccessor(home, record, shard),
+    ];
+    const target = await leaderFrom(home, record, candidates, shard);
+    if (shard === undefined) {
+      // Only the leader can transfer leadership.
+      const leader = await resolveOne(backend, 'leader', timeoutMs);
       const options = { nodes: [leader], consistency: 'linearizable', timeoutMs } as const;
-      const scope = shard === undefined ? [] : [['SHARD', 'SELECT', String(shard)]];
-      await new IncidentFile(home.clusterFolder(backend.name), Date.now).during(() =>
-        this.send(options, [...scope, [backend.engine.toUpperCase(), 'TRANSFER', target]], signal),
-      );
+      if (leader !== target)
+        await this.disturbing(() =>
+          this.send(options, [backend.engine.toUpperCase(), 'TRANSFER', target], signal),
+        );
+    } else {
+      const { transferShards } = await import('../state/transfer-shards.js');
+      const request = { ...patience, candidates: [target], shard };
+      requireTransferred(await this.disturbing(() => transferShards(home, record, request)), backend);
     }
     const { waitFor, leadershipOf } = await import('../state/wait-for.js');
     const status = await waitFor(home, record, leadershipOf(target, shard), timeoutMs, signal);
     const { term } = (shard === undefined ? undefined : status.shards[shard]) ?? status;
     return { leader: target, term };
+  }
+
+  async transferShards(
+    selector: string,
+    patience: Patience,
+    onProgress?: OnTransferring,
+  ): Promise<readonly ShardTransfer[]> {
+    const { transferShards } = await import('../state/transfer-shards.js');
+    const record = requireClusterRecord(this.home, this.backend.name);
+    const request = { ...patience, candidates: await this.candidates(selector, patience), onProgress };
+    return this.disturbing(() => transferShards(this.home, record, request));
   }
 
   async checkRebuild(node: string): Promise<void> {
@@ -191,6 +208,15 @@ export class LocalControl implements Control {
     return takeDown(this.home, this.backend.name, wipe, wipe ? this.confirmed(patience) : patience);
   }
 
+  /** The nodes that may lead. Null for `random`, which must not draw the leader, or a node without a replica. */
+  private async candidates(selector: string, { timeoutMs }: Patience): Promise<readonly string[] | null> {
+    return this.normal(selector) === 'random' ? null : this.backend.resolve([selector], timeoutMs);
+  }
+
+  private disturbing<Result>(work: () => Promise<Result>): Promise<Result> {
+    return new IncidentFile(this.home.clusterFolder(this.backend.name), Date.now).during(work);
+  }
+
   /** A confirmation holds for the cluster that was opened, not for a later one of the same name. */
   private confirmed(patience: Patience): LockWait {
     const { backend, home } = this;
@@ -229,18 +255,14 @@ export class LocalControl implements Control {
     );
   }
 
-  /** Uses one connection for all commands. Throws the node's error reply, or the reason why it cannot be reached. */
-  private async send(
-    options: KeysOptions,
-    commands: readonly (readonly string[])[],
-    signal?: AbortSignal,
-  ): Promise<void> {
+  /** Throws the node's error reply, or the reason why it cannot be reached. */
+  private async send(options: KeysOptions, command: readonly string[], signal?: AbortSignal): Promise<void> {
     const keys = await this.backend.keys(options);
     const startedMs = performance.now();
     const abort = (): void => keys.close();
     signal?.addEventListener('abort', abort, { once: true });
     try {
-      for (const [place, command] of commands.entries()) await keys.send(command, { isBound: place > 0 });
+      await keys.send(command);
     } catch (error) {
       signal?.throwIfAborted();
       throw await this.backend.explain(error, options.nodes, performance.now() - startedMs);

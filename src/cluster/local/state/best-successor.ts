@@ -30,6 +30,30 @@ export async function randomSuccessor(home: Home, record: ClusterRecord, shard?:
   return (ready[Math.floor(Math.random() * ready.length)] ?? able[0]).id;
 }
 
+/** The one of `candidates` that leads, or else the best successor among them. Throws like `requireAbleToLead` if there is none. */
+export async function leaderFrom(
+  home: Home,
+  record: ClusterRecord,
+  candidates: readonly string[],
+  shard?: ShardId,
+): Promise<string> {
+  let [chosen = ''] = candidates;
+  if (candidates.length > 1) {
+    const observed = await observeLeader(home, record, shard);
+    const { leader, voters } = observed.report;
+    const ranked = [leader, ...rankSuccessors(observed).map(({ id }) => id), ...voters];
+    chosen = ranked.find((id) => id !== null && candidates.includes(id)) ?? chosen;
+  }
+  await requireAbleToLead(home, record, chosen, shard);
+  return chosen;
+}
+
+/** What keeps the node `id` from leading the group of `nodes`. */
+export function troublesOf(nodes: readonly ObservedNode[], id: string): ReturnType<typeof groupTroubles> {
+  const chosen = nodes.filter(({ member }) => member.id === id);
+  return groupTroubles(nodes, chosen).filter(({ trouble }) => !ONLY_FOR_CLIENTS.has(trouble));
+}
+
 /** Throws if `id` cannot lead now: it has no vote, or it is paused, for example. */
 export async function requireAbleToLead(
   home: Home,
@@ -54,8 +78,7 @@ export async function requireAbleToLead(
         : `Give it one first: conclave node promote ${id}${clusterOption(record)}`,
     );
   }
-  const chosen = nodes.filter(({ member }) => member.id === id);
-  const groups = groupTroubles(nodes, chosen).filter(({ trouble }) => !ONLY_FOR_CLIENTS.has(trouble));
+  const groups = troublesOf(nodes, id);
   if (groups.length === 0) return;
   const { hint, problem } = describeProblem(home, record, groups);
   throw new UserError('NO_SUCCESSOR', `${problem}, so it cannot lead.`, hint);

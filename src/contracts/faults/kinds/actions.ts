@@ -1,7 +1,8 @@
 /** Faults that act on processes and members, and the steps that repair them. */
 import { parseChoice } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
-import type { Action, ActionName, FaultDraw, FaultKind } from '../fault-kind.js';
+import { checkShardsChoice, chooseShard, meansAllShards } from '../../shards/shard-choice.js';
+import type { Action, ActionName, FaultCluster, FaultDraw, FaultKind } from '../fault-kind.js';
 import { parseDelay } from './links.js';
 import { NODES } from './nodes.js';
 
@@ -61,7 +62,15 @@ export const ACTION_KINDS: readonly FaultKind<Action>[] = [
     draw,
   }),
   members,
-  onNodes('transfer', 'Transfer leadership to a node.', { isInstant: true }),
+  onNodes('transfer', 'Transfer leadership to a node, or to one of several.', {
+    options: {
+      shard: {
+        description: 'Shard, by its number or as key=KEY, or all.',
+        value: { name: 'SHARD', parse: checkShardsChoice },
+      },
+    },
+    isInstant: true,
+  }),
   onNodes('power-loss', 'Cut the power. Unsynced data is kept, lost or torn.'),
   onNodes('damaged-tail', 'Kill a node and damage the last batch of its log.', {
     process: 'ends',
@@ -97,7 +106,15 @@ function onNodes(
       nodes: nodes === undefined ? [] : await cluster.resolve(nodes),
       delayMs: parseDelay(time),
       ...(options.has('rolling') && { isRolling: true }),
+      ...shardOption(options.get('shard'), cluster),
     }),
     ...more,
   };
+}
+
+/** A shard that does not exist is refused before the schedule begins. */
+function shardOption(shard: string | undefined, { shards }: FaultCluster): Pick<Action, 'shard'> {
+  if (shard === undefined) return {};
+  if (shards !== undefined && !meansAllShards(shard)) chooseShard(shard, shards);
+  return { shard };
 }

@@ -34,9 +34,12 @@ const TYPES = [
   'readIndex',
   'readIndexResponse',
   'appendEntries',
+  'timeoutNow',
 ] as const satisfies readonly RaftMessage['type'][];
 /** The second `appendEntries`. The first has no entries. */
 const APPEND_RUNS = 9;
+/** The second `timeoutNow`, with `isChoice`. It needs `GATES.chosenLeader`. */
+const CHOICE = 10;
 const CHECKSUM_BYTES = 4;
 
 const REFUSALS = [
@@ -53,7 +56,8 @@ const checksums = new WeakMap<readonly LogEntry[], number>();
 
 export function encodeMessage(output: OutputBuffer, message: RaftMessage): void {
   const hasEntries = message.type === 'appendEntries' && message.entries.length > 0;
-  output.writeByte(hasEntries ? APPEND_RUNS : TYPES.indexOf(message.type));
+  const isChoice = message.type === 'timeoutNow' && message.isChoice;
+  output.writeByte(hasEntries ? APPEND_RUNS : isChoice ? CHOICE : TYPES.indexOf(message.type));
   output.writeCount(message.groupId);
   output.writeFloat64(message.term);
   writeFields(output, message);
@@ -148,7 +152,7 @@ export function decodeMessage(reader: PayloadReader, from: NodeId, to: NodeId): 
   if (type === 'installSnapshot') return decodeInstallSnapshot(reader, addressed);
   const message = readFields(reader, type, addressed);
   reader.expectEnd();
-  return message;
+  return code === CHOICE ? { ...addressed, type: 'timeoutNow', isChoice: true } : message;
 }
 
 type SmallType = Exclude<RaftMessage['type'], 'appendEntries' | 'installSnapshot'>;

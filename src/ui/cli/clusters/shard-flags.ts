@@ -3,7 +3,7 @@
 import { custom } from '@oclif/core/flags';
 import { readFrom } from '../../../base/errors/wrong-value.js';
 import type { Backend } from '../../../cluster/api/backend.js';
-import { checkShardChoice, chooseShard } from '../../../contracts/shards/shard-choice.js';
+import { checkShardChoice, checkShardsChoice, chooseShard } from '../../../contracts/shards/shard-choice.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import { ignored, WITHOUT_SHARDS } from '../flags/ignored-flags.js';
 import { reading } from '../flags/value-flags.js';
@@ -20,6 +20,16 @@ export const shardChoiceFlag = custom<string>({
 /** For the commands about leaders. */
 export const shardFlag = shardChoiceFlag({
   description: 'Shard, by its number or as key=KEY (default: the metadata group, which has no keys).',
+  ...ignored(WITHOUT_SHARDS),
+});
+
+/** Also takes `all`, which `shardOf` refuses. */
+export const shardsFlag = shardChoiceFlag({
+  parse: reading((text) => {
+    checkShardsChoice(text);
+    return text;
+  }),
+  description: 'Shard, by its number or as key=KEY, or all (default: the metadata group, which has no keys).',
   ...ignored(WITHOUT_SHARDS),
 });
 

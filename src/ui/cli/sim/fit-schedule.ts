@@ -76,11 +76,11 @@ async function ownNames(text: string): Promise<readonly string[]> {
 
 /** Simulated clients do not speak the protocol of Redis, and no manager waits for simulated nodes to catch up. */
 function requireSimulated(plan: StepPlan): void {
-  const isRolling = 'action' in plan && plan.isRolling === true;
-  if (!isRolling && !isForApplicationsOnly(plan)) return;
+  const hasRealOption = 'action' in plan && (plan.isRolling === true || plan.shard !== undefined);
+  if (!hasRealOption && !isForApplicationsOnly(plan)) return;
   throw usageError(
     'UNKNOWN_FAULT',
-    `Only real nodes can have the fault "${isRolling ? plan.text : plan.kind.name}".`,
+    `Only real nodes can have the fault "${hasRealOption ? plan.text : plan.kind.name}".`,
     'Use: conclave run --schedule FILE -- COMMAND',
   );
 }

@@ -135,14 +135,14 @@ function network(self: MemoryProcess, timeouts: Timeouts): Network {
           (one) => one !== folder && system.disk.files.isThere(join(one, '../..')),
         ),
     }),
-    async connectToNode(address, { password, signal, timeoutMs }) {
+    async connectToNode(address, { password, shard, signal, timeoutMs }) {
       const node = system.listenerOn(address.clientPort);
       if (node?.state === 'paused') await system.sleep(timeoutMs, signal).catch(() => undefined);
       if (!(node instanceof MemoryNode) || node.state !== 'running') throw notReached(address);
       const needed = node.configuration.password;
       if (needed !== null && toBinary(needed) !== password)
         throw new ClientError('WRONG_PASSWORD', `${address.id} needs another password`, 'give it');
-      return connectionTo(node, address, timeouts);
+      return connectionTo(node, address, timeouts, shard);
     },
   };
 }
@@ -151,7 +151,12 @@ export function notReached({ id }: NodeAddress): ClientError {
   return new ClientError('UNREACHABLE', `${id} cannot be reached`, 'start it');
 }
 
-function connectionTo(node: MemoryNode, address: NodeAddress, timeouts: Timeouts): Connection {
+function connectionTo(
+  node: MemoryNode,
+  address: NodeAddress,
+  timeouts: Timeouts,
+  shard?: number,
+): Connection {
   const pending = new Set<(error: unknown) => void>();
   const close = () => {
     node.onExit.delete(close);
@@ -175,10 +180,14 @@ function connectionTo(node: MemoryNode, address: NodeAddress, timeouts: Timeouts
         if (excuses === undefined) node.system.queue.after(timeoutMs, expire);
         else timeouts.start(timeoutMs, expire, { excuses });
         node.after(LATENCY_MS, () =>
-          node.answer(words, (reply) => {
-            pending.delete(reject);
-            resolve(reply);
-          }),
+          node.answer(
+            words,
+            (reply) => {
+              pending.delete(reject);
+              resolve(reply);
+            },
+            shard,
+          ),
         );
       }),
   };

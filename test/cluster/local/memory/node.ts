@@ -76,8 +76,9 @@ export class MemoryNode extends MemoryProcess {
     this.exit('exit code 1');
   }
 
-  answer([name = '', ...words]: readonly string[], reply: (reply: Reply) => void): void {
-    const { engine } = this.replica!;
+  answer([name = '', ...words]: readonly string[], reply: (reply: Reply) => void, shard?: number): void {
+    const whole = this.replica!.engine;
+    const engine = (shard !== undefined && whole.shards?.replicaOf(shard)) || whole;
     const [subcommand = '', ...rest] = words;
     const command = { kind: 'single', database: 0, arguments: [name, ...words] } as const;
     if (name === 'DRAIN') reply('OK');

@@ -128,6 +128,7 @@ const smallMessages: fc.Arbitrary<RaftMessage>[] = [
     recovering: integer,
   }),
   fc.record(constants({ ...addressed, type: 'timeoutNow' as const })),
+  fc.record(constants({ ...addressed, type: 'timeoutNow' as const, isChoice: true as const })),
   fc.record({
     ...constants({ ...addressed, type: 'readIndex' as const }),
     incarnation: integer,
@@ -599,7 +600,7 @@ describe('a frame', () => {
     ['its term is a fraction', (body) => body.writeDoubleBE(0.5, 3), /not an index/],
     ['its term is too large', (body) => body.writeDoubleBE(2 ** 53, 3), /not an index/],
     ['its entries are not consecutive', (body) => body.writeDoubleBE(7, 11), /not consecutive/],
-    ['its message type is unknown', (body) => body.writeUInt8(10, 1), /unknown message type/],
+    ['its message type is unknown', (body) => body.writeUInt8(11, 1), /unknown message type/],
     ['its kind is unknown', (body) => body.writeUInt8(0, 0), /unknown frame kind/],
     ['it declares more entries than it has', (body) => body.writeUInt8(127, 45), /does not have 127 entries/],
   ])('is malformed if %s', (_, damage, reason) => {

@@ -41,9 +41,10 @@ export class HandOver {
     )[0]?.id;
     if (successor === undefined) return;
     let ended = false;
-    engine.transferLeadership(successor, () => {
+    const end = (): void => {
       ended = true;
-    });
+    };
+    engine.transferLeadership(successor, end, false);
     await waitUntil(() => ended || !isConnected(successor), timeoutMs, host);
   }
 

@@ -7,6 +7,7 @@ import { ErrorReply, OK } from '../../../../base/resp/reply.js';
 import type { Consistency } from '../../../../contracts/report/engines.js';
 import type { RaftStatus } from '../../../../contracts/report/raft-report.js';
 import type { SnapshotReport } from '../../../../contracts/report/snapshot-report.js';
+import { GATES } from '../../../../contracts/versions/releases.js';
 import type { ReadReady, ReadRefused } from '../../../../protocols/consensus/effects.js';
 import type { RaftEvent } from '../../../../protocols/consensus/events.js';
 import type { MemberChange } from '../../../../protocols/consensus/member-change.js';
@@ -240,19 +241,19 @@ export class RaftEngine implements RaftNodeEngine {
     return this.core.entries(from, from + count - 1);
   }
 
-  transferLeadership(target: NodeId, answer: Answer): void {
-    if (this.core.role !== 'leader') {
-      answer(notLeader(this.core));
-      return;
-    }
-    if (target === this.core.id) {
-      answer(OK);
+  /** `isChoice` is false if the cluster itself moves the leadership. Only shards tell the difference: see `leader-mover.ts`. */
+  transferLeadership(target: NodeId, answer: Answer, isChoice = true): void {
+    const { core, host, shard } = this.parts;
+    if (core.role !== 'leader') {
+      answer(notLeader(core));
       return;
     }
     this.parts.catchUp();
-    const refusal = this.core.transferLeadership(target);
+    const { clusterVersion } = GATES.chosenLeader;
+    const isUnderstood = target === core.id || (host.clusterVersion?.() ?? clusterVersion) >= clusterVersion;
+    const refusal = core.transferLeadership(target, isChoice && shard !== undefined && isUnderstood);
     if (refusal !== null) {
-      answer(new ErrorReply(`ERR ${refusal}`));
+      answer(target === core.leader && !core.isTransferring ? OK : new ErrorReply(`ERR ${refusal}`));
       return;
     }
     this.transfer = { target, answer };

@@ -29,6 +29,7 @@ export interface RaftParts {
   readonly host: Pick<
     Host,
     | 'after'
+    | 'clusterVersion'
     | 'defer'
     | 'every'
     | 'interpreter'

@@ -78,14 +78,13 @@ export class NodeGroups {
 
   openShard(shard: ShardId, router: WriteRouter): Promise<RaftReplica> {
     const settings = shardSettings(this.settings, shard, this.founders[shard] ?? []);
-    const mover = new ShardMover(settings.raft.electionTimeoutTicksMax);
-    const host = this.turns.hostOf(shard);
-    const record: Host['record'] = (event) => {
-      if (event.type === 'roleChanged') mover.leadership.observe(event);
-      host.record(event);
-    };
-    this.movers.set(shard, mover);
-    return RaftReplica.open(settings, { ...host, record }, this.makeCore, this.sharedWith(shard, router));
+    this.movers.set(shard, new ShardMover(settings.raft.electionTimeoutTicksMax));
+    return RaftReplica.open(
+      settings,
+      this.turns.hostOf(shard),
+      this.makeCore,
+      this.sharedWith(shard, router),
+    );
   }
 
   measureData(shard: ShardId, replica: RaftReplica | undefined): void {

@@ -10,30 +10,91 @@ const configurationOf = (version: number, voters: string[]) => ({
   placement: { version },
 });
 
-test.each([
-  ['by the choice of a user', 2, TARGET.nodes, []],
-  ['under the former placement', 1, TARGET.nodes, ['n1']],
-  ['from a leader that is leaving', 2, [...TARGET.nodes, 'n4'], ['n1']],
-])('a leadership that came %s', (_, version, voters, expected) => {
-  const mover = new ShardMover(2);
-  const successors: string[] = [];
-  const engine = { transferLeadership: (id: string) => successors.push(id) };
-  const followers = () => [{ id: 'n1', recentlyActive: true, state: 'replicate', matchIndex: 9 }];
-  const leader = { id: 'n2', role: 'leader', term: 5, commitIndex: 9, followers, changeMembers: () => ({}) };
-  mover.leadership.observe({ to: 'candidate', reason: 'leadership transfer' } as never);
-  for (let tick = 0; tick < 10; tick += 1) {
-    const configuration = tick === 0 ? configurationOf(version, voters) : configurationOf(2, TARGET.nodes);
-    mover.tick(
-      {
-        engine,
-        expectInput: () => {},
-        core: { ...leader, configuration, committedConfiguration: configuration },
-      } as never,
-      { askIfApplied: (_, done) => done(true) },
-      TARGET,
-    );
-  }
-  expect(successors).toEqual(expected);
+/** The leader of shard 0 is asked to hand it to `target`, as `RAFT TRANSFER` does. */
+async function choose(nodes: ShardedNodes, target: string): Promise<void> {
+  nodes.node(nodes.state(0).leader!).routes[0]!.local!.transferLeadership(target, () => {});
+  await nodes.pass(100);
+  expect(nodes.state(0).leader).toBe(target);
+}
+
+const restart = async (nodes: ShardedNodes, id: string) => {
+  nodes.kill(id);
+  await nodes.pass(1500);
+  await nodes.start(id);
+};
+
+test.each<[string, (nodes: ShardedNodes, preferred: string, chosen: string) => Promise<unknown>]>([
+  [
+    'the preferred node is silent for a while',
+    async (nodes, preferred) => {
+      nodes.carries = ({ from }) => from !== preferred;
+      await nodes.pass(2000);
+      nodes.carries = () => true;
+    },
+  ],
+  ['the preferred node restarts', restart],
+  [
+    'the shard goes to the preferred node and back',
+    (nodes, preferred, chosen) => choose(nodes, preferred).then(() => choose(nodes, chosen)),
+  ],
+  [
+    'the preferred node loses its vote and gets it again',
+    async (nodes, preferred) => {
+      expect(await nodes.change({ demote: [preferred] })).toBe('OK');
+      await nodes.pass(3000);
+      expect(await nodes.change({ promote: [preferred] })).toBe('OK');
+    },
+  ],
+])('a chosen leader stays when %s', async (_, disturb) => {
+  const nodes = await new ShardedNodes(3, 1).up();
+  const [preferred, , chosen] = nodes.state(0).planned;
+  await choose(nodes, chosen!);
+  await disturb(nodes, preferred!, chosen!);
+  await nodes.pass(4000);
+  expect(nodes.state(0)).toMatchObject({ leader: chosen, isSettled: true });
+});
+
+test('a node that is chosen while it stands in for the preferred one stays', async () => {
+  const nodes = await new ShardedNodes(3, 1).up();
+  const preferred = nodes.state(0).planned[0]!;
+  await restart(nodes, preferred);
+  const chosen = nodes.state(0).leader!;
+  await choose(nodes, chosen);
+  await nodes.pass(4000);
+  expect([chosen === preferred, nodes.state(0).leader]).toEqual([false, chosen]);
+});
+
+test.each<[string, (nodes: ShardedNodes, chosen: string, preferred: string) => Promise<unknown>]>([
+  ['restarts', restart],
+  ['loses its replica', (nodes, chosen) => nodes.change({ demote: [chosen] })],
+  [
+    'hands over to a third node because it stops',
+    async (nodes, chosen, preferred) => {
+      void nodes.node(chosen).handOver((peer) => peer !== preferred, 1000);
+      await nodes.pass(200);
+      expect([chosen, preferred]).not.toContain(nodes.state(0).leader);
+      await restart(nodes, chosen);
+    },
+  ],
+  [
+    'has lost the shard, and wins it again in an election',
+    async (nodes, chosen, preferred) => {
+      await choose(nodes, preferred);
+      nodes.carries = ({ from, message }) =>
+        from === chosen || message.type !== 'raft' || message.message.type !== 'requestVote';
+      nodes.kill(preferred);
+      await nodes.until(() => nodes.state(0).leader === chosen);
+      nodes.carries = () => true;
+      await nodes.start(preferred);
+    },
+  ],
+])('the preferred node leads again after the chosen one %s', async (_, end) => {
+  const nodes = await new ShardedNodes(3, 1).up();
+  const [preferred, , chosen] = nodes.state(0).planned;
+  await choose(nodes, chosen!);
+  await end(nodes, chosen!, preferred!);
+  await nodes.settle();
+  expect(nodes.state(0).leader).not.toBe(chosen);
 });
 
 test.each([

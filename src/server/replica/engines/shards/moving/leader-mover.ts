@@ -1,33 +1,30 @@
-/** While this node leads a shard: hands it to the preferred node, which is the first of its placement, or to any other if this one is to leave. */
+/**
+ * While this node leads a shard: hands it to the preferred node, which is the first of its placement, or to any other if this one is to leave.
+ *
+ * A leader that a user has chosen hands over only to leave. Nothing that happens to other nodes ends that choice, and it is not stored: it
+ * ends when this process does, or when another node leads.
+ */
 
-import type { RaftEvent } from '../../../../../protocols/consensus/events.js';
 import type { NodeId, Term } from '../../../../../protocols/consensus/types.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
 import type { ShardRoute } from '../routing/shard-route.js';
 import { type Leading, successorsOf, type Target } from './next-step.js';
-import { versionOf } from './placements.js';
 
 export class LeaderMover {
   private term: Term = 0;
   private version = 0;
   /** For how long the preferred leader has been a voter that answers. */
   private readyTicks = 0;
-  /** False if someone has chosen this leader although the preferred one was there. It then stays until that changes. */
-  private owesLeadership = true;
   private isHandingOver = false;
   /** The open or answered questions whether the possible successors have applied their logs. */
   private readonly applying = new Map<NodeId, { isDone: boolean }>();
 
   constructor(private readonly settleTicks: number) {}
 
-  observe(event: Extract<RaftEvent, { type: 'roleChanged' }>): void {
-    if (event.to === 'candidate') this.owesLeadership = event.reason !== 'leadership transfer';
-  }
-
   /** A short restart may not show in the answers of a node. */
   peerLost(peer: NodeId, target: Target): void {
     this.applying.delete(peer);
-    if (peer === target.nodes[0]) this.preferredIsAway();
+    if (peer === target.nodes[0]) this.readyTicks = 0;
   }
 
   /** Returns whether another node is still to take over. */
@@ -41,20 +38,15 @@ export class LeaderMover {
     const [preferred] = target.nodes;
     const isVoter = preferred !== undefined && configuration.voters.includes(preferred);
     const isSameTerm = core.term === this.term;
-    const isSilent = !core.followers().some(({ id, recentlyActive }) => id === preferred && recentlyActive);
-    if (isSameTerm && (isSilent || !isVoter || target.version !== this.version)) this.preferredIsAway();
-    // A transfer during a move is no choice of a user: the former leader was leaving, or still followed the former placement.
-    this.owesLeadership ||=
-      versionOf(configuration) < target.version ||
-      (versionOf(configuration) === target.version &&
-        configuration.voters.some((id) => !target.nodes.includes(id)));
-    this.readyTicks = isSameTerm && isVoter ? this.readyTicks + 1 : 0;
+    const isActive = core.followers().some(({ id, recentlyActive }) => id === preferred && recentlyActive);
+    const isSteady = isSameTerm && isVoter && isActive && target.version === this.version;
+    this.readyTicks = isSteady ? this.readyTicks + 1 : 0;
     this.term = core.term;
     this.version = target.version;
     const isDue =
       isVoter &&
       ready.includes(preferred) &&
-      this.owesLeadership &&
+      !core.isChosen &&
       this.readyTicks > this.settleTicks &&
       configuration.placement?.version === target.version;
     const candidates = isDue && target.nodes.includes(core.id) ? [preferred] : successorsOf(leading, target);
@@ -62,13 +54,14 @@ export class LeaderMover {
       this.applying.clear();
     const successor = candidates.find((node) => this.hasApplied(route, node));
     if (successor === undefined || core.configuration !== core.committedConfiguration || this.isHandingOver)
-      return candidates.length > 0 || (this.owesLeadership && preferred !== core.id);
+      return candidates.length > 0 || (!core.isChosen && preferred !== core.id);
     this.isHandingOver = true;
     this.readyTicks = 0;
     this.applying.clear();
-    engine.transferLeadership(successor, () => {
+    const end = (): void => {
       this.isHandingOver = false;
-    });
+    };
+    engine.transferLeadership(successor, end, false);
     return true;
   }
 
@@ -83,10 +76,5 @@ export class LeaderMover {
       if (!hasApplied && this.applying.get(node) === applying) this.applying.delete(node);
     });
     return applying.isDone;
-  }
-
-  private preferredIsAway(): void {
-    this.owesLeadership = true;
-    this.readyTicks = 0;
   }
 }
