@@ -25,7 +25,7 @@ Prints the last log entry in each snapshot, and the size of the log before and a
       default: 'all',
       ignoreStdin: true,
       description:
-        'Nodes such as n1, n1,n3 or proxy, or one of leader, followers, random, minority, majority, all.',
+        'Nodes such as n1, n1,n3, zone:b or proxy, or one of leader, followers, random, minority, majority, all.',
     }),
   };
 

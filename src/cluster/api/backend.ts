@@ -18,6 +18,7 @@ export interface NodeAddress {
   readonly id: string;
   readonly host: string;
   readonly clientPort: number;
+  readonly zone?: string | undefined;
 }
 
 export interface NamedCluster {
@@ -43,6 +44,7 @@ export interface Backend extends NamedCluster {
   readonly proxy?: string | undefined;
   /** Empty if the cluster has no zones. */
   readonly zones?: ZoneMembers;
+  readonly zoneDelay?: string | undefined;
   /** One port for the whole cluster, on the host of its nodes and on `endpointHost`; null if it has no endpoint. */
   readonly endpointPort: number | null;
   /** The address of the endpoint that applications are given, if there is an endpoint. */

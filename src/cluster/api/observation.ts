@@ -13,6 +13,7 @@ import type { ShardId } from '../../contracts/shards/slots.js';
 import type { BallotFact } from '../../contracts/trace/ballots/ballot-fact.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { SentMessage } from '../../contracts/trace/peer-message.js';
+import type { ZoneSettings } from '../../contracts/zones/zone-delay.js';
 import type { EndpointStatus, Mode } from './status.js';
 
 /** `unknown`: not checked yet. */
@@ -67,7 +68,7 @@ export interface ObservedUsage {
 }
 
 /** The nodes of the cluster; known before anything is observed. */
-export interface Membership {
+export interface Membership extends ZoneSettings {
   readonly cluster: string;
   /** Distinguishes two clusters of the same name; left out where there is only one, as in a replay. */
   readonly identity?: string;
@@ -77,7 +78,11 @@ export interface Membership {
   readonly mode?: Mode;
   /** The node that holds the connections of the endpoint. */
   readonly proxy?: string | undefined;
-  readonly nodes: readonly { readonly id: string; readonly port: number | null }[];
+  readonly nodes: readonly {
+    readonly id: string;
+    readonly port: number | null;
+    readonly zone?: string | undefined;
+  }[];
 }
 
 export interface RegisterInspection {

@@ -15,6 +15,7 @@ import type { ClusterFault } from './faults/fault-control.js';
 import type { PrefixGateways } from './gateways.js';
 import type { UnfinishedOperation } from './operation.js';
 import type { OtherVersion } from './upgrade.js';
+import type { SeenZone } from './zone-outlook.js';
 
 /** `stopped`: stopped on purpose, or never started. `crashed`: it should be running but is not. */
 export type NodeProcessState = 'running' | 'paused' | 'stopped' | 'crashed';
@@ -184,7 +185,7 @@ export interface ClusterStatus extends Mode {
   /** Without the proxy, which belongs to `endpoint`. */
   readonly nodes: readonly NodeStatus[];
   /** Present if the cluster was created with zones. */
-  readonly zones?: readonly ZoneStatus[];
+  readonly zones?: readonly (ZoneStatus & SeenZone)[];
   /** Present if messages between zones take time: the setting `zone-delay`. */
   readonly zoneDelay?: string;
   /** Present if the cluster was created with shards. */

@@ -75,3 +75,11 @@ export function requireZone(typed: string, known: readonly string[]): string {
 export function smallestZone(zones: ZoneMembers): string | undefined {
   return [...zones].toSorted(([, one], [, other]) => one.length - other.length)[0]?.[0];
 }
+
+/** The nodes in the order of their zones. Those of one zone keep their order. */
+export function byZone<Node extends Located>(
+  nodes: readonly Node[],
+  names: readonly string[],
+): readonly Node[] {
+  return nodes.toSorted((one, other) => names.indexOf(one.zone ?? '') - names.indexOf(other.zone ?? ''));
+}

@@ -6,7 +6,7 @@ import { ENGINE_NAMES, hasOwnLog, hasPast } from '../../contracts/report/engines
 import type { CommandEntry } from './command-entry.js';
 
 /** Null if there is no cluster yet, and then everything fits. */
-export type ClusterKind = Pick<Backend, 'engine' | 'sharding' | 'traits'> | null;
+export type ClusterKind = Pick<Backend, 'engine' | 'sharding' | 'traits' | 'zones'> | null;
 
 type Need = (cluster: NonNullable<ClusterKind>) => boolean;
 

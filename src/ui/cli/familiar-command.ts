@@ -12,7 +12,7 @@ type Words = readonly string[];
 
 const REST = '...';
 const FLAGS = 'FLAGS';
-const NODE = /^(?:n\d+(?:,n\d+)*|proxy|leader|followers?|random|all|minority|majority)$/;
+const NODE = /^(?:n\d+(?:,n\d+)*|zone:\S+|proxy|leader|followers?|random|all|minority|majority)$/;
 const PLACEHOLDERS: ReadonlyMap<string, (word: string) => boolean> = new Map([
   ['NODE', (word: string) => NODE.test(word)],
   ['NAME', (word: string) => /^[a-z][\w-]*$/i.test(word) && !NODE.test(word) && word !== 'cluster'],

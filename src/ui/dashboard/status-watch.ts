@@ -12,6 +12,7 @@ import type { TerminalSize } from './terminal/terminal-size.js';
 import { bannerLines } from './view/panels/banner-lines.js';
 import { headerLines } from './view/panels/header-lines.js';
 import { nodeLines } from './view/panels/node-lines.js';
+import { zoneLines } from './view/panels/zone-lines.js';
 import { gridLines } from './view/shards/grid-lines.js';
 import { type Theme, themeFor } from './view/theme.js';
 
@@ -60,6 +61,7 @@ export function watchLines(
   const top = [
     ...headerLines(state, theme, columns, { showsApplication: store.source.observesUsage === true }),
     ...bannerLines(state, [], theme, columns),
+    ...zoneLines(state, theme, { width: columns, height: room }),
   ];
   const table =
     state.shards === null

@@ -69,6 +69,10 @@ export class LocalBackend implements Backend {
     return settledMembersOf(this.record);
   }
 
+  get zoneDelay(): string | undefined {
+    return this.record.zoneDelay;
+  }
+
   get zones(): ZoneMembers {
     return zonesOf(this.record);
   }

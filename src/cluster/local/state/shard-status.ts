@@ -4,11 +4,13 @@
  */
 
 import { canShard } from '../../../contracts/report/engines.js';
+import type { Electorates } from '../../../contracts/report/membership.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { placementOf, type ShardState, shardStates } from '../../../contracts/report/shard-state.js';
 import { type Sharding, slotsOf } from '../../../contracts/shards/slots.js';
 import { describeZones } from '../../../contracts/zones/zone-loss.js';
 import type { ClusterStatus, ShardStatus } from '../../api/status.js';
+import { outlookWithout } from '../../api/zone-outlook.js';
 import { type ClusterRecord, votingMembersOf, zonesOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { queryNode } from './node-probe.js';
@@ -46,14 +48,16 @@ export function describeShards(
 /** Empty for a cluster without zones. */
 export function zoneStatus(
   record: ClusterRecord,
-  shards: readonly ShardStatus[],
+  nodes: readonly ObservedNode[],
+  electorates: Electorates,
 ): Pick<ClusterStatus, 'zoneDelay' | 'zones'> {
   if (record.zones === undefined) return {};
-  const placement = record.sharding === undefined ? [] : shards.map(({ replicas }) => replicas);
-  const { zoneDelay } = record;
+  const [seen, shards] = [nodes.map(asSeen), observeShards(record, nodes)];
+  const placement = shards.map(({ replicas }) => replicas);
+  const zones = describeZones(zonesOf(record), votingMembersOf(record), placement);
   return {
-    zones: describeZones(zonesOf(record), votingMembersOf(record), placement),
-    ...(zoneDelay && { zoneDelay }),
+    zones: zones.map((zone) => ({ ...zone, now: outlookWithout(zone.nodes, seen, electorates, shards) })),
+    ...(record.zoneDelay && { zoneDelay: record.zoneDelay }),
   };
 }
 

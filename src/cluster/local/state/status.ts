@@ -277,7 +277,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
     ...(ring ? { holders: ring.holders, placementAlgorithm: ring.placementAlgorithm } : {}),
   };
   const shards = describeShards(record, nodes, status);
-  return { ...status, ...zoneStatus(record, shards), shards };
+  return { ...status, ...zoneStatus(record, nodes, electoratesAmong(nodes)), shards };
 }
 
 /**

@@ -13,7 +13,7 @@ import { parseDelay } from './links.js';
 
 export const NODES: FaultArgument = {
   name: 'nodes',
-  description: 'Nodes such as n1 or leader.',
+  description: 'Nodes such as n1, zone:b or leader.',
   isRequired: true,
 };
 const DELAY: FaultArgument = {

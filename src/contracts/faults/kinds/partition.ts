@@ -22,7 +22,7 @@ export const partition: FaultKind<Rules> = {
   arguments: [
     {
       name: 'groups',
-      description: 'Nodes that stay connected, such as n1,n2.',
+      description: 'Nodes that stay connected, such as n1,n2 or zone:b.',
       isRequired: true,
       isMultiple: true,
     },
@@ -48,7 +48,9 @@ export const isolate: FaultKind<Rules> = {
   details: 'The nodes keep running and accept clients, but every message to and from their peers is lost.',
   examples: ['isolate leader', 'isolate n1,n3 --for 10s'],
   draw: ({ target }) => [target()],
-  arguments: [{ name: 'nodes', description: 'Nodes to isolate, such as n1 or leader.', isRequired: true }],
+  arguments: [
+    { name: 'nodes', description: 'Nodes to isolate, such as n1, zone:b or leader.', isRequired: true },
+  ],
   async plan({ arguments: [selector = ''] }, cluster) {
     const nodes = await cluster.resolve(selector);
     return {

@@ -15,7 +15,7 @@ export abstract class MemberActionCommand extends MemberCommand {
     selector: string({
       required: true,
       ignoreStdin: true,
-      description: `Nodes such as n1 or n1,n3, or one of ${SELECTOR_WORDS.join(', ')}.`,
+      description: `Nodes such as n1, n1,n3 or zone:b, or one of ${SELECTOR_WORDS.join(', ')}.`,
     }),
   };
 

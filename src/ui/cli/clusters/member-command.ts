@@ -1,5 +1,7 @@
 /** The base of commands that change the members of a cluster, such as `node add`. */
+
 import { controlOf } from '../../../cluster/api/backend.js';
+import { clusterOption } from '../../../cluster/api/clusters.js';
 import type { Control, NodeActionResult, OnCatchingUp, Patience } from '../../../cluster/api/control.js';
 import type { Relocation, ShardMove } from '../../../contracts/shards/moves.js';
 import { moveFiguresOf, moveFiguresText } from '../../ring/move-figures.js';
@@ -7,6 +9,7 @@ import { BaseCommand, type GlobalFlags } from '../base-command.js';
 import { catchingUpText } from './catching-up-text.js';
 import { movesTable, movesVerb, replicasMovedText } from './moves-text.js';
 import type { NodeActionOutput } from './node-action-command.js';
+import { zoneWarning } from './zones-text.js';
 
 export abstract class MemberCommand extends BaseCommand {
   /** Runs `work` with a progress bar, and prints what became of each node. */
@@ -38,12 +41,15 @@ export abstract class MemberCommand extends BaseCommand {
         this.print(`${id} ${outcome}${pid === null ? '' : ` (pid ${pid})`}\n`);
         if (setAside !== undefined) this.remark(`Its data was moved to ${setAside}\n`);
       }
-      if (backend.sharding === null) return { cluster: backend.name, nodes };
       if (moves.length > 0 && relocation !== undefined) {
         this.print(`\n${replicasMovedText(moves)}\n${movesTable(moves)}`);
         this.print(`\n${moveFiguresText(moveFiguresOf(relocation), movesVerb(moves)).join('\n')}\n`);
       }
-      return { cluster: backend.name, nodes, moves };
+      if (backend.zones?.size) {
+        const warning = zoneWarning(await backend.describe(), clusterOption(backend));
+        if (warning !== null) this.warning(warning);
+      }
+      return { cluster: backend.name, nodes, ...(backend.sharding !== null && { moves }) };
     } finally {
       progress.clear();
     }

@@ -10,7 +10,7 @@ import { groupNote, rollingNote } from './action-notes.js';
 import { formatFailures } from './failures-text.js';
 import { START_PROGRESS_LINE_MS, showStart } from './start-progress.js';
 
-const SELECTOR_HELP = `Nodes such as n1, n1,n3 or proxy, or one of ${SELECTOR_WORDS.join(', ')}. These words select only nodes on which the command has an effect. With shards, leader is that of the metadata group; for one shard, use leader:3, followers:3 or replicas:key=user:1001.`;
+const SELECTOR_HELP = `Nodes such as n1, n1,n3, zone:b or proxy, or one of ${SELECTOR_WORDS.join(', ')}. These words select only nodes on which the command has an effect. With shards, leader is that of the metadata group; for one shard, use leader:3, followers:3 or replicas:key=user:1001.`;
 
 export interface NodeActionOutput {
   readonly cluster: string;

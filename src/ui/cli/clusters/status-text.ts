@@ -34,7 +34,9 @@ import { describeLongScript } from '../../../contracts/report/long-script.js';
 import { roundsPerOperation } from '../../../contracts/report/paxos-report.js';
 import { isLongPause } from '../../../contracts/report/process-report.js';
 import { OLD_LEADER, roleName } from '../../../contracts/report/role-name.js';
+import { byZone } from '../../../contracts/zones/zones.js';
 import { describeServing, formatShards, shardProblems } from './shards-text.js';
+import { formatZones } from './zones-text.js';
 
 /** A column with a value that only one engine has. */
 interface EngineColumn extends Column {
@@ -90,8 +92,6 @@ const ENGINE_TEXTS: Readonly<Record<EngineName, EngineText>> = {
   etcd: { columns: ETCD_COLUMNS, describe: describeLed },
 };
 
-const FIRST_COLUMNS: readonly Column[] = [{ title: 'NODE' }, { title: 'PROCESS' }];
-
 const LAST_COLUMNS: readonly Column[] = [
   { title: 'PORT', alignRight: true },
   { title: 'PEER PORT', alignRight: true },
@@ -133,8 +133,16 @@ export function formatStatus(
   const columns = status.sharding === undefined ? ENGINE_TEXTS[status.engine].columns : shardColumns(status);
   const last = LAST_COLUMNS.filter(({ title }) => title !== 'PEER PORT' || hasPeerPorts(status));
   const table = formatFittingTable(
-    [...FIRST_COLUMNS, ...columns, ...last],
-    status.nodes.map((node) => formatNode(node, status, columns, paint)),
+    [
+      { title: 'NODE' },
+      ...(status.zones ? [{ title: 'ZONE' }] : []),
+      { title: 'PROCESS' },
+      ...columns,
+      ...last,
+    ],
+    byZone(status.nodes, status.zones?.map(({ name }) => name) ?? []).map((node) =>
+      formatNode(node, status, columns, paint),
+    ),
     width,
     // The members of an attached etcd have nothing in these columns, so they go first.
     [...(status.nodes.every(({ pid }) => pid === null) ? ['PID', 'UP'] : []), ...EXPENDABLE_COLUMNS],
@@ -168,7 +176,7 @@ export function formatStatus(
   const mode = describeMode(status, status.engine, status.endpoint !== undefined && !status.skipsSync);
   const shards = status.sharding === undefined ? '' : `\n${formatShards(status, paint)}`;
   const gateways = status.gateways === undefined ? '' : `\n${describeGateways(status.gateways)}\n`;
-  const head = `${formatHeadline(status, paint, option)}\n${formatEndpoint(status, paint)}${mode && `mode ${mode}\n`}`;
+  const head = `${formatHeadline(status, paint, option)}\n${formatEndpoint(status, paint)}${mode && `mode ${mode}\n`}${formatZones(status, paint, FACT_GAP, width)}`;
   return `${head.replaceAll(/.+/g, (line) => foldedFacts(line, width))}\n${table}${shards}${gateways}${paragraph}`;
 }
 
@@ -330,6 +338,7 @@ function formatNode(
   const shown = status.leaderUnknown && node.role === 'follower' ? { ...node, role: null } : node;
   return [
     node.id,
+    ...(status.zones ? [node.zone ?? '-'] : []),
     [describeProcess(node, paint), ...conditionsOf(node).map((text) => paint('yellow', text))].join(', '),
     ...columns.map((column) => column.text(shown, paint, status)),
     String(node.port),

@@ -17,6 +17,7 @@ import { warnOfReaders } from './given-password.js';
 import { START_PROGRESS_LINE_MS, showStart } from './start-progress.js';
 import { formatStatus } from './status-text.js';
 import { describeUnapplied, wantedCluster } from './wanted-cluster.js';
+import { zoneWarning } from './zones-text.js';
 
 export abstract class StartCommand extends BaseCommand {
   /** `tokens`: the command line as oclif has parsed it. */
@@ -84,6 +85,8 @@ export abstract class StartCommand extends BaseCommand {
         formatChangedData(result, this.optionFor(request, flags)),
     );
     for (const setting of result.unapplied ?? []) this.warning(describeUnapplied(setting));
+    const ofZones = zoneWarning(result.status, this.optionFor(request, flags));
+    if (ofZones !== null) this.warning(ofZones);
     this.showNotices();
   }
 }
@@ -127,7 +130,11 @@ export function formatUpResult(
   const nodes = settledNodesOf(status);
   // Without --wait, no node may answer yet.
   const { port } = status.endpoint ?? nodes.find((node) => node.reachable) ?? nodes[0] ?? {};
-  const victim = status.sharding === undefined ? (hasLeader ? 'leader' : 'random') : 'leader:key=greeting';
+  const single = status.sharding === undefined ? (hasLeader ? 'leader' : 'random') : 'leader:key=greeting';
+  const spare = status.zones?.filter((zone) => zone.survivesLoss && zone.nodes.length > 0) ?? [];
+  // The first zone has the node that the other hints connect to.
+  const zone = spare[1] ?? spare[0];
+  const victim = zone === undefined ? single : `zone:${zone.name}`;
   const hints = [
     `conclave put greeting hello${option}`,
     `redis-cli${status.endpoint === undefined ? ' -c' : ''} -p ${port}${status.password ? ' --askpass' : ''} get greeting`,

@@ -24,6 +24,7 @@ interface Place {
   /** The part of the value that is typed. */
   readonly prefix: string;
   readonly nodes: () => readonly string[];
+  readonly zones: () => readonly string[];
   /** Leaves out those of conclave's own words that the cluster cannot do. */
   readonly fitting: (words: readonly string[]) => readonly string[];
   readonly clusters: () => readonly string[];
@@ -47,7 +48,8 @@ export function nextWord(
     const cluster = offered.some(hasNeeds) ? kind() : null;
     return offered.filter((word) => fits(word, cluster));
   };
-  const place = { ...names, prefix, fitting, nodes: () => names.nodes(named) };
+  const zones = (): readonly string[] => [...(kind()?.zones?.keys() ?? [])];
+  const place = { ...names, prefix, fitting, zones, nodes: () => names.nodes(named) };
   if (typed.openFlag !== null) return flagValues(typed.openFlag, place);
   if (prefix.startsWith('-') && !typed.flagsEnded) {
     const [, flag, value = ''] = /^(--[^=]+)=(.*)$/s.exec(prefix) ?? [];
@@ -75,6 +77,7 @@ function remainingFlags({ entry, usedFlags }: TypedVerb): readonly string[] {
 
 function flagValues({ choices, description, name, valueName }: CommandFlag, place: Place): NextWord {
   if (choices.length > 0) return choices;
+  if (name === 'zone') return place.zones();
   if (name === 'at') return [...place.nodes(), ...place.fitting(ONE_NODE)];
   switch (name === 'cluster' ? 'CLUSTER' : valueName) {
     case 'CLUSTER':
@@ -125,10 +128,11 @@ function argumentValues({ choices, description, name }: CommandArgument, place: 
   }
 }
 
-function selectors({ fitting, nodes, prefix }: Place): readonly string[] {
+function selectors({ fitting, nodes, prefix, zones }: Place): readonly string[] {
   // These come only once the word and its colon are typed, since most clusters have no shards.
   const ofShards = prefix.includes(':') ? SHARD_WORDS.map((word) => `${word}:key=`) : [];
-  return continuedList(prefix, [...nodes(), ...fitting([...SELECTOR_WORDS, ...ofShards])]);
+  const ofZones = zones().map((zone) => `zone:${zone}`);
+  return continuedList(prefix, [...nodes(), ...ofZones, ...fitting([...SELECTOR_WORDS, ...ofShards])]);
 }
 
 /** Keeps what is typed up to the last comma, and adds each item that is not in the list yet. */

@@ -1,4 +1,5 @@
 /** The flags that shape the temporary cluster of a command. */
+
 import { boolean, custom } from '@oclif/core/flags';
 import { attempt, usageError } from '../../../base/errors/user-error.js';
 import { checkProtected } from '../../../base/system/bind-address.js';
@@ -19,6 +20,7 @@ import { BaseCommand } from '../base-command.js';
 import { readGivenPassword, warnOfReaders } from '../clusters/given-password.js';
 import { settingFlags } from '../clusters/setting-flags.js';
 import { notOverridden } from '../clusters/wanted-cluster.js';
+import { plannedZoneWarning } from '../clusters/zones-text.js';
 import { reading } from '../flags/value-flags.js';
 import { IncidentNote } from '../notes/incident-note.js';
 import type { TestNotes } from '../notes/test-notes.js';
@@ -83,6 +85,8 @@ export abstract class TemporaryCommand extends BaseCommand {
     const { bind, endpoint, 'password-file': passwordFile, shards } = given;
     checkSettings({ ...given, engine, nodes });
     checkProtected(bind, flags['password-file'] !== undefined);
+    const ofZones = plannedZoneWarning({ ...given, nodes });
+    if (ofZones !== null) this.warning(ofZones);
     const password =
       passwordFile === undefined ? undefined : await readGivenPassword(passwordFile, this.context);
     const warning = warnOfReaders(flags['password-file']);

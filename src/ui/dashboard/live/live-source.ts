@@ -35,7 +35,7 @@ export class LiveSource implements DashboardSource {
     this.followCommands = (listener): (() => void) => followCommands(reopen, listener);
     this.keys = new LiveKeys(reopen);
     this.past = new LivePast(reopen);
-    const { clusterId, engine, mode, name, nodes, sharding } = backend;
+    const { clusterId, engine, mode, name, nodes, sharding, zones } = backend;
     this.membership = {
       cluster: name,
       identity: clusterId,
@@ -43,7 +43,9 @@ export class LiveSource implements DashboardSource {
       shards: sharding?.shards,
       mode,
       proxy: backend.proxy,
-      nodes: nodes.map(({ id, clientPort }) => ({ id, port: clientPort })),
+      zones: zones?.size ? [...zones.keys()].join() : undefined,
+      zoneDelay: backend.zoneDelay,
+      nodes: nodes.map(({ id, clientPort, zone }) => ({ id, port: clientPort, zone })),
     };
   }
 

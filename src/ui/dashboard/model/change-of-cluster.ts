@@ -92,6 +92,7 @@ function moved(state: ClusterState, membership: Membership): ClusterState {
     ...state,
     absent: null,
     mode: membership.mode ?? {},
+    ...(membership.zones && { zoneDelay: membership.zoneDelay }),
     ...nodesAfter(nodesAndProxy(state), membership),
   };
 }

@@ -24,6 +24,8 @@ import { type PaxosFigures, sumOfFigures } from '../../../contracts/report/paxos
 import { type RoleName, roleName } from '../../../contracts/report/role-name.js';
 import type { ShardId, SlotRange } from '../../../contracts/shards/slots.js';
 import type { BallotTables } from '../../../contracts/trace/ballots/ballot-table.js';
+import type { ZoneSettings } from '../../../contracts/zones/zone-delay.js';
+import { byZone, zoneNames } from '../../../contracts/zones/zones.js';
 import type { RingMembers } from '../../ring/what-if.js';
 import { type Application, NO_APPLICATION } from './application.js';
 import { type DecisionHistory, NO_DECISIONS } from './decision-history.js';
@@ -57,6 +59,7 @@ export interface NodeRun {
 
 export interface NodeState {
   readonly id: string;
+  readonly zone?: string | undefined;
   /** The client port; null in a simulation. */
   readonly port: number | null;
   readonly process: ProcessState;
@@ -98,7 +101,7 @@ export interface NodeState {
   readonly isProposing?: boolean;
 }
 
-export interface ClusterState {
+export interface ClusterState extends ZoneSettings {
   readonly cluster: string;
   /** As in `Membership`; null if omitted there. */
   readonly identity: string | null;
@@ -114,6 +117,7 @@ export interface ClusterState {
   readonly absent: string | null;
   /** The latest time that was observed. */
   readonly nowMs: number;
+  /** In the order of their zones. */
   readonly nodes: readonly NodeState[];
   /** It is shown as a part of the endpoint. Under Paxos, it proposes for the application, so its counters count. */
   readonly proxy?: NodeState | undefined;
@@ -137,13 +141,14 @@ export interface ClusterState {
 }
 
 export function emptyState(membership: Membership): ClusterState {
-  const { cluster, engine, identity = null, mode = {}, shards = null } = membership;
+  const { cluster, engine, identity = null, mode = {}, shards = null, zoneDelay, zones } = membership;
   return {
     cluster,
     identity,
     engine,
     shards,
     mode,
+    ...(zones && { zones, zoneDelay }),
     opened: null,
     shard: null,
     absent: null,
@@ -165,11 +170,12 @@ export function emptyState(membership: Membership): ClusterState {
 /** The nodes and the proxy of `membership`, with what is `known` of them. */
 export function nodesAfter(
   known: readonly NodeState[],
-  { nodes, proxy }: Membership,
+  { nodes, proxy, zones }: Membership,
 ): Pick<ClusterState, 'nodes' | 'proxy'> {
-  const all = nodes.map(({ id, port }) => ({
+  const all = byZone(nodes, zoneNames(zones)).map(({ id, port, zone }) => ({
     ...(known.find((node) => node.id === id) ?? unknownNode(id, port)),
     port,
+    ...(zone && { zone }),
   }));
   return { nodes: all.filter(({ id }) => id !== proxy), proxy: all.find(({ id }) => id === proxy) };
 }
@@ -257,7 +263,7 @@ export function votesMissing(state: ClusterState): number {
   return shortfallOf(votesIn(state));
 }
 
-function electoratesIn(state: ClusterState): Electorates {
+export function electoratesIn(state: ClusterState): Electorates {
   const report = newestReport(state);
   return report === null ? [state.nodes.map(({ id }) => id)] : electoratesOf(report);
 }

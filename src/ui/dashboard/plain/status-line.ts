@@ -136,6 +136,7 @@ function nodeToJson(node: NodeState, hasSharedLog: boolean): Readonly<Record<str
   const led = ledReport(node);
   return {
     id: node.id,
+    ...(node.zone && { zone: node.zone }),
     process: node.process,
     reachable: isPresent(node),
     faults: faultsOf(node),

@@ -14,15 +14,29 @@ import { memberLines } from './panels/member-lines.js';
 import { nodeLines } from './panels/node-lines.js';
 import { BALLOT_ROWS, ballotRowsIn, ballotsLayout, overviewLayout } from './panels/overview-layout.js';
 import { filteredEntries, timelineLines } from './panels/timeline-lines.js';
+import { zoneLines } from './panels/zone-lines.js';
 import { Picture } from './picture/picture.js';
-import { GRID_FRAME_ROWS, gridLines } from './shards/grid-lines.js';
+import { GRID_FRAME_ROWS, gridLines, zoneRowsOf } from './shards/grid-lines.js';
 import { type Theme, useTheme } from './theme.js';
 import type { ViewProps } from './view-props.js';
 
 /** Columns between the picture and the text beside it. */
 const PICTURE_GAP = 1;
 
+/** With shards, the grid takes the place of the nodes and their logs. */
 export function Overview(view: ViewProps): ReactElement {
+  const zones = zoneLines(view.state, useTheme(), view);
+  const Rest = view.state.shards === null ? NodesView : GridView;
+  if (zones.length === 0) return <Rest {...view} />;
+  return (
+    <Box flexDirection="column">
+      <Lines lines={zones} width={view.width} />
+      <Rest {...view} height={view.height - zones.length} />
+    </Box>
+  );
+}
+
+function NodesView(view: ViewProps): ReactElement {
   const { height, state, ui, width } = view;
   const theme = useTheme();
   const nodes = state.nodes.length;
@@ -72,9 +86,14 @@ export function Overview(view: ViewProps): ReactElement {
   );
 }
 
-/** The nodes, and below them their logs or the ballots with a row of the timeline. */
-export function overviewRows({ engine, nodes }: ClusterState): number {
-  return nodes.length + 1 + (subjectOf(engine) === 'registers' ? BALLOT_ROWS + 1 : nodes.length + 1);
+/** The verdict on the zones, and then the grid, or the nodes with their logs, or with the ballots and a row of the timeline. */
+export function overviewRows(state: ClusterState): number {
+  const { engine, nodes, shards, zones } = state;
+  const verdict = zones === undefined ? 0 : 1;
+  if (shards !== null) return verdict + zoneRowsOf(state) + shards + GRID_FRAME_ROWS;
+  return (
+    verdict + nodes.length + 1 + (subjectOf(engine) === 'registers' ? BALLOT_ROWS + 1 : nodes.length + 1)
+  );
 }
 
 /** The titles give way first. If nodes are left out too, the last row says so. */
@@ -131,10 +150,9 @@ const TIMELINE_ROWS_MIN = 2;
 /** With fewer rows, the timeline has no title. */
 const TITLED_ROWS_MIN = 7;
 
-/** A cluster with shards shows this instead. */
-export function GridView({ state, ui, width, height }: ViewProps): ReactElement {
+function GridView({ state, ui, width, height }: ViewProps): ReactElement {
   const theme = useTheme();
-  const spare = height - (state.shards ?? 0);
+  const spare = height - (state.shards ?? 0) - zoneRowsOf(state);
   // The grid can do with only its titles.
   const fitsWhole = spare >= (height < SHARED_ROWS_MIN ? 1 : GRID_FRAME_ROWS + TIMELINE_ROWS_MIN);
   const grid = gridLines(state, ui, theme, {

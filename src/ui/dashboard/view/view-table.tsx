@@ -8,9 +8,8 @@ import type { ClusterState } from '../model/cluster-state.js';
 import { ApplicationView } from './commands/application-view.js';
 import { LocksView } from './coordination/locks-view.js';
 import { KeysView } from './keys/keys-view.js';
-import { GridView, Overview, overviewRows } from './overview.js';
+import { Overview, overviewRows } from './overview.js';
 import { RingView, ShardRingView } from './ring-views.js';
-import { GRID_FRAME_ROWS } from './shards/grid-lines.js';
 import type { ViewProps } from './view-props.js';
 import {
   LinksView,
@@ -46,8 +45,8 @@ const SUBJECT_VIEWS = { log: LogView, registers: RegistersView, members: Members
 
 export const DRAWINGS: Readonly<Record<View, ViewDrawing>> = {
   overview: {
-    rowsNeeded: (state) => (state.shards === null ? overviewRows(state) : state.shards + GRID_FRAME_ROWS),
-    draw: ({ view }) => (view.state.shards === null ? <Overview {...view} /> : <GridView {...view} />),
+    rowsNeeded: overviewRows,
+    draw: ({ view }) => <Overview {...view} />,
   },
   log: {
     showsGroup: true,

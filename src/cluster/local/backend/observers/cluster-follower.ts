@@ -100,7 +100,8 @@ export class ClusterFollower implements Observing {
     }
     const { record } = this;
     const isSame = connectionKeyOf(found) === connectionKeyOf(record);
-    if (isSame && this.problem === null && isDeepStrictEqual(modeOf(found), modeOf(record))) return;
+    const isAlike = isDeepStrictEqual(modeOf(found), modeOf(record)) && found.zoneDelay === record.zoneDelay;
+    if (isSame && this.problem === null && isAlike) return;
     if (!isSameCluster(found, record)) {
       this.identity = found.clusterId;
       this.newestEventMs.clear();
@@ -137,7 +138,9 @@ export class ClusterFollower implements Observing {
       shards: sharding?.shards,
       mode: modeOf(record),
       proxy: record.proxy,
-      nodes: members.map(({ id, clientPort }) => ({ id, port: clientPort })),
+      zones: record.zones,
+      zoneDelay: record.zoneDelay,
+      nodes: members.map(({ id, clientPort, zone }) => ({ id, port: clientPort, zone })),
     };
   }
 }

@@ -38,8 +38,11 @@ export function withReplicas(opened: ClusterState, cluster: ClusterState): Clust
   const nodes = cluster.nodes
     .filter(({ id }) => row !== undefined && isPlacedOn(row, id))
     .map((whole) => {
-      const { id, port } = whole;
-      const own = opened.nodes.find((node) => node.id === id && node.port === port) ?? unknownNode(id, port);
+      const { id, port, zone } = whole;
+      const own = opened.nodes.find((node) => node.id === id && node.port === port) ?? {
+        ...unknownNode(id, port),
+        ...(zone && { zone }),
+      };
       return own.report === null && !isPresent(whole) ? asLastReported(own, whole, row?.id) : own;
     });
   const isSame = nodes.length === opened.nodes.length && nodes.every((node, at) => node === opened.nodes[at]);

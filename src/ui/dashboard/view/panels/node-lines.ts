@@ -2,7 +2,7 @@
 
 import { formatNumber, megabytes } from '../../../../base/text/count.js';
 import { formatUptime } from '../../../../base/text/duration.js';
-import { cut, type Line, type Span } from '../../../../base/text/span.js';
+import { cut, cutStart, type Line, type Span } from '../../../../base/text/span.js';
 import { type FixedColumn, rowLine, tableWidth, titleLine } from '../../../../base/text/table.js';
 import { type PaxosFigures, roundsPerOperation } from '../../../../contracts/report/paxos-report.js';
 import { OLD_LEADER } from '../../../../contracts/report/role-name.js';
@@ -47,6 +47,8 @@ const ROLE_COLUMNS = 12;
 /** Enough for a ballot such as `1073841827.n2`, which follows a change of the members. */
 const PROMISED_COLUMNS = 13;
 const ACCEPTED_COLUMNS = 27;
+/** A longer name loses its start, since names such as `ap-southeast-1a` differ at their ends. */
+const ZONE_COLUMNS_MAX = 13;
 /** Left of the table, for the mark of the selected node. */
 const MARK_COLUMNS = 2;
 
@@ -161,12 +163,21 @@ export function nodeLines(
     return pointer.padEnd(MARK_COLUMNS) + choiceMark(id, selection);
   };
   const blank = ' '.repeat(markOf('').length);
-  const columns = columnsFor((isAlone ? COLUMNS_ALONE : COLUMNS)[state.engine], width - blank.length);
+  const all = (isAlone ? COLUMNS_ALONE : COLUMNS)[state.engine].toSpliced(1, 0, ...zoneColumns(state));
+  const columns = columnsFor(all, width - blank.length);
   const rows = state.nodes.map((node): Line => {
     const line = rowLine(columnsOfRow(columns, node), { state, node, glyphs }, glyphs.ellipsis);
     return [{ text: markOf(node.id), bold: true, colour: 'cyan' }, ...line];
   });
   return [[{ text: blank }, ...titleLine(columns)], ...rows];
+}
+
+/** None without zones. */
+function zoneColumns({ nodes }: ClusterState): readonly RankedColumn[] {
+  const widths = nodes.flatMap(({ zone }) => zone?.length ?? []);
+  const width = Math.min(ZONE_COLUMNS_MAX, Math.max('ZONE'.length, ...widths));
+  const cell = ({ glyphs, node }: Row): Span => ({ text: cutStart(node.zone ?? '', width, glyphs.ellipsis) });
+  return widths.length === 0 ? [] : [{ rank: 0, title: 'ZONE', width, cell }];
 }
 
 /** `pre-candidate` borrows a blank from the term beside it. A wider column of roles would cost the ports their place at 80 columns. */

@@ -2,7 +2,15 @@
 
 import { toBinary } from '../../../../base/text/binary-text.js';
 import { formatNumber } from '../../../../base/text/count.js';
-import { cut, type Line, merged, padded, plainText, type Span } from '../../../../base/text/span.js';
+import {
+  cut,
+  cutStart,
+  type Line,
+  merged,
+  padded,
+  plainText,
+  type Span,
+} from '../../../../base/text/span.js';
 import { type ShardId, shardOfKey } from '../../../../contracts/shards/slots.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import { type ClusterState, isDown, isPresent, type NodeState } from '../../model/cluster-state.js';
@@ -60,8 +68,9 @@ export function gridLines(
   state: ClusterState,
   selection: GridSelection,
   { glyphs }: Theme,
-  { width, height }: { readonly width: number; readonly height: number },
+  size: { readonly width: number; readonly height: number },
 ): readonly Line[] {
+  const [width, height] = [size.width, size.height - zoneRowsOf(state)];
   const all = shardRows(state);
   if (all.length === 0) return [];
   const grid = { state, selection, glyphs, ...layoutFor(width, state.nodes.length) };
@@ -71,7 +80,33 @@ export function gridLines(
   const place = rows.length === all.length ? '' : `${top}-${top + rows.length - 1} of ${all.length} shards`;
   const below = [totalsLine(grid, all, place), legendLine(grid, rows)];
   const lacking = place === '' ? Math.max(0, all.length + GRID_FRAME_ROWS - height) : 0;
-  return [titleLine(grid), ...rows.map((row) => rowLine(grid, row)), ...below.slice(lacking)];
+  const titles = zoneRowsOf(state) === 0 ? [titleLine(grid)] : [zonesLine(grid), titleLine(grid)];
+  return [...titles, ...rows.map((row) => rowLine(grid, row)), ...below.slice(lacking)];
+}
+
+/** The row above the titles that names the zones of the nodes. */
+export function zoneRowsOf({ zones }: ClusterState): number {
+  return zones === undefined ? 0 : 1;
+}
+
+/** A name that is too long loses its start, since names such as `us-east-1a` differ at their ends. */
+function zonesLine(grid: Grid): Line {
+  const { cellColumns, glyphs, state } = grid;
+  const names = [...Map.groupBy(state.nodes, ({ zone = '' }) => zone)].flatMap(([zone, { length }]): Line => {
+    const columns = length * cellColumns - 1;
+    const text = cutStart(zone, columns, columns > glyphs.ellipsis.length ? glyphs.ellipsis : '');
+    return [
+      { text: ` ${text}`, bold: true },
+      { text: glyphs.rule.repeat(columns - text.length), dim: true },
+    ];
+  });
+  return [{ text: 'ZONE '.padStart(factColumns(grid)), dim: true }, ...names];
+}
+
+/** Left of the nodes. */
+function factColumns({ hasLeaders, hasSlots }: Grid): number {
+  const ofLeaders = hasLeaders ? LEADER_COLUMNS + TERM_COLUMNS : 0;
+  return SHARD_COLUMNS + (hasSlots ? SLOTS_COLUMNS : 0) + ofLeaders + COMMIT_COLUMNS;
 }
 
 function layoutFor(width: number, nodes: number): Pick<Grid, 'cellColumns' | 'hasLeaders' | 'hasSlots'> {
@@ -150,16 +185,11 @@ function totalsLine(grid: Grid, rows: readonly ShardRow[], place: string): Line 
       return { text: String(rows.filter(({ leader }) => leader === node.id).length), dim: true };
     return signOf(isDown(node) ? 'down' : node.process === 'paused' ? 'paused' : 'silent', grid.glyphs);
   };
-  const columns =
-    SHARD_COLUMNS +
-    (grid.hasSlots ? SLOTS_COLUMNS : 0) +
-    (grid.hasLeaders ? LEADER_COLUMNS + TERM_COLUMNS : 0) +
-    COMMIT_COLUMNS;
   // A narrow grid has room for only one of the two.
   if (!grid.hasLeaders && place !== '') return [{ text: `  ${place}`, bold: true }];
   const title = 'leads ';
   return [
-    padded({ text: `  ${place}`, bold: true }, columns - title.length, grid.glyphs.ellipsis),
+    padded({ text: `  ${place}`, bold: true }, factColumns(grid) - title.length, grid.glyphs.ellipsis),
     { text: title, dim: true },
     ...grid.state.nodes.flatMap((node) => cellOf(grid, totalOf(node), false)),
   ];
