@@ -6,7 +6,7 @@ import { GROUP_ID, type GroupId } from '../../protocols/consensus/types.js';
 /** Counted from 0, in the order of the slots. */
 export type ShardId = number;
 
-/** What commands without a key cover: one shard, all shards, or those that the node leads. */
+/** What commands without a key cover: one shard, all shards, or those that the node or its master leads. */
 export type ShardScope = ShardId | 'ALL' | 'LED';
 
 export const SHARDS_MAX = 64;

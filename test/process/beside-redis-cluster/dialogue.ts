@@ -1,5 +1,5 @@
 /** Sends the same lines to a node of conclave and to its twin in Redis Cluster, and compares the replies. */
-import { onTestFinished } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import { HOST } from '../../cluster/transfer/redis/redis-servers.js';
 import { Connection } from '../redis-comparison/conversation.js';
 import { parseLine } from '../redis-comparison/script.js';
@@ -46,6 +46,7 @@ export class Dialogue {
 async function ask(side: Side, connection: Connection, line: string): Promise<string> {
   const { bytes, replies } = parseLine(line.replace(/<(n\d+)>/g, (_, id) => side.get(id)!.hash));
   let text = (await connection.ask(bytes, replies)).replace(/(?<=^|\n)([$=])\d+\r\n/g, '$1');
+  expect(text, line).not.toMatch(/<no reply>$/);
   for (const [id, { busPort, hash, port }] of side) {
     text = text
       .replaceAll(hash, `<${id}>`)

@@ -6,7 +6,7 @@ import type { ReadCommand } from '../../../src/server/store/command.js';
 import { memberOf, startHost } from './harness.js';
 import { LocalEngine } from './local-engine.js';
 
-it('assigns all slots to the leader, with the other nodes as its replicas', async () => {
+it('assigns all slots to the leader, with the other nodes that it reaches as its replicas', async () => {
   const host = await startHost();
   const client = await host.connect();
   host.engine.statusChanges = { role: 'follower', leader: 'n2' };
@@ -15,7 +15,7 @@ it('assigns all slots to the leader, with the other nodes as its replicas', asyn
   ];
   expect([from, to]).toEqual([0, 16_383]);
   expect(master?.slice(0, 2)).toEqual(['127.0.0.1', 7402]);
-  expect(replicas.map((replica) => replica[1])).toEqual([host.port, 7403]);
+  expect(replicas.map((replica) => replica[1])).toEqual([host.port]);
   expect(master?.[2]).toMatch(/^[0-9a-f]{40}$/);
   expect(await client.call('CLUSTER MYID')).toBe(replicas[0]?.[2]);
 });
@@ -119,7 +119,7 @@ it('reports its shard, its state and the slots of keys', async () => {
           'replication-offset': 3,
         }),
         expect.objectContaining({ port: 7402, role: 'replica', health: 'online' }),
-        expect.objectContaining({ port: 7403, role: 'replica', health: 'failed' }),
+        expect.objectContaining({ port: 7403, role: 'replica', health: 'fail' }),
       ],
     },
   ]);

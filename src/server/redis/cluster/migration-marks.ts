@@ -3,7 +3,7 @@
 import { slotsOf } from '../../../contracts/shards/slots.js';
 import type { Viewer } from '../context/server-context.js';
 import { isRemote } from '../endpoint/identity.js';
-import { nodeHash } from './masters.js';
+import { nodeHash } from './node-hash.js';
 
 /** `[slot->-target]` at the source and `[slot-<-source]` at the target. As in Redis, a node has them only in its own line. */
 export function migrationMarks(client: Viewer): readonly string[] {

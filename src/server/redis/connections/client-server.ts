@@ -47,6 +47,7 @@ import { wallMicroseconds } from '../node-commands/time.js';
 import { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js';
 import { SentinelClients } from '../pubsub/sentinel-clients.js';
 import { SharedNotes } from '../pubsub/shared-notes.js';
+import { SlotChannels } from '../pubsub/slot-channels.js';
 import { SubscriberCensus } from '../pubsub/subscriber-census.js';
 import { Subscriptions } from '../pubsub/subscriptions.js';
 import { answerScript } from '../requests/script-questions.js';
@@ -162,6 +163,7 @@ export class ClientServer {
       memory: new ClientMemory(options.configuration.limits, () => this.sessions),
       writeWindow: new WriteWindow(options.engine),
       subscriptions,
+      slotChannels: new SlotChannels({ ...options, subscriptions, clients: () => this.sessions }),
       census: new SubscriberCensus(options.engine, subscriptions.counts, options.scheduler),
       tracking: new Tracking(options.engine, options.scheduler, options.configuration.electionTimeoutMs),
       notifications: new KeyspaceNotifications(

@@ -122,6 +122,8 @@ export interface ServerContext extends ClientServerOptions {
   readonly memory: ClientMemory;
   readonly writeWindow: WriteWindow;
   readonly subscriptions: Subscriptions;
+  /** See `SlotChannels`. */
+  readonly slotChannels: { follow(channel: BinaryString): void };
   readonly census: SubscriberCensus;
   readonly notifications: KeyspaceNotifications;
   readonly tracking: Tracking;

@@ -9,10 +9,10 @@ import { isIP } from 'node:net';
 import { OK, type Reply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { isAttached } from '../../../contracts/configuration/configuration.js';
-import { isLedReport } from '../../../contracts/report/engines.js';
 import { SYNTAX_ERROR } from '../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Uses, Viewer } from '../context/server-context.js';
+import { Topology } from '../shards/topology.js';
 
 type Caller = Uses<'closeWhenAnswered' | 'endpoint' | 'generation' | 'lastCommand', 'isFenced'>;
 
@@ -36,21 +36,19 @@ export function portOf({ endpoint, server }: Viewer): number {
   return endpoint?.isStandalone === true ? endpoint.port : server.information.address.clientPort;
 }
 
-/** A master without replicas: under Paxos and with shards, no node is only a replica of another. */
+/** A master without replicas: under Paxos, no node follows another. */
 export function isSoleMaster(client: Viewer): boolean {
-  const { engine } = client.server;
-  return isStandalone(client) || engine.transferLeadership === null || engine.shards !== null;
+  return isStandalone(client) || client.server.engine.transferLeadership === null;
 }
 
 /**
  * A follower accepts writes too, and the clients of the endpoint or of an attached gateway have no other address to turn to. The nodes of
  * a local cluster name one master among them, on every engine, because clients of Cluster and Sentinel compare their answers.
  */
-export function isMaster(client: Viewer): boolean {
+export function isMaster(client: Viewer, topology?: Topology): boolean {
   if (client.endpoint !== null || isSoleMaster(client) || isAttached(client.server.configuration))
     return true;
-  const status = client.server.engine.status();
-  return isLedReport(status) && status.role === 'leader';
+  return !(topology ?? new Topology(client.server)).isReplica;
 }
 
 /**

@@ -12,8 +12,8 @@ import type { FaultInForce } from '../../../contracts/faults/saved-fault.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { MemberAddress } from '../../../protocols/consensus/types.js';
 import { murmur3 } from '../../../protocols/ring/hashes/murmur3.js';
-import type { Engine, Shard } from '../../replica/contract/engine.js';
-import { isReachable } from '../cluster/masters.js';
+import type { Shard } from '../../replica/contract/engine.js';
+import { Topology, type TopologySource } from '../shards/topology.js';
 
 const POLL_MS = 10;
 /** How long a migration outlasts its fault if the target has not become the leader. */
@@ -22,10 +22,7 @@ const HAND_OVER_MS_MAX = 5000;
 const TRANSFERS_MAX = 3;
 const MISSING_MARKS = 1 << 20;
 
-type MigratingNode = Parameters<typeof isReachable>[0]['server'] & {
-  readonly engine: Pick<Engine, 'shards'>;
-  readonly scheduler: Scheduler;
-};
+type MigratingNode = TopologySource & { readonly scheduler: Scheduler };
 
 export class Migration {
   /** By the hash of a key. Two keys may share a mark, which only lets the second one move early. */
@@ -91,7 +88,7 @@ export class Migration {
 
   private get isTargetUp(): boolean {
     const { target } = this.rule;
-    return this.shard.replicas.includes(target) && isReachable({ server: this.node }, target);
+    return this.shard.replicas.includes(target) && new Topology(this.node).isReachable(target);
   }
 }
 

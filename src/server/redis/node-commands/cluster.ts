@@ -8,9 +8,10 @@ import {
   MapReply,
   OK,
   type Reply,
+  VerbatimReply,
 } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
-import { isLedReport } from '../../../contracts/report/engines.js';
+import { shardOfSlot } from '../../../contracts/shards/slots.js';
 import type { Answer } from '../../replica/contract/engine.js';
 import { singleCommand } from '../../store/command.js';
 import { parseInteger } from '../../store/commands/integers.js';
@@ -23,14 +24,16 @@ import {
   describeSlots,
   describeState,
 } from '../cluster/describe-groups.js';
-import { canServe, epochOf, masterFirst, nodeHash, type SlotGroup } from '../cluster/masters.js';
+import { nodeHash } from '../cluster/node-hash.js';
 import { catchUp, type WritingClient } from '../context/catch-up.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import type { Uses, Viewer } from '../context/server-context.js';
 import { isRemote } from '../endpoint/identity.js';
+import { noteListing } from '../shards/scan-coverage.js';
+import { isRedirected } from '../shards/shard-scope.js';
 import { Topology } from '../shards/topology.js';
 
-type Caller = Viewer & Uses<'stale', 'notes'>;
+type Caller = Viewer & Uses<'isProbe' | 'shardScope' | 'stale', 'notes' | 'scheduler'>;
 
 const INVALID_SLOT = new ErrorReply('ERR Invalid slot');
 const INVALID_SLOT_OR_LIMIT = new ErrorReply('ERR Invalid slot or number of keys');
@@ -59,52 +62,49 @@ export const clusterCommand: NodeBehaviour<Caller> = {
   run: (client, [, subcommand = '', argument = '', limit = ''], answer) => {
     const name = upperCase(subcommand);
     const { notes } = client.server;
-    if (DISCOVERY.has(name) && !client.isTool && !notes.has('cluster-in-use'))
-      notes.write('cluster-in-use', 'yes');
+    const topology = new Topology(client.server, client.endpoint);
+    if (DISCOVERY.has(name) && !client.isTool) {
+      if (!notes.has('cluster-in-use')) notes.write('cluster-in-use', 'yes');
+      if (!isRemote(client)) noteListing(client.server, topology);
+    }
     if (name === 'COUNTKEYSINSLOT') countKeysInSlot(client, argument, answer);
     else if (name === 'GETKEYSINSLOT') getKeysInSlot(client, argument, limit, answer);
-    else answer(describe(client, name, argument));
+    else answer(describe(client, topology, name, argument));
   },
 };
 
-function describe(client: Caller, subcommand: string, argument: BinaryString): Reply {
+function describe(client: Caller, topology: Topology, subcommand: string, argument: BinaryString): Reply {
   switch (subcommand) {
     case 'SLOTS':
-      return describeSlots(client, groupsOf(client));
+      return describeSlots(client, topology);
     case 'SHARDS':
-      return describeShards(client, groupsOf(client));
+      return describeShards(client, topology);
     case 'NODES':
-      return describeNodes(client, groupsOf(client));
+      return asText(client, describeNodes(client, topology));
     case 'INFO':
-      return describeState(client, groupsOf(client));
+      return asText(client, describeState(topology));
     case 'REPLICAS':
     case 'SLAVES':
-      return describeReplicas(client, groupsOf(client), argument);
+      return describeReplicas(client, topology, argument);
     case 'LINKS':
       return describeLinks(client);
     case 'MYID':
       return nodeHash(client, client.server.configuration.nodeId);
     case 'MYSHARDID':
-      // With shards, CLUSTER SHARDS shows each node as a master of its own.
-      return nodeHash(
-        client,
-        `shard ${client.server.engine.shards === null ? '' : client.server.configuration.nodeId}`,
-      );
+      return nodeHash(client, `shard ${shardNameOf(client, topology)}`);
     default:
       return keySlot(argument);
   }
 }
 
-function groupsOf(client: Caller): readonly SlotGroup[] {
-  const { engine, information } = client.server;
-  const { shards } = engine;
-  if (shards !== null && !isRemote(client)) return new Topology(client.server, shards).groups();
-  const status = engine.status();
-  const [master = information.address, ...replicas] = masterFirst(client);
-  const offset = isLedReport(status) ? status.commitIndex : 0;
-  return [
-    { slots: [0, SLOT_COUNT - 1], master, replicas, epoch: epochOf(client), offset, isUp: canServe(client) },
-  ];
+/** The endpoint's probes expect a plain string. */
+function asText({ isProbe }: Caller, text: string): Reply {
+  return isProbe ? text : new VerbatimReply(text);
+}
+
+/** A master and its replicas have the same name, which outlasts a failover. A master without slots has one of its own. */
+function shardNameOf({ server }: Caller, topology: Topology): string | number {
+  return server.engine.shards === null ? '' : (topology.served()[0]?.id ?? topology.self.id);
 }
 
 /** A frame is held only until it is written, so a link has no more room than it uses. */
@@ -154,9 +154,18 @@ function getKeysInSlot(
 function readSlot(client: Caller, words: readonly BinaryString[], answer: Answer): void {
   const command = singleCommand([COUNT_KEYS_IN_SLOT_READ, ...words]);
   const { engine } = client.server;
+  if (isRedirected(client) && !servesSlot(client, Number(words[0]))) {
+    answer(words.length === 1 ? 0 : []);
+    return;
+  }
   const hasAllKeys = engine.shards === null;
   engine.read(command, hasAllKeys && client.stale ? 'stale' : 'linearizable', (reply) => {
     if (hasAllKeys && isError(reply, 'CLUSTERDOWN')) engine.read(command, 'stale', answer);
     else answer(reply);
   });
+}
+
+function servesSlot({ server }: Caller, slot: number): boolean {
+  const shard = shardOfSlot(slot, server.engine.shards?.all.length ?? 1);
+  return new Topology(server).served().some(({ id }) => id === shard);
 }

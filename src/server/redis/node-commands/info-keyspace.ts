@@ -66,7 +66,7 @@ function groupsOf(client: Caller): readonly Group[] {
   const { server } = client;
   const { shards } = server.engine;
   if (shards === null) return [server.engine];
-  const topology = new Topology(server, shards);
+  const topology = new Topology(server);
   return coveredShards(client).filter((shard) => topology.reachesReplicaOf(shard));
 }
 

@@ -5,21 +5,21 @@
 
 import { REDIS_VERSION } from '../../../base/resp/redis-version.js';
 import { type BinaryString, VerbatimReply } from '../../../base/resp/reply.js';
-import { isLedReport } from '../../../contracts/report/engines.js';
-import { ETCD_FIELDS, isServing } from '../../../contracts/report/etcd-report.js';
+import { ETCD_FIELDS } from '../../../contracts/report/etcd-report.js';
 import { infoFields } from '../../../contracts/report/fields.js';
 import { PAXOS_FIELDS, roundsPerOperation } from '../../../contracts/report/paxos-report.js';
 import { RAFT_FIELDS } from '../../../contracts/report/raft-report.js';
-import { clusterHash, connectedMembers } from '../cluster/masters.js';
+import { clusterHash } from '../cluster/node-hash.js';
 import type { WritingClient } from '../context/catch-up.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import type { Uses, UsesServer, Viewer } from '../context/server-context.js';
-import { isMaster, isSoleMaster, isStandalone, modeOf, portOf } from '../endpoint/identity.js';
+import { isStandalone, modeOf, portOf } from '../endpoint/identity.js';
 import type { ScopedClient } from '../shards/shard-scope.js';
 import { countWatched } from './client-list.js';
 import { keyspaceFields } from './info-keyspace.js';
 import { memoryFields } from './memory.js';
 import type { Reporter } from './process-report.js';
+import { replicationFields } from './role.js';
 import { wallMicroseconds } from './time.js';
 
 type Counters = UsesServer<'commandStatistics' | 'lookups' | 'memory' | 'statistics'>;
@@ -209,69 +209,6 @@ function statisticsFields({ server }: InfoViewer): readonly Field[] {
     ['tracking_total_prefixes', server.tracking.prefixCount],
     ['evicted_clients', server.memory.evictions],
     ['eventloop_longest_pause_ms', server.information.longestPauseMs()],
-  ];
-}
-
-const SOLE_MASTER: readonly Field[] = [
-  ['role', 'master'],
-  ['connected_slaves', 0],
-];
-
-/** Those of a Redis that has never had a replica. The ID stays the same for the life of the cluster, whichever node answers. */
-function standaloneReplicationFields(client: InfoViewer): readonly Field[] {
-  return [
-    ...SOLE_MASTER,
-    ['master_failover_state', 'no-failover'],
-    ['master_replid', clusterHash(client)],
-    ['master_replid2', '0'.repeat(40)],
-    ['master_repl_offset', 0],
-    ['second_repl_offset', -1],
-    ['repl_backlog_active', 0],
-    ['repl_backlog_size', 1024 * 1024],
-    ['repl_backlog_first_byte_offset', 0],
-    ['repl_backlog_histlen', 0],
-  ];
-}
-
-/** After an injected failover. The new master has the same address. */
-function formerMasterFields(client: InfoViewer): readonly Field[] {
-  return [
-    ['role', 'slave'],
-    ['master_host', client.server.information.address.host],
-    ['master_port', portOf(client)],
-    ['master_link_status', 'up'],
-    ['master_last_io_seconds_ago', 0],
-    ['master_sync_in_progress', 0],
-    ['slave_repl_offset', 0],
-    ['slave_read_only', 1],
-    ['connected_slaves', 0],
-    ['master_failover_state', 'no-failover'],
-  ];
-}
-
-function replicationFields(client: InfoViewer): readonly Field[] {
-  if (client.interceptor?.failures.isOnReplica) return formerMasterFields(client);
-  if (isStandalone(client)) return standaloneReplicationFields(client);
-  const { engine, information } = client.server;
-  const status = engine.status();
-  if (!isLedReport(status) || isSoleMaster(client)) return SOLE_MASTER;
-  if (isMaster(client)) {
-    return [
-      ['role', 'master'],
-      ['connected_slaves', connectedMembers(information).length],
-      ['master_repl_offset', status.commitIndex],
-    ];
-  }
-  const leader = information.members().find((member) => member.id === status.leader);
-  // A member of etcd may serve before the gateway has learned who leads.
-  const isLinked = leader !== undefined || (status.engine === 'etcd' && isServing(status));
-  return [
-    ['role', 'slave'],
-    ['master_host', leader?.host ?? ''],
-    ['master_port', leader?.clientPort ?? 0],
-    ['master_link_status', isLinked ? 'up' : 'down'],
-    ['slave_repl_offset', status.lastApplied],
-    ['connected_slaves', 0],
   ];
 }
 

@@ -7,10 +7,10 @@ import { upperCase } from '../../../base/resp/upper-case.js';
 import { slotsOf } from '../../../contracts/shards/slots.js';
 import { votersOf } from '../../../protocols/consensus/quorum.js';
 import type { Shard } from '../../replica/contract/engine.js';
-import { epochOf } from '../cluster/masters.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Uses, Viewer } from '../context/server-context.js';
 import type { ScopedClient } from '../shards/shard-scope.js';
+import { Topology } from '../shards/topology.js';
 import { NO_AUTHENTICATION } from './auth.js';
 
 type Caller = Viewer & ScopedClient & Uses<'authenticated' | 'defaultShardScope'>;
@@ -57,7 +57,7 @@ function soleShard(client: Caller): ListedShard {
   return {
     id: 0,
     leader: engine.status().leader,
-    term: epochOf(client),
+    term: new Topology(client.server).epoch,
     replicas: votersOf(engine.configuration),
   };
 }

@@ -12,9 +12,13 @@ import type { Uses, UsesServer, Viewer } from '../context/server-context.js';
 import { isMaster } from '../endpoint/identity.js';
 import { isSentinelName } from '../pubsub/sentinel-clients.js';
 import type { Receiver } from '../pubsub/subscriptions.js';
+import { isRedirected } from '../shards/shard-scope.js';
 
 type Waiter = Uses<'blocked' | 'inputEnded' | 'isClosed' | 'isClosing' | 'isExecuting', 'scheduler'>;
-type Caller = Viewer & Waiter & Receiver & UsesServer<'notifications' | 'sentinelClients' | 'subscriptions'>;
+type Caller = Viewer &
+  Waiter &
+  Receiver &
+  Uses<'shardScope', 'notifications' | 'sentinelClients' | 'slotChannels' | 'subscriptions'>;
 
 const RETRY_MS = 50;
 const SHARDED_IN_TRANSACTION = new ErrorReply("ERR SSUBSCRIBE isn't allowed for a DENY BLOCKING client");
@@ -29,6 +33,7 @@ export function subscribe(kind: SubscriptionKind): NodeBehaviour<Caller> {
         const added = refusal === null && !client.isClosed ? names : [];
         const confirmations = added.map((name) => {
           subscriptions.add(client, kind, name);
+          if (kind === 'sharded' && isRedirected(client)) client.server.slotChannels.follow(name);
           if (kind === 'pattern' && name === '*') sentinelClients.subscribedToAll(client, isMaster(client));
           return confirmation(client, command, kind, name);
         });

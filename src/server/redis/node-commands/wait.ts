@@ -17,9 +17,12 @@ import type { NodeBehaviour } from '../context/node-command.js';
 import { NO_REPLY } from '../context/request.js';
 import type { ServerContext, Uses } from '../context/server-context.js';
 import { NOT_SYNCED, syncedCounts } from '../context/synced-counts.js';
+import { isOnReadOnlyReplica, type ScopedClient } from '../shards/shard-scope.js';
 import { timeoutOf } from './timeout-argument.js';
 
-type Caller = Uses<'blocked' | 'inputEnded' | 'interceptor' | 'isExecuting', keyof Server> & WritingClient;
+type Caller = Uses<'blocked' | 'inputEnded' | 'interceptor' | 'isExecuting', keyof Server> &
+  WritingClient &
+  ScopedClient;
 type Server = Pick<ServerContext, 'configuration' | 'engine' | 'unsupported'>;
 
 const POLL_MS = 5;
@@ -46,7 +49,8 @@ export const wait: NodeBehaviour<Caller> = {
     const { server } = client;
     const { replicaCounts } = server.engine;
     const parsed = parseWait(words);
-    if (client.interceptor?.failures.isOnReplica) answer(words[0] === 'WAIT' ? ON_REPLICA : AOF_ON_REPLICA);
+    if (client.interceptor?.failures.isOnReplica || isOnReadOnlyReplica(client))
+      answer(words[0] === 'WAIT' ? ON_REPLICA : AOF_ON_REPLICA);
     else if (parsed instanceof ErrorReply) answer(parsed);
     else if (replicaCounts === null || (parsed.needsSync && server.configuration.skipsSync))
       answer(replyAtOnce(server, parsed));

@@ -17,7 +17,13 @@ const NOTE_NAMES = [
   'timeout',
   'tcp-keepalive',
 ] as const;
-type NoteName = (typeof NOTE_NAMES)[number];
+/** Such a note says all in its name. Its value is for how many milliseconds it holds. */
+type PassingName = `masters:${string}`;
+type NoteName = (typeof NOTE_NAMES)[number] | PassingName;
+
+const PASSING_NOTES_MAX = 256;
+/** Renewing a note sooner would only fill the log. */
+const RENEWAL_MS = 10_000;
 
 interface Note {
   /** The later note wins, so any node may repeat what it knows. All nodes share the clock of one machine. */
@@ -65,8 +71,24 @@ export class SharedNotes {
     this.send(name, note, done);
   }
 
+  /** Makes a note hold for at least `forMs` from now. `done` is as for `write`, or is called at once. */
+  renew(name: PassingName, forMs: number, done: () => void = () => undefined): void {
+    this.dropPassed();
+    if (this.node.scheduler.wallMs() - (this.notes.get(name)?.writtenMs ?? 0) < RENEWAL_MS) done();
+    else this.write(name, String(forMs + RENEWAL_MS), done);
+  }
+
+  /** The rest of the names of the notes that begin with `prefix` and still hold. */
+  passing(prefix: PassingName): readonly string[] {
+    this.dropPassed();
+    return [...this.notes.keys()].flatMap((name) =>
+      name.startsWith(prefix) ? [name.slice(prefix.length)] : [],
+    );
+  }
+
   /** Sends all notes again, for nodes that may have missed them. */
   repeat(): void {
+    this.dropPassed();
     if (this.notes.size === 0 || this.isRepeating) return;
     this.isRepeating = true;
     this.node.scheduler.defer(() => {
@@ -95,13 +117,27 @@ export class SharedNotes {
   }
 
   private receive(payload: string): void {
-    const [given, sent, written, value = ''] = payload.split(' ', 4);
-    const name = NOTE_NAMES.find((one) => one === given);
+    const [given = '', sent, written, value = ''] = payload.split(' ', 4);
+    const name = isPassing(given) ? given : NOTE_NAMES.find((one) => one === given);
     if (name === undefined || !(Number(sent) >= this.startedMs)) return;
     const known = this.notes.get(name) ?? { writtenMs: 0, value };
     const writtenMs = Number(written);
     if (!(writtenMs > known.writtenMs || (writtenMs === known.writtenMs && value > known.value))) return;
     this.notes.set(name, { writtenMs, value });
+    this.dropPassed();
     this.listeners.get(name)?.(value);
   }
+
+  private dropPassed(): void {
+    const nowMs = this.node.scheduler.wallMs();
+    const newestFirst = [...this.notes]
+      .filter(([name]) => isPassing(name))
+      .sort(([, one], [, other]) => other.writtenMs - one.writtenMs);
+    for (const [at, [name, { value, writtenMs }]] of newestFirst.entries())
+      if (at >= PASSING_NOTES_MAX || !(nowMs < writtenMs + Number(value))) this.notes.delete(name);
+  }
+}
+
+function isPassing(name: string): name is PassingName {
+  return name.startsWith('masters:');
 }

@@ -1,14 +1,21 @@
 /** The messages with which Sentinel announces a new master. Each node sends them to its own subscribers. */
 
 import type { MemberAddress } from '../../../protocols/consensus/types.js';
-import { connectedMembers } from '../cluster/masters.js';
 import type { ServerContext } from '../context/server-context.js';
 import { isRemote, isStandalone } from '../endpoint/identity.js';
 import type { Receiver } from '../pubsub/subscriptions.js';
+import { Topology } from '../shards/topology.js';
 
 type Server = Pick<
   ServerContext,
-  'clients' | 'configuration' | 'events' | 'information' | 'scheduler' | 'sentinelClients' | 'subscriptions'
+  | 'clients'
+  | 'configuration'
+  | 'engine'
+  | 'events'
+  | 'information'
+  | 'scheduler'
+  | 'sentinelClients'
+  | 'subscriptions'
 >;
 
 /**
@@ -18,7 +25,7 @@ type Server = Pick<
 const AFTER_CRASH_MS = 3000;
 
 export function announceFailovers(server: Server): void {
-  const { configuration, events, information } = server;
+  const { events, information } = server;
   let master: MemberAddress | undefined;
   events.subscribe((event) => {
     if (event.type !== 'leaderChanged' || event.shard !== undefined) return;
@@ -26,9 +33,7 @@ export function announceFailovers(server: Server): void {
     master = information.members().find(({ id }) => id === event.leader) ?? former;
     if (former === undefined || master === undefined || master.id === former.id) return;
     const announce = announcement(server, former, master);
-    const isAlive =
-      former.id === configuration.nodeId || connectedMembers(information).some(({ id }) => id === former.id);
-    if (isAlive) announce();
+    if (new Topology(server).isReachable(former.id)) announce();
     else server.scheduler.after(AFTER_CRASH_MS, announce, false);
   });
 }

@@ -7,20 +7,14 @@
  */
 import { ErrorReply, MapReply, NULL_ARRAY, type Reply, SimpleString } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
 import { majorityOf } from '../../../protocols/consensus/quorum.js';
 import type { MemberAddress } from '../../../protocols/consensus/types.js';
-import {
-  canServe,
-  epochOf,
-  isDisconnected,
-  isReachable,
-  isStandIn,
-  masterFirst,
-  nodeHash,
-} from '../cluster/masters.js';
+import { nodeHash } from '../cluster/node-hash.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Uses, Viewer } from '../context/server-context.js';
 import { isRemote } from '../endpoint/identity.js';
+import { Topology } from '../shards/topology.js';
 
 type Caller = Viewer & Uses<'destroy' | 'push', 'sentinelClients'>;
 
@@ -56,15 +50,22 @@ export const sentinel: NodeBehaviour<Caller> = {
  * gets the address of the endpoint, which is right whichever node wins.
  */
 function lacksMaster(client: Caller): boolean {
-  return !isRemote(client) && isStandIn(client);
+  const topology = topologyOf(client);
+  return !isRemote(client) && !topology.canServe && topology.masterAbove() === undefined;
 }
 
-/** The description of a master needs an address even while there is none. It gets that of the last leader, or of any other node. */
+/** The master comes first. It needs an address even while there is none, and gets that of the last leader, or of any other node. */
 function membersFor(client: Caller): readonly MemberAddress[] {
-  if (!lacksMaster(client)) return masterFirst(client);
-  const { configuration, events, information } = client.server;
-  const others = information.members().filter(({ id }) => id !== configuration.nodeId);
-  return masterFirst(client, (others.find(({ id }) => id === events.lastLeader) ?? others[0])?.id);
+  const topology = topologyOf(client);
+  const { members, self } = topology;
+  const others = members.filter(({ id }) => id !== self.id);
+  const former = others.find(({ id }) => id === client.server.events.lastLeader) ?? others[0];
+  const master = lacksMaster(client) ? former : topology.groups()[0]?.master;
+  return members.toSorted((one, other) => Number(other.id === master?.id) - Number(one.id === master?.id));
+}
+
+function topologyOf({ endpoint, server }: Caller): Topology {
+  return new Topology(server, endpoint);
 }
 
 function answerAbout(client: Caller, subcommand: string): Reply {
@@ -83,7 +84,7 @@ function answerAbout(client: Caller, subcommand: string): Reply {
         .filter(({ id }) => id !== client.server.configuration.nodeId)
         .map((member) => describe(client, member, 'sentinel', nodeHash(client, member.id), []));
     case 'CKQUORUM':
-      return canServe(client)
+      return topologyOf(client).canServe
         ? new SimpleString('OK a majority of the nodes has elected a leader')
         : new ErrorReply('CLUSTERDOWN this node knows no leader');
     case 'FAILOVER':
@@ -97,7 +98,7 @@ function describeMaster(client: Caller, master: MemberAddress, others: number): 
   const { configuration, engine } = client.server;
   return describe(client, master, 'master', configuration.clusterName, [
     ['role-reported', 'master'],
-    ['config-epoch', epochOf(client)],
+    ['config-epoch', topologyOf(client).epoch],
     ['num-slaves', others],
     ['num-other-sentinels', others],
     ['quorum', majorityOf(engine.configuration.voters.length)],
@@ -107,7 +108,7 @@ function describeMaster(client: Caller, master: MemberAddress, others: number): 
 
 /** A node without a leader vouches for no replica: it and those that it reaches may be the side that is cut off. */
 function isHealthyReplica(client: Caller, { id }: MemberAddress): boolean {
-  return canServe(client) && isReachable(client, id);
+  return topologyOf(client).isHealthy(id);
 }
 
 function describeReplica(client: Caller, replica: MemberAddress, master: MemberAddress): Reply {
@@ -126,8 +127,12 @@ function describeReplica(client: Caller, replica: MemberAddress, master: MemberA
  */
 function flagsOf(client: Caller, member: MemberAddress, role: string): string {
   if (role === 'master' && lacksMaster(client)) return 's_down,master,disconnected';
-  if (role === 'master') return isDisconnected(client, member.id) ? 'master,disconnected' : role;
-  const isUp = role === 'slave' ? isHealthyReplica(client, member) : isReachable(client, member.id);
+  // Gateways to etcd have no connections to each other, so they cannot tell.
+  const hasCrashed =
+    ENGINES[client.server.engine.kind].hasOwnData && topologyOf(client).isDisconnected(member.id);
+  if (role === 'master') return hasCrashed ? 'master,disconnected' : role;
+  const isUp =
+    role === 'slave' ? isHealthyReplica(client, member) : topologyOf(client).isReachable(member.id);
   return isUp ? role : `s_down,${role},disconnected`;
 }
 

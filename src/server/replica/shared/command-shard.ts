@@ -16,11 +16,14 @@ const CROSS_SLOT = new ErrorReply("CROSSSLOT Keys in request don't hash to the s
 /** Their first argument is a key, or the name of a lock, which lives in the same shard as such a key. */
 const INTERNAL_READS: ReadonlySet<string> = new Set([FENCE_CHECK, RECORD_READ, SUPPLY_READ, VERSION_READ]);
 
-/** The slot of all keys of a command; null if it names none. */
-export function slotOfCommand(command: WriteCommand): number | ErrorReply | null {
+/** The slot of all keys of a command, and of `channels`; null if there are none. */
+export function slotOfCommand(
+  command: WriteCommand,
+  channels?: readonly BinaryString[],
+): number | ErrorReply | null {
   if (command.kind === 'single' && command.arguments[0] === COUNT_KEYS_IN_SLOT_READ)
     return Number(command.arguments[1]);
-  return slotOfKeys(keysIn(command));
+  return slotOfKeys(channels === undefined ? keysIn(command) : keysIn(command).concat(channels));
 }
 
 /** A transaction is one entry in the log of one shard. Null if the command can be part of it. */

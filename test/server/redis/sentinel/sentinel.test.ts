@@ -79,7 +79,7 @@ it('offers no replica as healthy while it knows no leader, not even itself', asy
     'CLUSTER NODES',
   );
   expect(replicas).toMatchObject([{ port: String(host.port), ...down }, down]);
-  expect(shards).toMatchObject([{ nodes: [{ role: 'master' }, { health: 'failed' }, { health: 'failed' }] }]);
+  expect(shards).toMatchObject([{ nodes: [{ role: 'master' }, { health: 'fail' }, { health: 'fail' }] }]);
   expect(JSON.stringify(nodes)).toContain('myself,slave,fail');
 });
 

@@ -25,13 +25,12 @@ async function ports(ask: Ask): Promise<number[][]> {
   return ranges.map(([, , ...members]) => members.map(([, port]) => port));
 }
 
-test('every node names the leaders as masters, and none of them as a replica', async () => {
+test('every node names the leaders as masters, and each other node as the replica of one', async () => {
   const leaders = nodes.states().map(({ leader }) => leader);
-  const expected = nodes
-    .states()
-    .map(({ leader, replicas }) =>
-      [leader, ...replicas.filter((id) => !leaders.includes(id)).sort()].map(portOf),
-    );
+  const expected = await ports(await nodes.connect('n1'));
+  expect(expected.map(([master]) => master)).toEqual(leaders.map(portOf));
+  const replicas = [...new Map(expected.map(([master, ...others]) => [master, others])).values()].flat();
+  expect(replicas.sort()).toEqual(nodes.ids.filter((id) => !leaders.includes(id)).map(portOf));
   for (const id of nodes.ids) expect(await ports(await nodes.connect(id))).toEqual(expected);
   const ask = await nodes.connect('n1');
   const [lines, shards, info] = await ask('CLUSTER NODES', 'CLUSTER SHARDS', 'CLUSTER INFO');
@@ -58,8 +57,9 @@ test('a node redirects reads, writes, blocking commands, scripts and transaction
   expect(await ask('SHARD SELECT ALL', `GET ${key}`, `SET ${key} 2`)).toEqual(['OK', null, 'OK']);
 });
 
-test('after READONLY a follower answers reads, and still redirects writes', async () => {
-  const ask = await nodes.connect(nodes.followers(0)[0]!);
+test('after READONLY a replica answers reads, and still redirects writes', async () => {
+  const [[, replica] = []] = await ports(await nodes.connect('n1'));
+  const ask = await nodes.connect(nodes.ids.find((id) => portOf(id) === replica)!);
   const replies = await ask(`GET {${key}}a`, 'READONLY', `GET {${key}}a`, `DEL {${key}}a`);
   expect(replies).toEqual([moved(), 'OK', null, moved()]);
 });
