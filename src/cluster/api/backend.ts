@@ -1,8 +1,9 @@
 /** One cluster, as commands, the REPL and the dashboard use it. */
 
-import { UserError, usageError } from '../../base/errors/user-error.js';
+import { UserError } from '../../base/errors/user-error.js';
 import { PROXY_WORD } from '../../contracts/faults/proxy-faults.js';
 import type { EngineName, EngineTraits } from '../../contracts/report/engines.js';
+import { zoneSelectorOf } from '../../contracts/report/node-names.js';
 import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
 import type { ZoneMembers } from '../../contracts/zones/zones.js';
 import type { Condition } from './condition.js';
@@ -11,6 +12,7 @@ import type { Keys, KeysOptions } from './keys.js';
 import type { Observer } from './observer.js';
 import type { Operation, OperationEnd, OperationState } from './operation.js';
 import type { Past, PastOptions } from './past.js';
+import { severalNodesError } from './selectors.js';
 import type { ClusterStatus, Mode } from './status.js';
 
 /** Where a node listens for clients. */
@@ -132,13 +134,13 @@ export function nodeNamesOf(backend: Backend | null): readonly string[] {
   return backend?.proxy === undefined || ids.includes(PROXY_WORD) ? ids : [...ids, PROXY_WORD];
 }
 
-/** Throws a `UserError` unless the selector matches exactly one node. */
+/** Of a zone, takes a node that runs. Throws a `UserError` unless any other selector matches exactly one node. */
 export async function resolveOne(backend: Backend, selector: string, timeoutMs: number): Promise<string> {
   const chosen = await backend.resolve([selector], timeoutMs);
   const [only] = chosen;
   if (only !== undefined && chosen.length === 1) return only;
-  throw usageError(
-    'ONE_NODE_ONLY',
-    `"${selector}" matches ${chosen.length} nodes (${chosen.join(', ')}), but exactly one is needed.`,
-  );
+  if (only === undefined || zoneSelectorOf(selector) === null || selector.includes(','))
+    throw severalNodesError(selector, chosen);
+  const { nodes } = await backend.describe(timeoutMs);
+  return nodes.find(({ id, reachable }) => reachable && chosen.includes(id))?.id ?? only;
 }

@@ -54,8 +54,27 @@ export function leaderlessError(
 }
 
 /** The name of the proxy if `name` stands for it, and otherwise `name`. */
-export function actualName(name: string, members: readonly string[], proxy: string | undefined): string {
+function actualName(name: string, members: readonly string[], proxy: string | undefined): string {
   return proxy !== undefined && meansProxy(name, members) ? proxy : name;
+}
+
+/** For what must not strike a node by chance, such as a rebuild: a zone stands for its node only if it has no other. */
+export function oneName(
+  typed: string,
+  members: readonly string[],
+  proxy: string | undefined,
+  zones: ZoneMembers = new Map(),
+): string {
+  const [only = typed, ...others] = nodesOfZone(typed, zones) ?? [];
+  if (others.length > 0) throw severalNodesError(typed, [only, ...others]);
+  return actualName(only, members, proxy);
+}
+
+export function severalNodesError(selector: string, nodes: readonly string[]): UserError {
+  return usageError(
+    'ONE_NODE_ONLY',
+    `"${selector}" matches ${nodes.length} nodes (${nodes.join(', ')}), but exactly one is needed.`,
+  );
 }
 
 function meansProxy(name: string, members: readonly string[]): boolean {

@@ -37,6 +37,11 @@ export function zoneSelectorOf(name: string): string | null {
   return /^zone:(.*)$/is.exec(name)?.[1] ?? null;
 }
 
+/** Whether `text` could be a name, a word or a zone. Only the cluster knows whether it is one. */
+export function looksLikeNode(text: string): boolean {
+  return /^[\w-]+$/.test(text) || zoneSelectorOf(text) !== null;
+}
+
 /** Whether the selector can only be resolved if it is known who leads. */
 export function needsLeader(selector: string): boolean {
   const word = shardSelectorOf(selector)?.word ?? selector;

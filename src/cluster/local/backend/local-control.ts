@@ -25,7 +25,7 @@ import type {
 import type { FaultControl } from '../../api/faults/fault-control.js';
 import type { KeysOptions } from '../../api/keys.js';
 import type { Recorder } from '../../api/recorder.js';
-import { actualName, normalSelector } from '../../api/selectors.js';
+import { normalSelector, oneName } from '../../api/selectors.js';
 import { requireTransferred } from '../../api/sharding.js';
 import type { ClusterStatus, Leadership, ShardTransfer } from '../../api/status.js';
 import type { OnUpgradeStep, UpgradeResult } from '../../api/upgrade.js';
@@ -248,10 +248,11 @@ export class LocalControl implements Control {
   }
 
   private actual(node: string): string {
-    return actualName(
+    return oneName(
       node,
       this.backend.nodes.map(({ id }) => id),
       this.backend.proxy,
+      this.backend.zones,
     );
   }
 

@@ -12,7 +12,7 @@ import { unanswered } from '../../api/client-error.js';
 import { clusterChanged, clusterOption } from '../../api/clusters.js';
 import type { Patience, Survivor } from '../../api/control.js';
 import { operationOf } from '../../api/operation.js';
-import { actualName, refuseMissingProxy } from '../../api/selectors.js';
+import { oneName, refuseMissingProxy } from '../../api/selectors.js';
 import type { ClusterStatus } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import { findLostShards } from '../members/lost-shards.js';
@@ -28,6 +28,7 @@ import {
   nodeDataFolder,
   requireClusterRecord,
   votingMembersOf,
+  zonesOf,
 } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { intactMembers, isIntactMajority, lossHint, withoutRemovedVoters } from '../registry/intact-data.js';
@@ -106,7 +107,7 @@ async function beginningAfterRecovery(
 
 async function chooseSurvivor(home: Home, record: ClusterRecord, typed: string | null): Promise<Survivor> {
   const ids = neededMembersOf(record);
-  const wanted = typed === null ? null : actualName(typed, ids, record.proxy);
+  const wanted = typed === null ? null : oneName(typed, ids, record.proxy, zonesOf(record));
   if (wanted !== null && !ids.includes(wanted)) {
     refuseMissingProxy(wanted, ids);
     throw usageError(

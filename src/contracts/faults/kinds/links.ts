@@ -5,6 +5,7 @@ import { quoted } from '../../../base/errors/wrong-value.js';
 import { durationOf, parseDuration } from '../../../base/text/duration.js';
 import { splitList } from '../../../base/text/list.js';
 import { fractionOf, sizeOf } from '../../../base/text/numbers.js';
+import { looksLikeNode } from '../../report/node-names.js';
 import type {
   FaultArgument,
   FaultCluster,
@@ -142,7 +143,7 @@ export function parseProbability(text: string): number {
 
 /** Checks only the syntax; the cluster checks whether the nodes exist. */
 function checkNodes(text: string): void {
-  if (splitList(text).every((name) => /^[\w-]+$/.test(name))) return;
+  if (splitList(text).every(looksLikeNode)) return;
   throw usageError('UNKNOWN_NODE', `${quoted(text)} does not name nodes.`, 'Examples: n1,n3, leader.');
 }
 

@@ -1,4 +1,5 @@
 /** Flags and arguments that are parsed with the command line, so errors can name the flag or variable with the wrong value. */
+
 import { custom as customArgument, string as textArgument } from '@oclif/core/args';
 import type { Command } from '@oclif/core/command';
 import { custom } from '@oclif/core/flags';
@@ -8,6 +9,7 @@ import { usageError } from '../../../base/errors/user-error.js';
 import { quoted, withSource } from '../../../base/errors/wrong-value.js';
 import { expandHome, parsePath } from '../../../base/input/user-file.js';
 import { parseDuration, parseWhole } from '../../../base/text/duration.js';
+import { looksLikeNode } from '../../../contracts/report/node-names.js';
 import { flagSource, type SourceFlag } from './flag-source.js';
 
 /** Throws usage errors. They need not name the flag. */
@@ -55,7 +57,7 @@ export const fileFlag = custom<string>({ parse: reading(parsePath) });
 export function nodeFlag(hint: string) {
   return custom<string>({
     parse: reading((text) => {
-      if (/^[\w-]+$/.test(text.trim())) return text.trim();
+      if (looksLikeNode(text.trim())) return text.trim();
       throw usageError('UNKNOWN_NODE', `${quoted(text)} is not a node name.`, hint);
     }),
   });

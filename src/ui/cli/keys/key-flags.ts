@@ -14,7 +14,8 @@ import { pointFlag } from '../points/point.js';
 /** Chooses the node that receives the command. */
 export const atFlag = {
   at: nodeFlag('Name a node, such as n1, or use leader or random.')({
-    description: 'Send the command to this node only: a name, proxy, leader or random.',
+    description:
+      'Send the command to this node only: a name, proxy, leader, random, or one of a zone, as in zone:b.',
     helpValue: 'NODE',
   }),
 };

@@ -5,6 +5,8 @@ import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { readFrom } from '../../../base/errors/wrong-value.js';
 import { nodeNamesOf } from '../../../cluster/api/backend.js';
 import { refuseMissingProxy } from '../../../cluster/api/selectors.js';
+import { zoneSelectorOf } from '../../../contracts/report/node-names.js';
+import { requireZone } from '../../../contracts/zones/zones.js';
 import type { OutputFile } from '../../cli/output-file.js';
 import { beginAnswerFile } from './answer-file.js';
 import type { RedisLine } from './redis-line.js';
@@ -66,6 +68,8 @@ function checkNode({ clusters, settings }: SessionOptions, value: string): void 
   if (backend === null || ANY_NODE.includes(value)) return;
   const names = nodeNamesOf(backend);
   if (names.includes(value)) return;
+  const zone = zoneSelectorOf(value);
+  if (zone !== null) return void requireZone(zone, [...(backend.zones?.keys() ?? [])]);
   if (backend.proxy === undefined) refuseMissingProxy(value, names);
   throw usageError(
     'UNKNOWN_NODE',

@@ -1,6 +1,9 @@
 /** Zones, from the flags to the members. The replicas are the shipped ones, in memory. */
 import { expect, test } from 'vitest';
+import { resolveOne } from '../../../../src/cluster/api/backend.js';
+import { faultCluster } from '../../../../src/cluster/api/faults/begin-fault.js';
 import { canServe } from '../../../../src/cluster/api/status.js';
+import { planFault } from '../../../../src/contracts/faults/plan-fault.js';
 import { type Desk, deskAfter } from '../memory/desk.js';
 
 const ZONED = 'up --zones a,b,c';
@@ -110,4 +113,22 @@ test('an unknown zone changes nothing', async () => {
     expect((await plain.fails(line, 'UNKNOWN_ZONE', 2)).hint).toContain('--zones a,b,c');
   }
   expect(await zoned.column('process')).toEqual(['running', 'running', 'running']);
+});
+
+test('where one node is needed, a zone gives one that runs, but none by chance to a command that deletes data', async () => {
+  const desk = await deskAfter(`${ZONED} --nodes 4`, 'node kill n1');
+  const backend = desk.clusters.open('default');
+  expect(await resolveOne(backend, 'zone:a', 1000)).toBe('n4');
+  for (const line of ['node replace zone:a', 'node rebuild zone:a --yes'])
+    await desk.fails(line, 'ONE_NODE_ONLY', 2);
+  expect(await desk.outcomes('node replace zone:c')).toBe('n5 added, n3 removed');
+});
+
+test('a fault on links takes zones at both ends', async () => {
+  const desk = await deskAfter(`${ZONED} --nodes 4`);
+  const cluster = faultCluster(desk.clusters.open('default'), 1000);
+  const partsOf = async (line: string) => (await planFault(line.split(' '), cluster)).parts;
+  expect(await partsOf('delay 5ms --from zone:a --to zone:b,zone:c')).toEqual(
+    await partsOf('delay 5ms --from n1,n4 --to n2,n3'),
+  );
 });
