@@ -70,9 +70,9 @@ export interface UpRequest {
   readonly project?: { readonly summary: ProjectSummary; readonly usedKeys: readonly string[] };
   /**
    * By default the cluster runs until `down`. For `dev` and `wake`, it runs while it has users, and `dev` gives a new one an endpoint.
-   * `wake` and `recover` load no data.
+   * `restore` does so in a project. `wake` and `recover` load no data.
    */
-  readonly purpose?: 'dev' | 'wake' | 'recover';
+  readonly purpose?: 'dev' | 'wake' | 'recover' | 'restore';
   /** False: return as soon as the processes have started. */
   readonly wait: boolean;
   /** False: keep everything after a failure, for inspection. */

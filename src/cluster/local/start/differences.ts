@@ -109,6 +109,7 @@ export function remedyFor(
   aspect: Aspect,
   wanted: Shape,
   source: 'flag' | 'file',
+  endpointPort?: number,
 ): string {
   const [key] = aspect.keys;
   const option = clusterOption(record);
@@ -126,7 +127,7 @@ export function remedyFor(
         : `remove ${ids.slice(wanted.nodes).join(',')}`;
     return `To change its size while it runs: conclave node ${change}${option}`;
   }
-  if (source === 'file') return rebuildRemedy(record);
+  if (source === 'file') return rebuildRemedy(record, endpointPort);
   if (key === 'nodes')
     return `To change its size, copy the data to another cluster: ${resizeCommands(record)}`;
   if (key === 'shards' && wanted.sharding !== undefined)
@@ -134,8 +135,9 @@ export function remedyFor(
   return `Delete it first (${removalCommand(record)}), or create another one with --cluster NAME.`;
 }
 
-export function rebuildRemedy(record: ClusterRecord): string {
-  const steps = ['backup keys.backup', 'down --wipe --keep-files', 'restore keys.backup'];
+export function rebuildRemedy(record: ClusterRecord, endpointPort?: number): string {
+  const port = endpointPort === undefined ? '' : ` --port ${endpointPort}`;
+  const steps = ['backup keys.backup', 'down --wipe --keep-files', `restore keys.backup${port}`];
   return `To create the cluster again with its keys: ${steps.map((step) => `conclave ${step}${clusterOption(record)}`).join(' && ')}`;
 }
 

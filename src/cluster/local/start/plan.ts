@@ -107,7 +107,7 @@ export function planStart(request: UpRequest, observed: Observed): StartPlan {
       ...changes,
       ...projectAfter(request, observed),
       isResting: undefined,
-      ...(purpose === undefined && { dev: undefined }),
+      ...((purpose === undefined || purpose === 'restore') && { dev: undefined }),
       ...(!isWaking && { hasLostPower: undefined }),
     },
     endsRecovery: request.wait,

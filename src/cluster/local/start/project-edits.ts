@@ -112,7 +112,7 @@ export function blockedEdits(request: UpRequest, observed: Observed, wanted: Sha
     unapplied.push({
       key: 'standalone',
       reason: `The cluster "${record.name}" has shards.`,
-      hint: rebuildRemedy(record),
+      hint: rebuildRemedy(record, portToKeep(request, observed.endpoint)),
     });
   return { fields: blocked.flatMap((one) => one.fields), unapplied };
 }
@@ -133,6 +133,11 @@ function editsOf(
   return [...named.filter(isUsed).map((key) => ({ key })), ...opening];
 }
 
+/** A restored cluster would take any free port, but the project may have saved what `env` has printed. */
+function portToKeep({ settings }: UpRequest, endpoint: Observed['endpoint']): number | undefined {
+  return settings.port === undefined && settings.endpoint !== false ? endpoint?.port : undefined;
+}
+
 /** Null if the file can change the aspect now. */
 function obstacleTo(
   aspect: Aspect,
@@ -141,8 +146,9 @@ function obstacleTo(
   wanted: Shape,
 ): Pick<Difference, 'reason' | 'hint'> | null {
   const [key] = aspect.keys;
+  const port = portToKeep(request, endpoint);
   const refusal = CLUSTER_SETTINGS[key].refusedBy?.[record.engine];
-  if (refusal !== undefined) return { reason: refusal, hint: rebuildRemedy(record) };
+  if (refusal !== undefined) return { reason: refusal, hint: rebuildRemedy(record, port) };
   if (key === 'password-file' && isBeyondLoopback(endpoint?.bind) && !opensEndpoint(request)) {
     const option = clusterOption(record);
     return {
@@ -154,12 +160,12 @@ function obstacleTo(
   if (aspect.fields.includes('zoneDelay') && wanted.zoneDelay !== undefined && wanted.zones !== record.zones)
     return {
       reason: `The delay is for zones that the cluster "${record.name}" does not have.`,
-      hint: rebuildRemedy(record),
+      hint: rebuildRemedy(record, port),
     };
   if (isApplicable(aspect, isStopped)) return null;
   return {
     reason: reasonFor(record, aspect, shapeOf(record), wanted),
-    hint: remedyFor(record, aspect, wanted, 'file'),
+    hint: remedyFor(record, aspect, wanted, 'file', port),
   };
 }
 

@@ -25,8 +25,10 @@ export function wantedEndpoint(request: UpRequest, observed: Observed, shape: Sh
 }
 
 /** Applications expect one address, and most of them a single Redis. */
-function newEndpoint({ purpose, settings }: UpRequest, shape: Shape): EndpointChoice {
-  const isForDev = purpose === 'dev' && settings.endpoint === undefined;
+function newEndpoint({ project, purpose, settings }: UpRequest, shape: Shape): EndpointChoice {
+  // `dev` adds no endpoint to a cluster that exists, so a restore has to do that for it.
+  const isRestoredProject = purpose === 'restore' && project !== undefined;
+  const isForDev = (purpose === 'dev' || isRestoredProject) && settings.endpoint === undefined;
   return {
     ...(isForDev && { endpoint: true, standalone: shape.sharding === undefined }),
     ...endpointChoiceOf(settings, shape),

@@ -388,6 +388,15 @@ test('dev gives a new cluster its endpoint after the data', () => {
   ]);
 });
 
+test('a restore gives the endpoint only to a project that does not refuse it', () => {
+  const project = { summary: { folder: '/shop', keys: [], data: [] }, usedKeys: [] };
+  const lastStep = (request: object) => planOf('new', { purpose: 'restore', ...request }).texts.at(-1);
+  expect(lastStep({ project })).toBe('Add the standalone endpoint on a free port.');
+  expect(lastStep({ project, settings: { shards: 2 } })).toBe('Add the endpoint on a free port.');
+  expect(lastStep({ project, settings: { endpoint: false } })).not.toContain('endpoint');
+  expect(lastStep({})).not.toContain('endpoint');
+});
+
 test('a flag opens no endpoint with a password that once came from the project', () => {
   const [settings, record] = [{ bind: '0.0.0.0' }, { password: 'known', hasProjectPassword: true }];
   expect(() => planOf('stopped', { settings }, record)).toThrow('cannot choose its password');
