@@ -23,7 +23,7 @@ export default class Init extends BaseCommand {
   static override description =
     `Writes a short config file, ${PROJECT_FILE}, into the working directory. Its keys are the flags of "conclave up". In this folder and below it, commands then use a cluster that belongs to the folder. Commit the file, so that every clone and worktree gets one.
 
-Looks for the variables that hold the address, host, port or password of a local Redis, and writes them into "env" with their database numbers. Local means this machine, or a name without a dot, such as a Compose service. Of several servers, it takes one and leaves the others alone. It reads .env files, their examples and Compose files of up to ${FILE_BYTES_MAX / 1024} KiB, at most ${INIT_REACH.depthMax} folders deep. It also takes variables of tests and lines that are commented out, and guesses the name of a port that a host lacks; these are marked. It copies no password, and changes no other file.
+Looks for the variables that hold the address, host, port or password of a local Redis, and writes them into "env" with their database numbers. Local means this machine, or a name without a dot, such as a Compose service. If the project uses Redis Cluster, the file gets shards, and the variable with the seed nodes gets their list. Of several servers, it takes one and leaves the others alone. It reads .env files, their examples and Compose files of up to ${FILE_BYTES_MAX / 1024} KiB, at most ${INIT_REACH.depthMax} folders deep. It also takes variables of tests and lines that are commented out, and guesses the name of a port that a host lacks; these are marked. It copies no password, and changes no other file.
 
 Exits with code 1 if the file exists. It then leaves the file as it is, and prints what is missing in it.`;
   static override examples = ['<%= config.bin %> init'];
@@ -46,7 +46,7 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
     // The parsers are large, and help needs none of them.
     const { surveyProject } = await import('../src/cluster/discovery/survey.js');
     const { formatNextStep } = await import('../src/ui/cli/init/next-step.js');
-    const { additionsOf } = await import('../src/cluster/discovery/additions.js');
+    const { additionsOf, CLUSTER_LAYOUT } = await import('../src/cluster/discovery/additions.js');
     const { describeFinding, formatNeededTrust, formatSurvey, suggestsPort } = await import(
       '../src/ui/cli/init/survey-text.js'
     );
@@ -65,7 +65,7 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
     const content = {
       ...(existsSync(SCHEMA) && { $schema: SCHEMA }),
       nodes: 3,
-      standalone: true,
+      ...(survey.cluster === null ? { standalone: true } : CLUSTER_LAYOUT),
       data: [],
       ...additions,
     };
@@ -111,6 +111,9 @@ async function adviceOnExisting(survey: Survey, place: Pick<Project, 'file' | 'f
     const missing = additionsOf(survey, present);
     const merging = mergingEntries(survey, present.env);
     const steps = [
+      survey.cluster !== null &&
+        present.settings.standalone === true &&
+        'Remove "standalone", with which a client for Redis Cluster cannot connect.',
       merging.length > 0 &&
         `Remove ${listed(merging)} from "env", so that two Redis servers do not share the cluster.`,
       Object.keys(missing).length > 0 &&

@@ -12,6 +12,9 @@ export type VariableTemplates = Readonly<Record<string, string | null>>;
 
 export const PLACEHOLDERS = ['REDIS_URL', 'REDIS_HOST', 'REDIS_PORT', 'REDIS_PASSWORD'] as const;
 
+/** Placeholders for the seed nodes of a cluster client, separated by commas: as `host:port`, and as URLs. */
+export const NODE_LISTS = ['CONCLAVE_NODES', 'CONCLAVE_NODE_URLS'] as const;
+
 /** `home`: the folder of conclave, for commands that the program runs. */
 export function environmentOf(
   cluster: ClusterAddress,
@@ -25,10 +28,24 @@ export function environmentOf(
     REDIS_PORT: String(cluster.endpointPort ?? first?.clientPort ?? ''),
     REDIS_PASSWORD: decodeURIComponent(percentEncoded(cluster.password ?? '')),
   };
+  // Before the first start, only the address of the endpoint is known. It tells a client about the nodes too.
+  const seeds = first
+    ? countedNodesOf(cluster).map(({ clientPort, host }) => ({
+        endpointHost: host,
+        endpointPort: clientPort,
+      }))
+    : [cluster];
+  const lists: Readonly<Record<(typeof NODE_LISTS)[number], string>> = {
+    CONCLAVE_NODES: seeds
+      .map(({ endpointHost, endpointPort }) => `${bracketed(endpointHost ?? '')}:${endpointPort}`)
+      .join(),
+    CONCLAVE_NODE_URLS: seeds.map((seed) => urlOf({ nodes: [], password: cluster.password, ...seed })).join(),
+  };
+  const values = { ...address, ...lists };
   // Before a port, an IPv6 address needs its brackets.
   const fill = (template: string): string =>
-    template.replaceAll(/\$\{(\w+)\}(:?)/g, (_, name: keyof typeof address, colon: string) =>
-      name === 'REDIS_HOST' && colon ? `${bracketed(address[name])}:` : address[name] + colon,
+    template.replaceAll(/\$\{(\w+)\}(:?)/g, (_, name: keyof typeof values, colon: string) =>
+      name === 'REDIS_HOST' && colon ? `${bracketed(values[name])}:` : values[name] + colon,
     );
   return {
     ...Object.fromEntries(Object.entries(address).filter(([name]) => templates[name] !== null)),
@@ -37,11 +54,7 @@ export function environmentOf(
         template === null ? [] : [[name, fill(template)]],
       ),
     ),
-    ...(first && {
-      CONCLAVE_NODES: countedNodesOf(cluster)
-        .map(({ clientPort, host }) => `${host}:${clientPort}`)
-        .join(),
-    }),
+    ...(first && { CONCLAVE_NODES: lists.CONCLAVE_NODES }),
     CONCLAVE_CLUSTER: cluster.name,
     CONCLAVE_HOME: home,
   };
@@ -63,7 +76,12 @@ export function isAddressList(text: string): boolean {
 }
 
 /** The endpoint or else the first node, as Redis clients expect it. Every node accepts every command. */
-export function urlOf({ endpointHost, endpointPort, nodes: [first], password }: ClusterAddress): string {
+export function urlOf({
+  endpointHost,
+  endpointPort,
+  nodes: [first],
+  password,
+}: Omit<ClusterAddress, 'name'>): string {
   // Without the user, redis-cli sends an empty name, which is rejected.
   const access = password === null ? '' : `default:${percentEncoded(password)}@`;
   return `redis://${access}${bracketed(endpointHost ?? first?.host ?? '')}:${endpointPort ?? first?.clientPort}`;

@@ -6,14 +6,19 @@ import { isOfOtherServer, type Survey } from './survey.js';
 
 const EVENTS = 'notify-keyspace-events';
 
+/** Like the smallest Redis Cluster, it has three masters that redirect their clients. */
+export const CLUSTER_LAYOUT = { shards: 3, redirects: true } as const;
+
 export interface Additions {
+  readonly shards?: number;
+  readonly redirects?: true;
   readonly [EVENTS]?: string;
   readonly env?: VariableTemplates;
 }
 
 /** The keys that a project's file needs, beyond those that it has. */
 export function additionsOf(
-  { findings, keyspaceEvents }: Survey,
+  { cluster, findings, keyspaceEvents }: Survey,
   present?: { readonly env: VariableTemplates; readonly settings: ClusterSettings },
 ): Additions {
   const wanted = findings.flatMap(({ name, template }) =>
@@ -40,6 +45,7 @@ export function additionsOf(
     ...unset.map((name) => [name, null] as const),
   ];
   return {
+    ...(cluster && present?.settings.shards === undefined && CLUSTER_LAYOUT),
     ...(keyspaceEvents && present?.settings[EVENTS] === undefined && { [EVENTS]: keyspaceEvents.value }),
     ...(entries.length > 0 && { env: Object.fromEntries(entries) }),
   };
@@ -50,5 +56,5 @@ export function mergingEntries({ findings }: Survey, env: VariableTemplates): re
   return findings
     .filter(isOfOtherServer)
     .map(({ name }) => name)
-    .filter((name) => Object.hasOwn(env, name) && env[name]?.includes('${REDIS_'));
+    .filter((name) => Object.hasOwn(env, name) && env[name]?.includes('${'));
 }

@@ -1,8 +1,5 @@
-/** Finds what a project's settings ask of a Redis that conclave cannot give, and the values that it cannot read. */
-import { attempt } from '../../base/errors/user-error.js';
 import type { ClientPackage } from './client-packages.js';
-import type { ComposeService } from './compose-projects.js';
-import { ENTRIES_MAX, FILES_MAX } from './limits.js';
+import { ENTRIES_MAX } from './limits.js';
 import { type Definition, namesLocalRedis, type ProjectSettings } from './project-settings.js';
 import {
   isForClients,
@@ -14,7 +11,7 @@ import {
   saysRedis,
   siblingNames,
 } from './redis-variables.js';
-import { readSettingsFile } from './settings-files.js';
+import { serverSettings } from './server-settings.js';
 import { opacityOf } from './variables.js';
 
 export type ObstacleKind = 'modules' | 'eviction' | 'http' | 'socket' | 'user' | 'encrypted' | 'computed';
@@ -91,41 +88,17 @@ function hasUser(address: string): boolean {
   return /:\/\/(?!default:)[^:@/]+:.*@|[?&,]user(name)?=(?!default\b)\w/is.test(address);
 }
 
-function serviceObstacles({ projects, root }: ProjectSettings): readonly Obstacle[] {
-  const all = projects.flatMap(({ services }) =>
-    services.filter(({ image, role }) => role === 'server' || MODULE_IMAGE.test(image)),
+function serviceObstacles(settings: ProjectSettings): readonly Obstacle[] {
+  const servers = serverSettings(
+    settings,
+    ({ image, role }) => role === 'server' || MODULE_IMAGE.test(image),
   );
-  const active = all.filter(({ inactiveProfile }) => inactiveProfile === undefined);
-  const servers = active.length > 0 ? active : all;
-  const paths = [...new Set(servers.flatMap(({ configFiles }) => configFiles))].slice(0, FILES_MAX);
-  const inFile = new Map(
-    paths.map((path) => [path, kindsIn(attempt(() => readSettingsFile(root, path)) ?? '')]),
-  );
-  const found = servers.flatMap((server) => {
-    const places = [
-      ...ownKinds(server),
-      ...server.configFiles.map((file) => ({ file, kinds: inFile.get(file) ?? [] })),
-    ];
-    return places.flatMap(({ file = '', kinds }) =>
-      kinds.map((kind) => ({ kind, service: server.name, file })),
-    );
-  });
+  const found = servers.flatMap(({ server: { files, image, name: service }, texts }) => [
+    ...(MODULE_IMAGE.test(image) ? [{ kind: 'modules', service, file: files.image ?? '' } as const] : []),
+    ...texts.flatMap(({ file, text }) =>
+      SERVER_SETTINGS.flatMap(([kind, pattern]) => (pattern.test(text) ? { kind, service, file } : [])),
+    ),
+  ]);
   // Several files can describe one service.
   return [...new Map(found.map((one) => [`${one.kind} ${one.service}`, one])).values()];
-}
-
-function ownKinds({ command, files, image, variables }: ComposeService): readonly {
-  readonly file: string | undefined;
-  readonly kinds: readonly ObstacleKind[];
-}[] {
-  return [
-    { file: files.image, kinds: MODULE_IMAGE.test(image) ? ['modules'] : [] },
-    { file: files.command ?? files.entrypoint, kinds: kindsIn(command.join(' ')) },
-    ...variables.map(({ file, name, value }) => ({ file, kinds: kindsIn(`${name}=${value}`) })),
-  ];
-}
-
-function kindsIn(text: string): readonly ObstacleKind[] {
-  const withoutComments = text.replaceAll(/^[ \t]*#.*/gm, '');
-  return SERVER_SETTINGS.flatMap(([kind, pattern]) => (pattern.test(withoutComments) ? kind : []));
 }

@@ -1,7 +1,7 @@
 /** Decides by its name, its value and its neighbours whether a variable says where a Redis is. */
 
 import { isLoopback } from '../../base/system/loopback.js';
-import { PLACEHOLDERS } from '../api/environment.js';
+import { NODE_LISTS, PLACEHOLDERS } from '../api/environment.js';
 import { isPlaceholder } from './placeholders.js';
 import { namesIn } from './url-path.js';
 import { type Lookup, opacityOf } from './variables.js';
@@ -24,6 +24,10 @@ export interface RedisVariable {
   readonly names?: string | undefined;
   /** The value has options that the template lacks. */
   readonly hasOptions?: boolean;
+  /** Its name says that it is for Redis Cluster, or it lists several nodes. */
+  readonly isOfCluster?: boolean;
+  /** All addresses, if it has a list. */
+  readonly seeds?: readonly Address[];
 }
 
 /** What Compose files say about their Redis services. */
@@ -36,13 +40,27 @@ export interface Surroundings {
 const [URL, HOST, PORT, PASSWORD] = ['URL', 'HOST', 'PORT', 'PASSWORD'].map(
   (part) => `\${REDIS_${part}}`,
 ) as [string, string, string, string];
+const [NODES, NODE_URLS] = NODE_LISTS.map((name) => `\${${name}}`) as [string, string];
 
 const SAYS_REDIS = /redis(?!tr)|valkey|keydb|dragonfly/i;
 /** These are about a server, a tool beside it, or a protocol that one address cannot serve. */
 const NOT_FOR_CLIENTS =
-  /sentinel|commander|insight|exporter|rediscli|^conclave_|(^|_)(clusters?|nodes|rest|http|ui|gui|bind|listen|announce|wait|forward|exposed?|publish(ed)?_(ip|port)|published|image|container|version)(_|$)/i;
+  /sentinel|commander|insight|exporter|rediscli|^conclave_|(^|_)(cluster_(ip|bus)|rest|http|ui|gui|bind|listen|announce|wait|forward|exposed?|publish(ed)?_(ip|port)|published|image|container|version)(_|$)/i;
 const WORDS = {
-  host: ['HOST', 'HOSTNAME', 'HOSTS', 'SERVER', 'ADDR', 'ADDRESS', 'ENDPOINT', 'IP', 'URL', 'URI'],
+  host: [
+    'HOST',
+    'HOSTNAME',
+    'HOSTS',
+    'SERVER',
+    'ADDR',
+    'ADDRESS',
+    'ENDPOINT',
+    'IP',
+    'URL',
+    'URI',
+    'NODES',
+    'SEEDS',
+  ],
   port: ['PORT', 'PORT_NUMBER'],
   password: ['PASSWORD', 'PASSWD', 'PASS', 'PWD', 'AUTH'],
   user: ['USER', 'USERNAME', 'USER_NAME', 'ACL_USER', 'ACL_USERNAME'],
@@ -60,6 +78,13 @@ const PASSWORD_NAME = wordIn(WORDS.password);
 const USER_NAME = wordIn(WORDS.user);
 const URL_NAME = /(url|uri|dsn)(\d*$|_)|(connection_?string|location)$/i;
 const ROLE_NAME = /(^|_)(broker|cache|queue)_(url|uri|dsn)$/i;
+const CLUSTER_NAME = /cluster/i;
+const LIST_NAME = /(nodes|seeds|hosts|servers|addr(esse)?s|endpoints|ur[li]s)$/i;
+/** These list servers that form no cluster. */
+const OTHER_LIST = /lock|replica|slave|(^|_)(read\w*|ring)(_|$)/i;
+const SENTINEL_PORTS = /:2\d{2}(79|8\d)\b/;
+/** A node as ioredis takes it, in JSON. */
+const NODE_OBJECT = /\{\s*"host"\s*:\s*"([^"]*)"\s*,\s*"port"\s*:\s*"?(\d+)"?\s*\}/g;
 
 const SCHEME = /^((?:async\+)?(?:rediss?|valkeys?|rediscache)|tcp):\/\//i;
 const PLACE = /^(\[[\da-f:]+\]|[\w.-]*)(?::(\d{0,5}))?(?:\/(\d{0,5})(?=$|[/?]))?([/?,].*)?$/i;
@@ -86,6 +111,8 @@ export function namesAddress(name: string): boolean {
 export function entriesByName(name: string, runsRedis: boolean): readonly (readonly [string, string])[] {
   if (runsRedis && ROLE_NAME.test(name)) return [[name, URL]];
   if (!isForClients(name)) return [];
+  if (CLUSTER_NAME.test(name) && LIST_NAME.test(name))
+    return [[name, /ur[li]s$/i.test(name) ? NODE_URLS : NODES]];
   if (URL_NAME.test(name)) return [[name, URL]];
   const words = HOST_NAME.exec(name);
   if (words === null) return [];
@@ -117,7 +144,7 @@ export function isSocket(value: string): boolean {
   return /^(unix(:|$)|\w+[+-](unix|socket):)|\.sock(et)?($|[/?])/i.test(value);
 }
 
-/** The hosts in a value that `redisVariable` does not take: a list of servers or sentinels, or an address for HTTP. */
+/** The hosts in a value that `redisVariable` does not take, such as a list of sentinels or an address for HTTP. */
 export function listedHosts(name: string, value: string): readonly string[] {
   const namesServers =
     SAYS_REDIS.test(name) &&
@@ -134,7 +161,7 @@ export function listedHosts(name: string, value: string): readonly string[] {
   return items.flatMap((item) => PLACE.exec(item)?.[1]?.replaceAll(/[[\]]/g, '') || []);
 }
 
-/** Also true for a socket, a list of servers or a pattern such as `redis://<host>`, which `redisVariable` does not take. */
+/** Also true for a socket or a pattern such as `redis://<host>`, which `redisVariable` does not take. */
 export function isRedisUrl(value: string): boolean {
   return /^(redis|valkey)[\w+-]*:\/\//i.test(value);
 }
@@ -161,17 +188,27 @@ export function redisVariable(
   neighbour: Lookup,
   surroundings: Surroundings,
 ): RedisVariable | null {
-  if (NOT_FOR_CLIENTS.test(name)) return null;
+  const found = NOT_FOR_CLIENTS.test(name) ? null : partVariable(name, value, neighbour, surroundings);
+  return found !== null && CLUSTER_NAME.test(name) ? { ...found, isOfCluster: true } : found;
+}
+
+function partVariable(
+  name: string,
+  value: string,
+  neighbour: Lookup,
+  surroundings: Surroundings,
+): RedisVariable | null {
+  const addressIn = (named: string, text: string): RedisVariable | null =>
+    listVariable(named, text, neighbour, surroundings) ??
+    addressVariable(named, text, neighbour, surroundings);
   // A password may look like `host:port`, and so does the port on which a container is published.
   const isOtherPart = PASSWORD_NAME.test(name) || PORT_NAME.test(name);
-  const whole =
-    isOtherPart && !isRedisUrl(value) ? null : addressVariable(name, value, neighbour, surroundings);
+  const whole = isOtherPart && !isRedisUrl(value) ? null : addressIn(name, value);
   if (whole !== null) return whole;
   const port = /^\d{0,5}$/.test(value) || isPlaceholder(value) ? PORT_NAME.exec(name) : null;
   const words = port ?? (/^(true|false|yes|no|on|off|0|1)$/i.test(value) ? null : PASSWORD_NAME.exec(name));
   if (words === null) return null;
-  const hostOf = (hostName: string): RedisVariable | null =>
-    addressVariable(hostName, neighbour(hostName) ?? '', neighbour, surroundings);
+  const hostOf = (hostName: string): RedisVariable | null => addressIn(hostName, neighbour(hostName) ?? '');
   const own = WORDS.host.map((word) => hostOf(siblingOf(words, word))).find((host) => host !== null);
   if (own?.part !== 'host' && !saysRedis(name)) return null;
   // Beside a host that stays as it is, the cluster's port or password would break a connection that works.
@@ -190,6 +227,41 @@ export function redisVariable(
   // Without a host beside it, the name may be that of any port that has to do with Redis.
   if (own === undefined && (surroundings.publishing.has(name) || !/^63\d\d$/.test(value))) return null;
   return { part: 'port', template: PORT, address: { ...address, port: Number(value) || REDIS_PORT } };
+}
+
+/** The seed nodes of a cluster. A list that has other separators than commas gets only one node, from which a client learns the rest. */
+function listVariable(
+  name: string,
+  value: string,
+  neighbour: Lookup,
+  surroundings: Surroundings,
+): RedisVariable | null {
+  const isJson = /^\[\s*["{].*\]$/s.test(value);
+  const list = isJson ? value.replaceAll(NODE_OBJECT, '$1:$2').slice(1, -1).replaceAll('"', '') : value;
+  // In a connection string of .NET, options follow the nodes.
+  const words = list.split(/[\s,;]+/).filter((word) => word !== '');
+  const items = words.filter((word) => !/^\w+=/.test(word));
+  const isCertain = CLUSTER_NAME.test(name);
+  if (items.length < 2 && !isJson && !(isCertain && LIST_NAME.test(name))) return null;
+  if (!isCertain && (OTHER_LIST.test(name) || SENTINEL_PORTS.test(value) || /servicename=/i.test(value)))
+    return null;
+  const nodes = items.map((item) => addressVariable(name, item, neighbour, surroundings));
+  const [first] = nodes;
+  // Redis Cluster has only database 0.
+  if (!first || nodes.some((node) => node?.part !== 'address' || node.database)) return null;
+  const seeds = nodes.flatMap((node) => node?.address ?? []);
+  const isUrl = first.template.startsWith(URL);
+  const one = isUrl ? URL : first.template.replace(/\/0$/, '');
+  const isPlain = !/;|[^,\s]\s+[^,\s]/.test(list) && items.every((item) => SCHEME.test(item) === isUrl);
+  const inJson = value.includes('{') ? `[{"host":"${HOST}","port":${PORT}}]` : `["${one}"]`;
+  return {
+    part: 'address',
+    template: isJson ? inJson : isPlain ? (isUrl ? NODE_URLS : NODES) : one,
+    address: seeds.find((seed) => !isLocal(seed)) ?? first.address,
+    hasOptions: first.hasOptions === true || items.length < words.length,
+    isOfCluster: items.length > 1,
+    seeds,
+  };
 }
 
 /** A URL, `host:port`, or a host. */

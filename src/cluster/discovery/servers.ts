@@ -17,17 +17,22 @@ export interface ServerUse {
 }
 
 /** `mapped` has the definition that has decided for each variable. The first use is of the server that the cluster replaces. */
-export function serverUses(mapped: readonly Definition[], settings: ProjectSettings): readonly ServerUse[] {
+export function serverUses(
+  mapped: readonly Definition[],
+  settings: ProjectSettings,
+  isOfCluster: (definition: Definition) => boolean,
+): readonly ServerUse[] {
   const names = new Set(mapped.map(({ name }) => name));
   const addresses = mapped.filter(
     ({ name, redis }) =>
       redis?.part !== 'password' &&
       (redis?.part !== 'port' || !siblingNames(name, 'host').some((host) => names.has(host))),
   );
-  const serverOf = numberServers(addresses, settings);
-  // `dev` sets some variables in any case, and the application matters more than its tests.
+  const serverOf = numberServers(addresses, settings, isOfCluster);
+  const ofCluster = new Set(addresses.filter(isOfCluster).map(({ name }) => name));
+  // A cluster comes first, since it decides the layout. `dev` sets some variables in any case, and the application matters more than its tests.
   const claim = ({ isForTests, name }: ServerUse): number =>
-    2 * Number(isSetByDev(name)) + Number(!isForTests);
+    4 * Number(ofCluster.has(name)) + 2 * Number(isSetByDev(name)) + Number(!isForTests);
   return addresses
     .map(({ name, purpose }) => ({ name, server: serverOf.get(name) ?? 0, isForTests: purpose === 'test' }))
     .sort((one, other) => claim(other) - claim(one) || one.server - other.server);
@@ -52,6 +57,11 @@ export function areApart(
 ): boolean | undefined {
   if (one.redis === null || other.redis === null) return undefined;
   const [first, second] = [one.redis.address, other.redis.address];
+  const isSeed = (of: Definition, { host, port }: Address): boolean =>
+    of.redis?.seeds?.some(
+      (seed) => seed.port === port && (seed.host === host || [seed.host, host].every(isThisMachine)),
+    ) === true;
+  if (isSeed(one, second) || isSeed(other, first)) return false;
   const pairs = projects.map(
     ({ services }) => [servicesAt(first, services), servicesAt(second, services)] as const,
   );
@@ -78,7 +88,10 @@ export function areApart(
 }
 
 /** Several services can have the same alias. One that a Redis URL names counts even if its image is unknown. */
-function servicesAt({ host, port }: Address, services: readonly ComposeService[]): readonly ComposeService[] {
+export function servicesAt(
+  { host, port }: Address,
+  services: readonly ComposeService[],
+): readonly ComposeService[] {
   if (isThisMachine(host)) return services.filter(({ published }) => published.includes(port));
   const named = services.filter(({ hosts }) => hosts.includes(host));
   return named.length > 0 ? named : services.filter(({ name }) => isContainerOf(name, host));
@@ -87,6 +100,7 @@ function servicesAt({ host, port }: Address, services: readonly ComposeService[]
 function numberServers(
   chosen: readonly Definition[],
   settings: ProjectSettings,
+  isOfCluster: (definition: Definition) => boolean,
 ): ReadonlyMap<string, number> {
   const localOnes = ({ name }: Definition): readonly Definition[] =>
     settings.definitions.get(name)?.filter((one) => !one.isComment && namesLocalRedis(one)) ?? [];
@@ -102,6 +116,8 @@ function numberServers(
   );
   // A file that has both variables shows best how they relate: one of them may have a personal port in `.env`.
   const compare = (one: Definition, other: Definition): boolean | undefined => {
+    // Each node of a cluster may have a variable of its own, and only two lists can show that there are two clusters.
+    if ([one, other].every(isOfCluster) && ![one, other].every(({ redis }) => redis?.seeds)) return false;
     const [mine, yours] = [bySetup.get(one), bySetup.get(other)];
     const [common] = [...(mine?.values() ?? [])]
       .filter(

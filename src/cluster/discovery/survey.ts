@@ -13,6 +13,7 @@ import {
   type ProjectSettings,
   readProjectSettings,
 } from './project-settings.js';
+import { type ClusterEvidence, clusterUseOf } from './redis-cluster.js';
 import {
   entriesByName,
   isRedisUrl,
@@ -39,6 +40,7 @@ export type Remark =
         | 'placeholder'
         | 'not-one-server'
         | 'not-redis'
+        | 'unused-cluster'
         | 'encrypted'
         | 'computed';
     }
@@ -69,6 +71,8 @@ export interface Survey {
   readonly suggestions: Readonly<Record<string, string>>;
   /** Also those of the servers that are left alone. */
   readonly uses: readonly ServerUse[];
+  /** Null unless the project uses Redis Cluster. */
+  readonly cluster: ClusterEvidence | null;
   /** What a Redis service has on its command line. */
   readonly keyspaceEvents: { readonly value: string; readonly file: string } | null;
   readonly obstacles: readonly Obstacle[];
@@ -98,9 +102,14 @@ export function surveyOf(settings: ProjectSettings, clients: readonly ClientPack
     .flat()
     .some((one) => one.isService && one.inactiveProfile === undefined && namesLocalRedis(one));
   const found = all.flatMap((definitions) => decide(definitions, takesInactive, settings) ?? []);
-  const decisions = found.slice(0, ENTRIES_MAX);
-  const mapped = decisions.flatMap(({ definition, template }) => (template === null ? [] : definition));
-  const uses = serverUses(mapped, settings);
+  const first = found.slice(0, ENTRIES_MAX);
+  const { evidence: cluster, isOfCluster } = clusterUseOf(mappedIn(first), settings);
+  // A client for a cluster could not use a standalone endpoint.
+  const decisions = first.map((one): Decision => {
+    const isUnused = cluster === null && one.template !== null && one.definition.redis?.isOfCluster;
+    return isUnused ? { ...one, template: null, remarks: [{ kind: 'unused-cluster' }] } : one;
+  });
+  const uses = serverUses(mappedIn(decisions), settings, (one) => cluster !== null && isOfCluster(one));
   const findings = withPorts(withOneServer(decisions, uses), settings).map(findingOf);
   const isCut = Math.max(found.length, findings.length) > ENTRIES_MAX;
   return {
@@ -111,6 +120,7 @@ export function surveyOf(settings: ProjectSettings, clients: readonly ClientPack
       ),
     ),
     uses,
+    cluster,
     keyspaceEvents: keyspaceEventsOf(settings),
     obstacles: obstaclesOf(
       settings,
@@ -123,6 +133,10 @@ export function surveyOf(settings: ProjectSettings, clients: readonly ClientPack
       ...(isCut ? [`Only the first ${ENTRIES_MAX} variables were taken.`] : []),
     ],
   };
+}
+
+function mappedIn(decisions: readonly Decision[]): readonly Definition[] {
+  return decisions.flatMap(({ definition, template }) => (template === null ? [] : definition));
 }
 
 /**

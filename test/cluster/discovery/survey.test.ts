@@ -60,7 +60,7 @@ test.each([
   'CACHE_DRIVER=redis\nREDIS_CLIENT=predis\nREDIS_AUTH=true\nREDIS_TTL=6379\nUSE_REDIS=1',
   'FORWARD_REDIS_PORT=6379\nREDIS_ADMIN_PORT=8001\nREDIS_SENTINEL_HOST=localhost\nWAIT_HOSTS=redis:6379',
   'REDIS_TAG=redis:7\nREDIS_KEY_PREFIX=shop:1\nREDIS_PORT=127.0.0.1:7654',
-  'REDIS_SERVERS=one:6379,two:6379\nA=redis://one,redis://two',
+  'REDIS_SERVERS=one:26379,two:26379\nA=redis://one/1,redis://two/2',
   'BROKER_URL=amqp://rabbit\n# BROKER_URL=redis://localhost',
   '# Example: redis://localhost\nKEY="one\nA=redis://localhost\n"',
   'spring.redis.url=redis://localhost\nCONCLAVE_A=redis://localhost',

@@ -39,6 +39,7 @@ const PLAIN_REMARKS = {
   'commented-out': 'it is commented out',
   placeholder: 'it has a placeholder',
   'not-one-server': 'it is not the address of one server',
+  'unused-cluster': 'it is for a Redis Cluster, which development does not use',
   'not-redis': 'it is no Redis here',
   encrypted: 'it is encrypted',
   computed: 'a command computes it',
@@ -66,7 +67,7 @@ export function suggestsPort(survey: Survey): boolean {
 }
 
 export function formatSurvey(survey: Survey): string {
-  const { findings, keyspaceEvents, suggestions } = survey;
+  const { cluster, findings, keyspaceEvents, suggestions } = survey;
   const rows = findings.map((finding) => [
     finding.name,
     toPrintableText(`${finding.file}:${finding.line}`),
@@ -81,8 +82,11 @@ export function formatSurvey(survey: Survey): string {
   const events =
     keyspaceEvents &&
     `The Redis in ${toPrintableText(keyspaceEvents.file)} has notify-keyspace-events ${keyspaceEvents.value}.\n`;
+  const layout =
+    cluster &&
+    `${toPrintableText(`${cluster.name} in ${cluster.file}`)} shows that the project uses Redis Cluster.\nSo its cluster needs shards, and redirects clients to them.\n`;
   const hasSeveral = findings.some(isOfOtherServer);
-  return `${variables}${hasSeveral ? SEVERAL_SERVERS : ''}${events ?? ''}\n`;
+  return `${variables}${hasSeveral ? SEVERAL_SERVERS : ''}${layout ?? ''}${events ?? ''}\n`;
 }
 
 function formatSuggestions(suggestions: Survey['suggestions']): string {

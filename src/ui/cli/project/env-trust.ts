@@ -51,6 +51,10 @@ const SEGMENT = String.raw`\w[\w.-]*`;
 const WHOLE_URL = new RegExp(
   String.raw`^(\$\{REDIS_URL\}|(redis|valkey|tcp)://\$\{REDIS_HOST\}:\$\{REDIS_PORT\})(/${SEGMENT})*/?(\?(&?(${PLACE_OPTIONS})=${SEGMENT}(?=&|$))+)?$`,
 );
+const SCHEME_FOLDER = /^(redis|valkey|tcp):$/iu;
+/** The lists with one node that `init` writes for a variable that holds JSON. */
+const JSON_SEED =
+  /^\[("\$\{REDIS_URL\}"|"\$\{REDIS_HOST\}:\$\{REDIS_PORT\}"|\{"host":"\$\{REDIS_HOST\}","port":\$\{REDIS_PORT\}\})\]$/;
 /** A program may add a suffix to the host. Certificates and logs are often named after it, and nothing runs them. */
 const HOST_FILE =
   /^(127(\.\d+){3}|\[?::1|localhost(:|$)|host\.(docker|containers)\.internal)(?!.*\.(pem|crt|key|log)$)/i;
@@ -65,7 +69,10 @@ function containing(words: string): RegExp {
  * clone has nothing that the value could name.
  */
 const UNLESS_FILE: readonly (readonly [value: RegExp, name: RegExp, file: RegExp])[] = [
-  [WHOLE_URL, /./, /^(redis|valkey|tcp):$/iu],
+  [WHOLE_URL, /./, SCHEME_FOLDER],
+  [/^\$\{CONCLAVE_NODE_URLS\}$/, /./, SCHEME_FOLDER],
+  [/^\$\{CONCLAVE_NODES\}$/, /./, HOST_FILE],
+  [JSON_SEED, /./, /^\[[{"]/],
   [/^\$\{REDIS_HOST\}:\$\{REDIS_PORT\}(\/\d*)?$/, /./, HOST_FILE],
   [
     /^\$\{REDIS_HOST\}$/,
