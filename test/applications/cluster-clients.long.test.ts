@@ -72,3 +72,14 @@ test.skipIf(!HAS_CLIENTS).each([
   },
   240_000,
 );
+
+test.skipIf(!PROGRAMS.bullmq.isInstalled)(
+  `the scan of Valkey GLIDE finds all keys when it reads from replicas (needs ${NPM_INSTALL})`,
+  async () => {
+    const cluster = await Cluster.up({ nodes: 4, flags: ['--shards', '2', '--redirects'] });
+    const { stderr, stdout } = await runToEnd('node', ['cluster/valkey-glide-scan.js'], {
+      REDIS_URL: `redis://127.0.0.1:${cluster.member('n1').clientPort}`,
+    });
+    expect(stdout, stderr).toBe('{"found":30}');
+  },
+);

@@ -97,21 +97,14 @@ test.skipIf(!hasRedis)(
     await twins.kill(victim);
     for (const id of [master, replica, other]) await compare(id, EVERYTHING);
 
-    // Either side may elect either replica, so conclave follows the choice of Redis.
     await twins.kill(other);
-    const winner = await eventually(async () => {
-      const roles = twins.replicasOf(other).map((id) => twins.redis.get(id)!.send(['INFO', 'replication']));
-      const at = (await Promise.all(roles)).findIndex((text) => String(text).includes('state=online'));
-      expect(at).not.toBe(-1);
-      return twins.replicasOf(other)[at]!;
-    });
-    await eventually(() => twins.cluster.command('leader', 'transfer', winner, '--shard', '0'));
-    const observer = await Dialogue.open(twins, master);
-    await eventually(async () =>
-      expect(await observer.differences('CLUSTER NODES', 'CLUSTER SLOTS')).toEqual([]),
-    );
-    for (const id of [master, winner])
-      await compare(id, ['ROLE', 'CLUSTER INFO', ...WITHOUT_KEYS, ...WITH_KEYS]);
+    const winner = await twins.successorOf(other);
+    for (const id of [master, winner]) {
+      const observer = await Dialogue.open(twins, id);
+      const questions = ['CLUSTER NODES', 'CLUSTER SLOTS', 'CLUSTER INFO', 'INFO replication'];
+      await eventually(async () => expect(await observer.differences(...questions)).toEqual([]));
+    }
+    for (const id of [master, winner]) await compare(id, ['ROLE', 'HELLO', ...COMMANDS]);
   },
   300_000,
 );

@@ -34,6 +34,8 @@ interface Place {
 }
 
 export class Twins {
+  private readonly dead = new Set<string>();
+
   private constructor(
     readonly cluster: Cluster,
     readonly conclave: Side,
@@ -75,14 +77,30 @@ export class Twins {
       await eventually(async () => expect(await digestOf(id)).toBe(await digestOf(master)));
   }
 
-  /** Kills a node on both sides, and waits until all others have noticed. */
+  /** Waits until conclave has elected a replica of a dead master. */
+  successorOf(master: string): Promise<string> {
+    return eventually(async () => {
+      for (const id of this.replicasOf(master).filter((each) => !this.dead.has(each))) {
+        const shards = (await this.conclave.get(id)!.send(['SHARD', 'LIST'])) as Reply[][];
+        if (shards.some((fields) => fields[fields.indexOf('leader') + 1] === id)) return id;
+      }
+      throw new Error(`${master} has no successor`);
+    });
+  }
+
+  /** Kills a node on both sides, and waits until all others have noticed. Redis promotes the replica that conclave has elected. */
   async kill(id: string): Promise<void> {
     const information = String(await this.redis.get(id)!.send(['INFO', 'server']));
     process.kill(Number(/process_id:(\d+)/.exec(information)![1]), 'SIGKILL');
     await this.cluster.signal(id, 'SIGKILL');
+    this.dead.add(id);
+    if (this.replicasOf(id).length > 0) {
+      const successor = await this.successorOf(id);
+      await this.redis.get(successor)!.send(['CLUSTER', 'FAILOVER', 'TAKEOVER']);
+    }
     for (const side of [this.conclave, this.redis]) {
       const failed = new RegExp(`^${side.get(id)!.hash} \\S+ \\w+,fail `, 'm');
-      for (const other of this.cluster.others(id))
+      for (const other of this.cluster.ids.filter((each) => !this.dead.has(each)))
         await eventually(async () =>
           expect(await side.get(other)!.send(['CLUSTER', 'NODES'])).toMatch(failed),
         );

@@ -25,6 +25,15 @@ export class ServedShards extends ShardedNodes {
     return this.state(shard).replicas.filter((id) => id !== this.leader(shard));
   }
 
+  /** Resolves once all nodes know the new leader. */
+  async handOver(shard: number, target: string): Promise<void> {
+    this.node(this.leader(shard))
+      .engine.shards.replicaOf(shard)
+      ?.transferLeadership(target, () => {});
+    const nodes = [...this.running.values()];
+    await this.until(() => nodes.every(({ engine }) => engine.shards.all[shard]?.leader === target));
+  }
+
   /** Leaves the shard with one follower, which it returns. */
   async breakShard(shard: number): Promise<string> {
     const [survivor = '', other = ''] = this.followers(shard);

@@ -1,0 +1,110 @@
+/** A node that is listed as a replica is one, of one master. */
+import { expect, test } from 'vitest';
+import { keySlot } from '../../../../src/base/resp/key-slot.js';
+import { mastersOfReplicas } from '../../../../src/server/redis/shards/replica-masters.js';
+import { type Ask, portOf, ServedShards } from './served-shards.js';
+
+const READ_ONLY = "-READONLY You can't write against a read only replica.";
+const READ = "return redis.call('get', KEYS[1])";
+const WRITE = "return redis.call('set', KEYS[1], 2)";
+
+/** Each shard has one key. */
+async function start(size: number, shards: number, redirects = true): Promise<ServedShards> {
+  const nodes = new ServedShards(size, shards);
+  nodes.redirects = redirects;
+  await nodes.up();
+  for (let shard = 0; shard < shards; shard += 1) await nodes.ask('n1', `SET ${nodes.keyOf(shard)} 1`);
+  await nodes.pass(200);
+  return nodes;
+}
+
+/** For each shard, its master and its replicas. */
+async function listed(ask: Ask): Promise<string[][]> {
+  const [ranges] = (await ask('CLUSTER SLOTS')) as [[number, number, ...[string, number][]][]];
+  return ranges.map(([, , ...members]) => members.map(([, port]) => `n${port - portOf('n0')}`));
+}
+
+test.each([
+  { size: 3, shards: 1, replicas: 2 },
+  { size: 5, shards: 2, replicas: 3 },
+  { size: 6, shards: 3, replicas: 3 },
+  { size: 3, shards: 3, replicas: 0 },
+])(
+  'each of $size nodes with $shards shards is what the others list it as',
+  async ({ replicas, shards, size }) => {
+    const nodes = await start(size, shards);
+    const groups = await listed(await nodes.connect('n1'));
+    expect(new Set(groups.flatMap((group) => group.slice(1))).size).toBe(replicas);
+    for (const id of nodes.ids) {
+      const ask = await nodes.connect(id);
+      expect(await listed(ask)).toEqual(groups);
+      const own = groups.flatMap((group, shard) => (group.includes(id) ? [shard] : []));
+      const [master = id, ...others] = new Set(own.map((shard) => groups[shard]![0]!));
+      expect(others).toEqual([]);
+      const [role, info, hello, size, keys, page] = await ask(
+        ...['ROLE', 'INFO replication', 'HELLO', 'DBSIZE', 'KEYS *', 'SCAN 0'],
+      );
+      if (master === id)
+        expect([(role as unknown[])[0], info]).toEqual(['master', expect.stringContaining('role:master')]);
+      else {
+        expect(role).toEqual(['slave', '127.0.0.1', portOf(master), 'connected', expect.any(Number)]);
+        expect(info).toContain(`role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:${portOf(master)}\r\n`);
+      }
+      expect(hello).toContain(master === id ? 'master' : 'replica');
+      const ownKeys = own.map((shard) => nodes.keyOf(shard));
+      expect([size, keys, page]).toEqual([own.length, ownKeys, ['0', ownKeys]]);
+      await ask('READONLY');
+      for (const shard of groups.keys()) {
+        const key = nodes.keyOf(shard);
+        const reply = own.includes(shard) ? '1' : expect.stringMatching(/^-MOVED/);
+        const count = `CLUSTER COUNTKEYSINSLOT ${keySlot(key)}`;
+        expect(await ask(`GET ${key}`, ['EVAL_RO', READ, '1', key], count)).toEqual([
+          ...[reply, reply, Number(own.includes(shard))],
+        ]);
+      }
+    }
+  },
+);
+
+test('with redirects, nothing that a client sends to a replica changes a key', async () => {
+  const nodes = await start(3, 1);
+  const [ask, key] = [await nodes.connect(nodes.followers(0)[0]!), nodes.keyOf(0)];
+  const inScript = expect.stringContaining(READ_ONLY.slice(1));
+  const moved = expect.stringMatching(/^-MOVED/);
+  expect(await ask('FLUSHALL', 'FLUSHDB', 'SWAPDB 0 1', 'MULTI', 'FLUSHALL', 'DISCARD')).toEqual([
+    ...[READ_ONLY, READ_ONLY, READ_ONLY, 'OK', READ_ONLY, 'OK'],
+  ]);
+  const write = ['EVAL', WRITE, '1', key];
+  expect(await ask(['EVAL', "return redis.call('flushall')", '0'], write, 'READONLY', write)).toEqual([
+    ...[inScript, moved, 'OK', inScript],
+  ]);
+  expect(await ask(write.with(1, `#!lua\n${WRITE}`), 'MULTI', write, 'EXEC', 'WAIT 0 0')).toEqual([
+    ...[moved, 'OK', 'QUEUED', [inScript], expect.stringMatching(/^-ERR WAIT cannot be used with replica/)],
+  ]);
+  expect(await nodes.ask('n1', `GET ${key}`)).toEqual(['1']);
+  expect(await ask('SHARD SELECT ALL', write, 'FLUSHALL')).toEqual(['OK', 'OK', 'OK']);
+});
+
+test('a flush that was queued on a master is refused once that is a replica', async () => {
+  const nodes = await start(3, 1);
+  const ask = await nodes.connect(nodes.leader(0));
+  await ask('MULTI', 'FLUSHALL');
+  await nodes.handOver(0, nodes.followers(0)[0]!);
+  expect(await ask('EXEC', 'DBSIZE')).toEqual([READ_ONLY, 1]);
+});
+
+test('without redirects, a replica forwards writes, and says that it is not read-only', async () => {
+  const nodes = await start(3, 1, false);
+  const ask = await nodes.connect(nodes.followers(0)[0]!);
+  expect(await ask('INFO replication', 'SET a 1', 'DBSIZE', 'FLUSHALL', 'DBSIZE')).toEqual([
+    ...[expect.stringMatching(/role:slave.*slave_read_only:0/s), 'OK', 2, 'OK', 0],
+  ]);
+});
+
+test('a node that follows several masters goes to the one that would have the fewest replicas', () => {
+  const shards = [
+    { master: 'a', holders: ['a', 'b', 'x', 'y'] },
+    { master: 'b', holders: ['b', 'x'] },
+  ];
+  expect(Object.fromEntries(mastersOfReplicas(shards))).toEqual({ x: 'b', y: 'a' });
+});
