@@ -18,6 +18,7 @@ Exits with code 1 if an acknowledged write is missing at the end.`;
     '<%= config.bin %> compare',
     '<%= config.bin %> compare raft paxos --fault kill-leader',
     '<%= config.bin %> compare raft etcd',
+    '<%= config.bin %> compare --zones a,b,c --zone-delay 35ms --reads 50',
     '<%= config.bin %> compare --fault isolate --nodes 5 --clients 20 --time 20s',
     '<%= config.bin %> compare paxos --fault pause --reads 50 --json',
   ];
@@ -39,7 +40,7 @@ Exits with code 1 if an acknowledged write is missing at the end.`;
     const { args, flags } = await this.parse(Compare);
     const { parseEngines } = await import('../src/ui/cli/compare/engine-names.js');
     const engines = parseEngines(args.engines ?? []);
-    const plan = planOf(flags);
+    const plan = planOf(flags, engines);
     const [{ isKept, runCompare, viewOf }, { formatComparison }, { comparisonToJson }] = await Promise.all([
       import('../src/ui/cli/compare/run-compare.js'),
       import('../src/ui/cli/compare/compare-text.js'),

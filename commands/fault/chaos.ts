@@ -60,6 +60,7 @@ export default class FaultChaos extends BaseCommand {
       nodes: countedNodesOf(backend).map(({ id }) => id),
       engine: backend.engine,
       shards: backend.sharding?.shards,
+      zones: backend.zones,
     });
     if (steps.length === 0) {
       throw usageError(

@@ -1,7 +1,7 @@
 /** Checks the zones of a cluster that is about to start, whoever has chosen them. */
 import { usageError } from '../../base/errors/user-error.js';
 import { formatCount } from '../../base/text/count.js';
-import { NODES_MAX } from '../../contracts/settings/cluster-settings.js';
+import { type ClusterSettings, NODES_MAX } from '../../contracts/settings/cluster-settings.js';
 import { checkDelayedZones, type ZoneSettings } from '../../contracts/zones/zone-delay.js';
 import { zoneNames } from '../../contracts/zones/zones.js';
 
@@ -23,4 +23,11 @@ export function checkZones(settings: ZoneSettings, founders?: number): void {
     );
   }
   checkDelayedZones(settings);
+}
+
+export type ZoneFlags = Pick<ClusterSettings, 'zone-delay' | 'zones'>;
+
+/** The settings under the names that a user gives them. */
+export function zoneFlagsOf({ zoneDelay, zones }: ZoneSettings): ZoneFlags {
+  return { zones, 'zone-delay': zoneDelay };
 }

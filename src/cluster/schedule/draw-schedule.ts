@@ -7,6 +7,7 @@ import { FAULT_KINDS, requireKind } from '../../contracts/faults/catalogue.js';
 import type { FaultDraw } from '../../contracts/faults/fault-kind.js';
 import { CALM_MS } from '../../contracts/faults/single-fault.js';
 import { ENGINES, type EngineName } from '../../contracts/report/engines.js';
+import type { ZoneMembers } from '../../contracts/zones/zones.js';
 import { isOnlySimulated } from './real-executor.js';
 import { REDIS_DRAWS } from './redis-draws.js';
 import { formatSeconds, type ScheduledStep } from './schedule.js';
@@ -23,6 +24,7 @@ export interface ScheduleChoices {
   readonly engine: EngineName;
   /** Their number, if the cluster has shards. */
   readonly shards?: number | undefined;
+  readonly zones?: ZoneMembers | undefined;
   /** The name of a proxy that is to be killed and paused too. Default: the faults leave it alone. */
   readonly proxy?: string | undefined;
   /** The system whose way of showing an unknown outcome holds throughout. */
@@ -88,6 +90,10 @@ const SHARE_MAX = 1.5;
 const KINDS_OF_PROXY: readonly string[] = ['pause', 'kill'];
 const STEPS_PER_PROXY_FAULT = 4;
 
+/** In a cluster with zones, this share of these kinds strikes a whole zone. */
+const KINDS_OF_ZONES: readonly string[] = ['kill', 'pause', 'partition'];
+const ZONE_SHARE = 0.5;
+
 /** Steps in order of time, each with its duration. */
 export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[] {
   const { durationMs, engine, intervalMs, isOpenEnded, kinds, like, seed, shards } = choices;
@@ -100,6 +106,7 @@ export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[]
   }
   let { nodes } = choices;
   const random = new Random(seed, 'schedule');
+  const ofZones = new Random(seed, 'zones');
   const { hasLeader } = ENGINES[engine];
   const leader = (): string => {
     const shard = shards === undefined ? undefined : random.integer(0, shards);
@@ -122,6 +129,7 @@ export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[]
     const words =
       ofProxy?.concat('--for', formatSeconds(forMs)) ??
       REDIS_DRAWS.get(kind)?.({ random, forMs, restMs }) ??
+      zoneStep(kind, choices, ofZones, forMs) ??
       drawStep(kind, { random, nodes, target }, forMs);
     steps.push({ atMs, words });
     // From now on, any name may be that of a former member.
@@ -141,6 +149,18 @@ function proxyStep({ kinds, proxy }: ScheduleChoices, number: number): readonly 
   const allowed = KINDS_OF_PROXY.filter((kind) => kinds.includes(kind));
   const kind = allowed[(number / STEPS_PER_PROXY_FAULT) % allowed.length];
   return kind === undefined ? undefined : [kind, proxy];
+}
+
+/** Like a node, a zone is struck whether or not a majority is left. Only a zone that has all nodes is not, since nothing could be cut off from it. */
+function zoneStep(
+  kind: string,
+  { zones }: ScheduleChoices,
+  random: Random,
+  forMs: number,
+): readonly string[] | undefined {
+  const names = [...(zones ?? [])].flatMap(([name, nodes]) => (nodes.length > 0 ? name : []));
+  if (names.length < 2 || !KINDS_OF_ZONES.includes(kind) || !random.chance(ZONE_SHARE)) return undefined;
+  return [kind, `zone:${random.pick(names)}`, '--for', formatSeconds(forMs)];
 }
 
 function drawStep(kind: string, draw: FaultDraw, forMs: number): readonly string[] {

@@ -11,6 +11,9 @@ import { reasonAgainstZone, requireZone, zoneNames } from './zones.js';
 /** Several times the way around the earth. A longer delay most likely has the wrong unit. */
 const DELAY_MS_MAX = 1000;
 
+/** Two rounds of votes take four messages. An election timeout of this many has room to spare. */
+export const MESSAGES_PER_TIMEOUT = 10;
+
 const EXAMPLE = 'Examples: 2ms for all pairs of zones, or 2ms,a:c=70ms,b:c=70ms if c is far away.';
 
 export interface ZoneSettings {

@@ -4,6 +4,7 @@
 
 import type { Clusters } from '../../cluster/api/clusters.js';
 import { parseCondition } from '../../cluster/api/condition.js';
+import { zoneFlagsOf } from '../../cluster/api/zones.js';
 import type { EngineName } from '../../contracts/report/engines.js';
 import { CLASSIC_RAFT } from '../../contracts/settings/cluster-settings.js';
 import type { EngineRun } from './engine-run.js';
@@ -34,7 +35,7 @@ function runEngine(engine: EngineName, request: CompareRequest): Promise<EngineR
   return clusters.withTemporary(`compare-${engine}`, async (start) => {
     onProgress('starting');
     const backend = await start(
-      { ...CLASSIC_RAFT, engine, nodes: plan.nodes, sync: true, wait: true },
+      { ...CLASSIC_RAFT, engine, nodes: plan.nodes, ...zoneFlagsOf(plan), sync: true, wait: true },
       signal,
     );
     await backend.waitFor(parseCondition('healthy'), { timeoutMs: HEALTHY_MS_MAX, signal });

@@ -40,6 +40,14 @@ export interface FaultRun {
   readonly allServedAfterMs: number | null;
 }
 
+/** What the clients at the nodes of one zone saw. */
+export interface ZoneRun {
+  readonly name: string;
+  readonly hasLeader: boolean;
+  readonly writes: Pace;
+  readonly reads: Pace;
+}
+
 export interface EngineRun {
   readonly engine: EngineName;
   readonly durationMs: number;
@@ -48,6 +56,8 @@ export interface EngineRun {
   /** All clients, before the fault. */
   readonly steady: Costs;
   readonly steadyGaps: Gaps;
+  /** Only with zones: `steady`, by where the clients are. */
+  readonly zones?: readonly ZoneRun[];
   /** Null if no fault was injected. */
   readonly fault: FaultRun | null;
   readonly outcomes: { readonly acknowledged: number; readonly refused: number; readonly unknown: number };

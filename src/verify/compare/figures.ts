@@ -12,6 +12,12 @@ export interface Completion {
   readonly outcome: Outcome;
 }
 
+export interface LocatedCompletion extends Completion {
+  /** The node that the client asked. */
+  readonly node: string;
+  readonly isRead: boolean;
+}
+
 export interface Window {
   readonly fromMs: number;
   readonly toMs: number;

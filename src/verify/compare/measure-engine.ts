@@ -3,13 +3,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { seconds } from '../../base/text/figures.js';
 import type { Backend } from '../../cluster/api/backend.js';
 import type { Counters, CountersReader } from '../../cluster/api/observer.js';
-import type { Costs, EngineRun, FaultRun, Gaps } from './engine-run.js';
+import type { Costs, EngineRun, FaultRun, Gaps, ZoneRun } from './engine-run.js';
 import {
   acknowledgedIn,
   allServedAfterMs,
   type Completion,
   longestGapMs,
   longestGapOfAClientMs,
+  type Pace,
   paceOf,
   type Window,
 } from './figures.js';
@@ -91,6 +92,8 @@ class Run {
 
   async allClients(strike: Strike | null): Promise<Omit<EngineRun, 'oneClient' | 'readBack'>> {
     const { durationMs, faultAtMs } = this.schedule;
+    const { backend, plan } = this.measurement;
+    const leader = plan.zones === undefined ? null : await leaderOf(backend);
     void this.load.clients.start();
     await this.wait(SETTLE_MS, 'all clients');
     const before = await this.read();
@@ -100,7 +103,21 @@ class Run {
     const struck = strike === null ? null : await this.strikeAndWait(strike, before.atMs);
     await this.waitUntil(endMs);
     await this.load.clients.stop();
-    return this.report(before, after, struck);
+    const zones = this.zonesBetween(before, after, leader);
+    return { ...this.report(before, after, struck), ...(zones.length > 0 && { zones }) };
+  }
+
+  private zonesBetween(before: Reading, after: Reading, leader: string | null): readonly ZoneRun[] {
+    const window = { fromMs: before.atMs, toMs: after.atMs };
+    return [...(this.measurement.backend.zones ?? [])].map(([name, nodes]) => {
+      const own = this.load.completions.filter(({ node }) => nodes.includes(node));
+      const pace = (ofReads: boolean): Pace =>
+        paceOf(
+          own.filter(({ isRead }) => isRead === ofReads),
+          window,
+        );
+      return { name, hasLeader: nodes.includes(leader ?? ''), writes: pace(false), reads: pace(true) };
+    });
   }
 
   private async strikeAndWait(strike: Strike, startMs: number): Promise<Struck> {

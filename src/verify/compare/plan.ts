@@ -1,10 +1,12 @@
 /** The plan of a comparison, which is the same for every engine. */
 
+import type { ZoneSettings } from '../../contracts/zones/zone-delay.js';
+
 /** The faults of the catalogue that can be timed exactly, by their names in a report. */
 export const FAULTS = ['kill-leader', 'pause', 'isolate'] as const;
 export type CompareFault = (typeof FAULTS)[number];
 
-export interface ComparePlan {
+export interface ComparePlan extends ZoneSettings {
   readonly seed: number;
   readonly nodes: number;
   readonly clients: number;

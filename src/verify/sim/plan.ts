@@ -7,6 +7,13 @@ import { findKind } from '../../contracts/faults/catalogue.js';
 import type { StepPlan } from '../../contracts/faults/plan-fault.js';
 import type { OwnEngineName } from '../../contracts/report/engines.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
+import { delayBetween, type ZoneSettings } from '../../contracts/zones/zone-delay.js';
+import {
+  type NodeZones,
+  type ZoneMembers,
+  zoneMembers,
+  zonesOfFounders,
+} from '../../contracts/zones/zones.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { PaxosReplicaSettings } from '../../server/replica/engines/paxos/paxos-parts.js';
 import { WORKLOAD_NAMES, type Workload } from '../workload/workload.js';
@@ -29,7 +36,7 @@ export type PlannedSharding = Pick<Sharding, 'replicas' | 'shards'>;
 
 export type PaxosPlan = Omit<PaxosReplicaSettings['paxos'], 'requestTicks'>;
 
-export interface Plan {
+export interface Plan extends ZoneSettings {
   readonly seed: number;
   /** Each node, the network and each kind of client has a single random stream. */
   readonly sharesStreams?: true | undefined;
@@ -132,7 +139,7 @@ export interface LastingFaults {
 }
 
 /** The settings that a user can choose; the others are drawn from the seed. `drawPlan` takes a missing switch as off: see `driver/draw-settings.ts`. */
-export interface PlanChoices {
+export interface PlanChoices extends ZoneSettings {
   /** Default: Raft. */
   readonly engine?: OwnEngineName;
   /** Only for Raft. */
@@ -175,6 +182,30 @@ export const DEFAULT_DURATION_MS = 20_000;
 /** The members at the start, all of them voters. */
 export function foundersOf({ nodes, founders }: Plan): readonly NodeId[] {
   return nodes.slice(0, founders);
+}
+
+type ZonedPlan = Pick<Plan, 'nodes' | 'proxy' | 'zoneDelay' | 'zones'>;
+
+/** The nodes that join later take the zones in turn like the founders, and the proxy has none. Undefined without zones. */
+export function nodeZonesOf({ nodes, proxy, zones }: ZonedPlan): NodeZones | undefined {
+  return zonesOfFounders(
+    nodes.filter((id) => id !== proxy),
+    zones,
+  );
+}
+
+export function zonesOf(plan: ZonedPlan, members: readonly NodeId[]): ZoneMembers {
+  const zones = nodeZonesOf(plan);
+  return zoneMembers(
+    plan.zones,
+    members.map((id) => ({ id, zone: zones?.[id] })),
+  );
+}
+
+/** What the distance between their zones adds to the way of a message. */
+export function distanceMsOf(plan: ZonedPlan, from: NodeId, to: NodeId): number {
+  const zones = nodeZonesOf(plan);
+  return delayBetween(plan.zoneDelay, zones?.[from], zones?.[to]);
 }
 
 export function clientCountOf({ connections, workload }: Plan): number {

@@ -3,10 +3,11 @@
 import type { Mode } from '../../cluster/api/status.js';
 import type { EngineName } from '../../contracts/report/engines.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
+import type { ZoneSettings } from '../../contracts/zones/zone-delay.js';
 import type { WorkloadName } from '../workload/workload.js';
 
-/** The mode is that of a temporary cluster. */
-export interface TorturePlan extends Mode {
+/** The mode and the zones are those of a temporary cluster. */
+export interface TorturePlan extends Mode, ZoneSettings {
   readonly engine: EngineName;
   readonly nodes: number;
   /** Of a temporary cluster. */

@@ -6,6 +6,7 @@ import type { FaultPeriod } from '../../cluster/schedule/schedule.js';
 import type { EngineName } from '../../contracts/report/engines.js';
 import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
+import type { ZoneSettings } from '../../contracts/zones/zone-delay.js';
 import type { Violation } from '../check/verdict.js';
 import type { Outcome, RunOperation } from '../workload/operation-log.js';
 import type { CoordinationRecord } from './coordination/records.js';
@@ -68,7 +69,7 @@ export type Finding =
     }
   | { readonly type: 'node lost'; readonly node: string; readonly message: string };
 
-export interface TortureRun extends Mode {
+export interface TortureRun extends Mode, ZoneSettings {
   readonly engine: EngineName;
   readonly nodes: readonly string[];
   /** Left out without shards. */
@@ -119,9 +120,15 @@ export function modeIn({
   };
 }
 
+/** Copies the zones out of a run or its file. */
+export function zonesIn({ zoneDelay, zones }: ZoneSettings): ZoneSettings {
+  return { ...(zones && { zones }), ...(zoneDelay && { zoneDelay }) };
+}
+
 /** To follow the number of nodes: `, 16 shards of 3 replicas`, `, no lease reads`, or nothing. */
 export function settingsText(run: TortureRun): string {
-  const { sharding } = run;
-  if (sharding === undefined) return describeMode(run, run.engine).replace(/^./, ', $&');
-  return `, ${formatCount(sharding.shards, 'shard')} of ${formatCount(sharding.replicas, 'replica')}`;
+  const { sharding, zoneDelay, zones } = run;
+  const located = `${zones ? `, zones ${zones}` : ''}${zoneDelay ? `, zone delay ${zoneDelay}` : ''}`;
+  if (sharding === undefined) return describeMode(run, run.engine).replace(/^./, ', $&') + located;
+  return `, ${formatCount(sharding.shards, 'shard')} of ${formatCount(sharding.replicas, 'replica')}${located}`;
 }

@@ -10,6 +10,7 @@ import { type Backend, controlOf, countedNodesOf } from '../../cluster/api/backe
 import { type ClusterStatus, nodesAndProxyOf } from '../../cluster/api/status.js';
 import type { ScheduledStep } from '../../cluster/schedule/schedule.js';
 import { type ClusterEvent, isSample } from '../../contracts/trace/events.js';
+import type { ZoneSettings } from '../../contracts/zones/zone-delay.js';
 import { Load } from '../workload/clients/load.js';
 import { pipeliningLoad } from '../workload/clients/pipelining-load.js';
 import { Subscribers } from '../workload/clients/subscribers.js';
@@ -37,7 +38,7 @@ import {
   type RunFolder,
 } from './folder/run-folder.js';
 import type { TorturePlan } from './plan.js';
-import type { Finding, Leader, RecordedRun } from './run.js';
+import { type Finding, type RecordedRun, zonesIn } from './run.js';
 
 const OBSERVE_MS = 250;
 const FIRST_REQUEST_MS_MAX = 20_000;
@@ -73,6 +74,10 @@ export interface TortureRequest {
 /** Rejects if the run cannot be recorded. All faults have ended in any case. */
 export function tortureCluster(request: TortureRequest): Promise<RecordedRun> {
   return new Torture(request).run();
+}
+
+function zoneSettingsOf({ zoneDelay, zones }: ClusterStatus): ZoneSettings {
+  return zonesIn({ zoneDelay, zones: zones?.map(({ name }) => name).join() });
 }
 
 class Torture {
@@ -125,6 +130,7 @@ class Torture {
       () => ({
         fromMs: this.nowMs(),
         members: backend.nodes.map(({ id }) => id),
+        zones: backend.zones,
         sent: this.sent,
         open: this.open,
       }),
@@ -186,7 +192,7 @@ class Torture {
   private async recordAll(): Promise<RecordedRun> {
     const { backend, folder, isShared, plan, signal } = this.request;
     const first = await backend.describe();
-    await this.saveBeginning(leadersOf(first));
+    await this.saveBeginning(first);
     const background = [
       this.guard(this.load.start()),
       this.guard(this.pipelining.start()),
@@ -210,7 +216,7 @@ class Torture {
   }
 
   /** What remains if this process is killed. */
-  private async saveBeginning(firstLeaders: readonly Leader[]): Promise<void> {
+  private async saveBeginning(first: ClusterStatus): Promise<void> {
     const { backend, folder, plan } = this.request;
     const reason = 'The run was killed before its end.';
     await folder.writeResult({
@@ -222,11 +228,12 @@ class Torture {
       nodes: this.firstMembers,
       sharding: backend.sharding ?? undefined,
       ...backend.mode,
+      ...zoneSettingsOf(first),
       seed: plan.seed,
       startedAt: this.startedAt,
       healedMs: null,
       endedMs: null,
-      leaders: firstLeaders.map((leader) => ({ ...leader, fromMs: 0, untilMs: 0 })),
+      leaders: leadersOf(first).map((leader) => ({ ...leader, fromMs: 0, untilMs: 0 })),
     });
   }
 
@@ -327,6 +334,7 @@ class Torture {
       nodes: this.firstMembers,
       sharding: backend.sharding ?? undefined,
       ...backend.mode,
+      ...zoneSettingsOf(first),
       seed: plan.seed,
       startedAt: this.startedAt,
       healedMs: this.healedMs ?? endedMs,

@@ -89,3 +89,16 @@ it('every kind that can be named draws steps that a schedule accepts', async () 
   const cluster = { members: NODES, resolve: async (selector: string) => selector.split(',') };
   expect(formatSchedule(await readSchedule(text, cluster, true))).toBe(text);
 });
+
+it('with zones, kills, pauses and partitions also strike each zone that has nodes', () => {
+  const choices = { seed: 1, durationMs: 1_000_000, kinds: parseChaosKinds('all') };
+  const zones = new Map([
+    ['a', ['n1', 'n3']],
+    ['b', ['n2']],
+    ['c', []],
+  ]);
+  expect(new Set(draw({ ...choices, zones }).match(/\S+ zone:\w/g))).toEqual(
+    new Set(['kill', 'pause', 'partition'].flatMap((kind) => [`${kind} zone:a`, `${kind} zone:b`])),
+  );
+  expect(draw({ ...choices, zones: new Map([['a', NODES]]) })).toBe(draw(choices));
+});

@@ -1,6 +1,8 @@
 /** The heartbeat, the election timeout and the message delay of a cluster. */
+
 import { usageError } from '../../../base/errors/user-error.js';
 import { type Tempo, TIMING_MS_MAX } from '../../../contracts/settings/cluster-settings.js';
+import { MESSAGES_PER_TIMEOUT } from '../../../contracts/zones/zone-delay.js';
 
 export interface Timing {
   readonly heartbeatMs: number;
@@ -15,9 +17,6 @@ const TEMPOS: Readonly<Record<Tempo, Timing>> = {
   normal: { heartbeatMs: 50, electionTimeoutMs: 300, messageDelayMs: 0 },
   slow: { heartbeatMs: 1000, electionTimeoutMs: 5000, messageDelayMs: 500 },
 };
-
-/** Two rounds of votes take four messages. An election timeout of this many has room to spare. */
-const MESSAGES_PER_TIMEOUT = 10;
 
 /**
  * Explicit values override the tempo. `distanceMs`: the longest delay between zones. Throws unless a follower can miss one heartbeat

@@ -5,6 +5,7 @@ import type { Flag } from '@oclif/core/interfaces';
 import { usageError } from '../../../base/errors/user-error.js';
 import { isAddressList } from '../../../cluster/api/environment.js';
 import { environmentNameOf } from '../../../cluster/api/settings.js';
+import { checkZones, type ZoneFlags } from '../../../cluster/api/zones.js';
 import { parseSettingValue } from '../../../cluster/settings/read-settings.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
 import {
@@ -17,6 +18,7 @@ import {
   type Setting,
   settingsFor,
 } from '../../../contracts/settings/cluster-settings.js';
+import type { ZoneSettings } from '../../../contracts/zones/zone-delay.js';
 import { flagSource } from '../flags/flag-source.js';
 import { clusterOf, type Invocation, ignored, type Rule } from '../flags/ignored-flags.js';
 import { NODES_FLAG } from '../flags/shared-flags.js';
@@ -81,6 +83,18 @@ export function requireSettings(settings: Pick<ClusterSettings, RaftSetting>, en
   if (lacking === undefined) return;
   const { flag, noun } = RAFT_SETTINGS[lacking as RaftSetting];
   throw usageError('WRONG_ENGINE', `Only Raft has ${noun}.`, `Leave out ${flag}.`);
+}
+
+/** For a check that starts its own clusters. `nodes` is left out if it is not known yet. Throws a usage error. */
+export function requireZones(flags: ZoneFlags, engines: readonly EngineName[], nodes?: number): ZoneSettings {
+  const { zones, 'zone-delay': zoneDelay } = flags;
+  const { refusedBy }: Setting = CLUSTER_SETTINGS.zones;
+  const refusal = engines.map((engine) => refusedBy?.[engine]).find(Boolean);
+  if (refusal !== undefined && (zones ?? zoneDelay) !== undefined)
+    throw usageError('USAGE', refusal, 'Leave out --zones and --zone-delay, or use only raft or paxos.');
+  const settings = { ...(zones !== undefined && { zones }), ...(zoneDelay !== undefined && { zoneDelay }) };
+  checkZones(settings, nodes);
+  return settings;
 }
 
 export function settingFlags<Who extends Setter>(

@@ -3,6 +3,7 @@
 import { factor, seconds, whole } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { formatTable } from '../../../base/text/table.js';
+import { zoneNames } from '../../../contracts/zones/zones.js';
 import type { WrongValue } from '../../../verify/check/final-values.js';
 import type { EngineRun } from '../../../verify/compare/engine-run.js';
 import type { CompareFault, ComparePlan } from '../../../verify/compare/plan.js';
@@ -37,10 +38,15 @@ export function formatComparison(plan: ComparePlan, runs: readonly EngineRun[], 
   ].join('');
 }
 
-function describePlan({ clients, durationMs, nodes, readPercent, seed }: ComparePlan): string {
+function describePlan(plan: ComparePlan): string {
+  const { clients, durationMs, nodes, readPercent, seed, zoneDelay, zones } = plan;
+  const located =
+    zones === undefined
+      ? ''
+      : `\nZones: ${zones}, with ${zoneDelay ? `a delay of ${zoneDelay} each way` : 'no delay'}.`;
   const load = readPercent === 0 ? 'writes' : `${100 - readPercent} % writes, ${readPercent} % reads`;
   const clientCount = clients === 1 ? '1 client' : `${clients} clients`;
-  return `${nodes} nodes, ${clientCount}, ${load}, ${durationMs / 1000} s, seed ${seed}.`;
+  return `${nodes} nodes, ${clientCount}, ${load}, ${durationMs / 1000} s, seed ${seed}.${located}`;
 }
 
 function describeFault(kind: CompareFault | null, { fault }: EngineRun): string {
@@ -71,6 +77,7 @@ function formatFigures(plan: ComparePlan, runs: readonly EngineRun[], paint: Pai
         ['longest gap for a client', (run) => ms(worst(run.steadyGaps.othersMs, run.steadyGaps.victimsMs))],
       ],
     ],
+    ...(plan.zones === undefined ? [] : [['median latency by zone', zoneFigures(plan)] as const]),
     ...(plan.fault === null ? [] : [['after the fault began', faultFigures(unit)] as const]),
     ['total', outcomeFigures(unit)],
   ];
@@ -93,6 +100,21 @@ function costs(unit: string, of: (run: EngineRun) => EngineRun['steady']): reado
     [`messages per ${unit}, all nodes`, (run) => factor(of(run).messagesPerOperation)],
     [`bytes per ${unit}, between nodes`, (run) => whole(of(run).bytesPerOperation)],
     [`fsyncs per ${unit}, all nodes`, (run) => factor(of(run).fsyncsPerOperation)],
+  ];
+}
+
+function zoneFigures({ readPercent, zones }: ComparePlan): readonly Figure[] {
+  const kinds = [
+    ...(readPercent < 100 ? ['writes' as const] : []),
+    ...(readPercent > 0 ? ['reads' as const] : []),
+  ];
+  return [
+    ['zone of the leader', (run) => run.zones?.find(({ hasLeader }) => hasLeader)?.name ?? '-'],
+    ...kinds.flatMap((kind) =>
+      zoneNames(zones).map(
+        (name, at): Figure => [`${kind} in ${name}`, (run) => ms(run.zones?.[at]?.[kind].medianMs ?? null)],
+      ),
+    ),
   ];
 }
 

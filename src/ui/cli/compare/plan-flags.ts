@@ -5,13 +5,16 @@ import { usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
 import { parseDuration } from '../../../base/text/duration.js';
 import { wholeOf } from '../../../base/text/numbers.js';
+import type { ZoneFlags } from '../../../cluster/api/zones.js';
 import { FAULT_KINDS, findKind, requireKind, spellingsOf } from '../../../contracts/faults/catalogue.js';
+import type { EngineName } from '../../../contracts/report/engines.js';
 import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import { type ComparePlan, FAULTS } from '../../../verify/compare/plan.js';
+import { requireZones, settingFlag } from '../clusters/setting-flags.js';
 import { NODES_FLAG, TIME_FLAG } from '../flags/shared-flags.js';
 import { reading, wholeFlag } from '../flags/value-flags.js';
 
-export interface CompareFlags {
+export interface CompareFlags extends ZoneFlags {
   readonly nodes: number;
   readonly clients: number;
   /** In milliseconds. */
@@ -45,6 +48,12 @@ export const compareFlags = {
     default: 3,
     description: 'Number of nodes per cluster.',
   }),
+  zones: settingFlag(
+    'zones',
+    'up',
+    'Put the nodes into these zones in turn, such as a,b,c, and show the latency in each.',
+  ),
+  'zone-delay': settingFlag('zone-delay'),
   clients: wholeFlag(
     1,
     CLIENTS_MAX,
@@ -76,7 +85,7 @@ export const compareFlags = {
 };
 
 /** Throws a usage error if the flags contradict each other. */
-export function planOf(flags: CompareFlags): ComparePlan {
+export function planOf(flags: CompareFlags, engines: readonly EngineName[] = []): ComparePlan {
   const fault = FAULTS.find((name) => findKind(name) === findKind(flags.fault ?? '')) ?? null;
   const { nodes, clients, keys, reads, seed, time } = flags;
   if (fault !== null && nodes < NODES_FOR_A_FAULT_MIN) {
@@ -86,7 +95,8 @@ export function planOf(flags: CompareFlags): ComparePlan {
       `Use --nodes ${NODES_FOR_A_FAULT_MIN} or more.`,
     );
   }
-  return { fault, nodes, clients, keys, readPercent: reads, seed, durationMs: time };
+  const zones = requireZones(flags, engines, nodes);
+  return { fault, nodes, ...zones, clients, keys, readPercent: reads, seed, durationMs: time };
 }
 
 function parseSpan(text: string): number {

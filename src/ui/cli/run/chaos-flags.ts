@@ -126,6 +126,7 @@ function drawnSchedules(flags: ChaosFlags, engine: EngineName): Schedules {
           seed,
           nodes: countedNodesOf(backend).map(({ id }) => id),
           shards: backend.sharding?.shards,
+          zones: backend.zones,
         }),
       drawnBy: `--chaos --seed ${seed}${others}`,
     };

@@ -11,11 +11,13 @@ import { ENGINES } from '../../../contracts/report/engines.js';
 import { reasonAgainstName, SELECTOR_WORDS } from '../../../contracts/report/node-names.js';
 import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import { shardIds } from '../../../contracts/shards/slots.js';
+import { zoneNames } from '../../../contracts/zones/zones.js';
 import {
   numberedNodes,
   type PlanChoices,
   type PlannedSchedule,
   PROXY_NAME,
+  zonesOf,
 } from '../../../verify/sim/plan.js';
 
 const NODES_MIN = 3;
@@ -23,7 +25,7 @@ const NODES_MIN = 3;
 /** Without a chosen size, the cluster is the smallest one on which every step is valid. Throws usage errors. */
 export async function fitSchedule(
   text: string,
-  { engine = 'raft', keepsConnections, nodeCount, sharding }: PlanChoices,
+  { engine = 'raft', keepsConnections, nodeCount, sharding, zones }: PlanChoices,
 ): Promise<PlannedSchedule> {
   const { hasLeader } = ENGINES[engine];
   const proxy = keepsConnections ? PROXY_NAME : undefined;
@@ -43,11 +45,12 @@ export async function fitSchedule(
       eligible: voters,
       leader: null,
     };
+    const located = zonesOf({ nodes: voters, zones }, voters);
     const resolve = async (selector: string): Promise<readonly string[]> =>
-      resolveSelector(normalSelector(selector, members, proxy), { ...cluster, random: () => 0 });
+      resolveSelector(normalSelector(selector, members, proxy, located), { ...cluster, random: () => 0 });
     return readSchedule(text, { members, proxy, resolve }, hasLeader);
   };
-  for (let count = nodeCount ?? NODES_MIN; ; count += 1) {
+  for (let count = nodeCount ?? Math.max(NODES_MIN, zoneNames(zones).length); ; count += 1) {
     const founders = [...numberedNodes(count - own.length), ...own].slice(0, count);
     try {
       return { founders, steps: await read(founders) };

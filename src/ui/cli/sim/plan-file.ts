@@ -4,6 +4,7 @@ import * as v from 'valibot';
 import { parseJson } from '../../../base/input/json-file.js';
 import { checkShape, fields } from '../../../base/input/schema.js';
 import { readUserFile } from '../../../base/input/user-file.js';
+import { checkZones } from '../../../cluster/api/zones.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { Plan } from '../../../verify/sim/plan.js';
@@ -43,6 +44,7 @@ export function readPlanFile(file: string): PlanInFile {
   checkFormat('plan', file, content, 'usage');
   const { current, isConverted } = migratePlanFile(content);
   const { plan, bug, invariant } = checkShape(FILE, current, source);
+  checkZones(plan);
   return {
     plan,
     bug: bug === null ? null : findBug(bug).name,

@@ -9,6 +9,7 @@ import { formatDuration, parseWhole } from '../../../base/text/duration.js';
 import { splitList } from '../../../base/text/list.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { shardingOf } from '../../../cluster/api/sharding.js';
+import type { ZoneFlags } from '../../../cluster/api/zones.js';
 import { FAULT_KINDS, findKind, requireKind } from '../../../contracts/faults/catalogue.js';
 import type { FaultKind } from '../../../contracts/faults/fault-kind.js';
 import { OWN_ENGINE_NAMES, type OwnEngineName } from '../../../contracts/report/engines.js';
@@ -26,7 +27,7 @@ import {
   SIMULATED_WORKLOADS,
   type SimulatedWorkload,
 } from '../../../verify/sim/plan.js';
-import { requireSettings, settingFlag } from '../clusters/setting-flags.js';
+import { requireSettings, requireZones, settingFlag } from '../clusters/setting-flags.js';
 import type { CommandContext } from '../command-context.js';
 import { readTextFile } from '../faults/text-file.js';
 import { NODES_FLAG, TIME_FLAG } from '../flags/shared-flags.js';
@@ -64,6 +65,12 @@ export const planFlags = {
     helpValue: 'COUNT',
   }),
   replicas: settingFlag('replicas'),
+  zones: settingFlag(
+    'zones',
+    'up',
+    'Put the nodes into these zones in turn, such as a,b,c. Faults then strike whole zones too.',
+  ),
+  'zone-delay': settingFlag('zone-delay'),
   'lease-reads': boolean({
     allowNo: true,
     description: 'Let leaders answer reads under a read lease; only under raft. Default: in most runs.',
@@ -111,7 +118,7 @@ export const seedArgument = customArgument<number>({
   parse: async (text) => readFrom('SEED', text, parseSeed),
 });
 
-export interface PlanFlags {
+export interface PlanFlags extends ZoneFlags {
   readonly engine?: OwnEngineName | undefined;
   /** In milliseconds. */
   readonly time?: number | undefined;
@@ -165,6 +172,7 @@ export function parsePlanFlags(flags: PlanFlags): PlanRequest {
   return {
     choices: {
       ...chosen,
+      ...requireZones(flags, [], nodes ?? NODES_MAX),
       ...(leaseReads !== undefined && { leaseReads }),
       ...(adaptiveHeartbeat !== undefined && { adaptiveHeartbeat }),
       ...(flags.sync !== undefined && { noSync }),
@@ -229,6 +237,8 @@ export function flagWords({ choices, bug, scheduleFile }: PlanRequest): string {
   if (sharding !== undefined) words.push(`--shards ${sharding.shards}`);
   if (sharding !== undefined && sharding.replicas !== DEFAULT_REPLICAS)
     words.push(`--replicas ${sharding.replicas}`);
+  if (choices.zones !== undefined) words.push(`--zones ${choices.zones}`);
+  if (choices.zoneDelay !== undefined) words.push(`--zone-delay ${choices.zoneDelay}`);
   const switches = {
     'lease-reads': leaseReads,
     'adaptive-heartbeat': choices.adaptiveHeartbeat,

@@ -5,6 +5,8 @@ import { fields } from '../../../base/input/schema.js';
 import { LOCK_TTL_MS_MAX, LOCK_TTL_MS_MIN } from '../../../base/resp/lock-limits.js';
 import { canShard, OWN_ENGINE_NAMES } from '../../../contracts/report/engines.js';
 import { SHARDS_MAX } from '../../../contracts/shards/slots.js';
+import { parseZoneDelay } from '../../../contracts/zones/zone-delay.js';
+import { parseZones } from '../../../contracts/zones/zones.js';
 import { OPERATION_NAMES } from '../../../verify/sim/connections/operations/operations.js';
 import { PROGRAM_NAMES } from '../../../verify/sim/connections/programs/programs.js';
 import { DRAWN_NAMES } from '../../../verify/sim/faults/variants.js';
@@ -70,6 +72,8 @@ const connections = fields({
 const anyPlan: v.GenericSchema<unknown, Plan> = fields({
   engine: v.picklist(OWN_ENGINE_NAMES),
   sharding: v.optional(fields({ shards: whole(1, SHARDS_MAX), replicas: whole(1, PLAN_NODES_MAX) })),
+  zones: v.optional(v.pipe(v.string(), v.transform(parseZones))),
+  zoneDelay: v.optional(v.pipe(v.string(), v.transform(parseZoneDelay))),
   paxos: fields({
     resendTicks: count,
     roundsMax: count,

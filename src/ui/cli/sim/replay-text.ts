@@ -7,7 +7,7 @@ import { ENGINES, type OwnEngineName } from '../../../contracts/report/engines.j
 import type { RunOutcome } from '../../../verify/sim/campaigns/worker-protocol.js';
 import { lastingText } from '../../../verify/sim/checkers/final/lasting-faults.js';
 import type { Plan, PlannedFault } from '../../../verify/sim/plan.js';
-import { clientCountOf } from '../../../verify/sim/plan.js';
+import { clientCountOf, zonesOf } from '../../../verify/sim/plan.js';
 import { countText, nodesText } from './figures.js';
 
 const WIDTH = 80;
@@ -19,6 +19,7 @@ export function formatPlan(plan: Plan, bug: string | null, paint: Paint): string
     paint('bold', planTitle(plan)),
     timingText(plan),
     ...settingsLines(plan),
+    ...zonesLines(plan),
     ...(bug === null ? [] : [`Planted bug: ${paint('yellow', bug)}`]),
     ...wrapWords(faultsText(faults), WIDTH),
     ...(lasting === undefined
@@ -58,6 +59,12 @@ function settingsLines({ idleHeartbeatMs, leaseMs, syncsInBackground }: Plan): r
     ...(syncsInBackground ? ['no syncs'] : []),
   ];
   return settings.length === 0 ? [] : [`Settings: ${settings.join(', ')}.`];
+}
+
+function zonesLines(plan: Plan): readonly string[] {
+  const zones = [...zonesOf(plan, plan.nodes)].map(([name, nodes]) => `${name} (${nodes.join(' ')})`);
+  const delay = plan.zoneDelay === undefined ? '' : `, with a delay of ${plan.zoneDelay}`;
+  return zones.length === 0 ? [] : wrapWords(`Zones: ${zones.join(', ')}${delay}.`, WIDTH);
 }
 
 /** For example `Planned faults: 3 crash, 1 partition.` */

@@ -7,6 +7,7 @@ import { alternatives } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
 import { type ShardingChoice, shardingOf } from '../../../cluster/api/sharding.js';
 import { modeOf } from '../../../cluster/api/status.js';
+import type { ZoneFlags } from '../../../cluster/api/zones.js';
 import {
   DRAWABLE_KINDS,
   DRAWN_KINDS,
@@ -18,7 +19,7 @@ import { ENGINE_NAMES, ENGINES, type EngineName } from '../../../contracts/repor
 import { CLUSTER_SETTINGS, NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import type { TorturePlan } from '../../../verify/torture/plan.js';
 import { WORKLOAD_NAMES, type WorkloadName } from '../../../verify/workload/workload.js';
-import { requireSettings, settingFlag } from '../clusters/setting-flags.js';
+import { requireSettings, requireZones, settingFlag } from '../clusters/setting-flags.js';
 import { NODES_FLAG, TIME_FLAG } from '../flags/shared-flags.js';
 import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
 
@@ -52,6 +53,8 @@ export const tortureFlags = {
   }),
   shards: settingFlag('shards'),
   replicas: settingFlag('replicas'),
+  zones: settingFlag('zones'),
+  'zone-delay': settingFlag('zone-delay'),
   sync: settingFlag('sync'),
   'lease-reads': settingFlag('lease-reads'),
   'adaptive-heartbeat': settingFlag('adaptive-heartbeat'),
@@ -129,6 +132,8 @@ export const tortureFlags = {
       'nodes',
       'shards',
       'replicas',
+      'zones',
+      'zone-delay',
       'sync',
       'lease-reads',
       'adaptive-heartbeat',
@@ -142,7 +147,7 @@ export const tortureFlags = {
   }),
 };
 
-export interface TortureFlags extends ShardingChoice {
+export interface TortureFlags extends ShardingChoice, ZoneFlags {
   readonly engine?: EngineName | undefined;
   readonly nodes?: number | undefined;
   readonly sync?: boolean | undefined;
@@ -192,6 +197,7 @@ export function planOf(flags: TortureFlags, schedule: string | null): TorturePla
     engine,
     nodes,
     sharding,
+    ...requireZones(flags, [engine], nodes),
     ...modeOf({ adaptiveHeartbeat, keepsConnections, leaseReads, sync }),
     durationMs: time,
     clients,

@@ -3,7 +3,7 @@
 import { replyToJson } from '../../../base/text/reply-text.js';
 import type { Mode } from '../../../cluster/api/status.js';
 import { figuresOf } from '../../../verify/torture/figures.js';
-import { type Finding, modeIn, type TortureRun } from '../../../verify/torture/run.js';
+import { type Finding, modeIn, type TortureRun, zonesIn } from '../../../verify/torture/run.js';
 import { violationToJson } from '../check/verdict-json.js';
 
 interface FindingJson {
@@ -19,6 +19,8 @@ export interface RunJson
     | 'engine'
     | 'nodes'
     | 'sharding'
+    | 'zones'
+    | 'zoneDelay'
     | keyof Mode
     | 'seed'
     | 'startedAt'
@@ -40,6 +42,7 @@ export function runToJson(run: TortureRun): RunJson {
     nodes,
     sharding: run.sharding,
     ...modeIn(run),
+    ...zonesIn(run),
     seed,
     startedAt,
     healedMs,

@@ -6,6 +6,7 @@ import type { Progress } from '../../../base/system/progress.js';
 import { type Backend, countedNodesOf } from '../../../cluster/api/backend.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
 import { parseCondition } from '../../../cluster/api/condition.js';
+import { zoneFlagsOf } from '../../../cluster/api/zones.js';
 import { drawSchedule } from '../../../cluster/schedule/draw-schedule.js';
 import { parseSchedule, type ScheduledStep } from '../../../cluster/schedule/schedule.js';
 import { isForApplicationsOnly, type StepPlan } from '../../../contracts/faults/plan-fault.js';
@@ -83,6 +84,7 @@ function record(request: TortureRequest, signal: AbortSignal): Promise<Recording
         engine,
         nodes,
         ...sharding,
+        ...zoneFlagsOf(plan),
         sync: true,
         backgroundSync,
         'lease-reads': leaseReads === true,
@@ -137,6 +139,7 @@ export async function scheduleOf(
     nodes,
     engine,
     shards: sharding?.shards,
+    zones: backend.zones,
     proxy: strikesProxy ? backend.proxy : undefined,
   });
 }

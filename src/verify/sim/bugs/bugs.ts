@@ -81,6 +81,7 @@ import { droppedBeforeCommit } from './shards/dropped-before-commit.js';
 import { formerReplicaReads } from './shards/former-replica-reads.js';
 import { leaseKeptAfterMove } from './shards/lease-kept-after-move.js';
 import { longestCopyRecovered } from './shards/longest-copy-recovered.js';
+import { moveIgnoresZones } from './shards/move-ignores-zones.js';
 import { moveNotSynced } from './shards/move-not-synced.js';
 import { oldPlacementFollowed } from './shards/old-placement-followed.js';
 
@@ -163,6 +164,7 @@ const shardBugs: readonly PlantedBug[] = [
   formerReplicaReads,
   leaseKeptAfterMove,
   longestCopyRecovered,
+  moveIgnoresZones,
   moveNotSynced,
   oldPlacementFollowed,
 ];

@@ -15,7 +15,7 @@ export interface PlantedBug extends Sabotage {
   /** What the clients use unless the user chooses. Default: only strings. */
   readonly workload?: SimulatedWorkload;
   /** The settings and the rare fault of its runs. */
-  readonly needs?: Pick<PlanChoices, 'adaptiveHeartbeat' | 'leaseReads' | 'noSync' | 'rareFault'>;
+  readonly needs?: Pick<PlanChoices, 'adaptiveHeartbeat' | 'leaseReads' | 'noSync' | 'rareFault' | 'zones'>;
   /** The search for a seed begins with the plans that have many of these faults. Worth giving for a bug that rarely shows. */
   readonly exposedBy?: readonly string[];
   /** Among those, it begins with the plans whose settings favour the bug. */

@@ -8,7 +8,7 @@ import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { PlannedFault } from '../plan.js';
 import type { ClientWorld } from './clients/client.js';
 import type { Machine } from './machine.js';
-import { RECOVERY_MS } from './promises.js';
+import { recoveryMsOf } from './promises.js';
 
 /** These keep only the nodes that they strike from serving. */
 const OF_NODES: readonly string[] = ['kill', 'stop', 'restart', 'pause', 'partition', 'lost-connection'];
@@ -35,7 +35,7 @@ export class KeptConnections {
     const kind = findKind(name)?.name ?? name;
     if (phase === 'ends' || HARMLESS.includes(kind)) return;
     for (const node of struck)
-      this.awayUntilMs.set(node, Math.max(this.awayUntilMs.get(node) ?? 0, untilMs + RECOVERY_MS));
+      this.awayUntilMs.set(node, Math.max(this.awayUntilMs.get(node) ?? 0, untilMs + recoveryMsOf(plan)));
     const away = [...this.awayUntilMs].filter(([, atMs]) => atMs > queue.nowMs);
     const voters = Math.min(plan.founders, plan.sharding?.replicas ?? plan.founders);
     const isSurvivable = (OF_NODES.includes(kind) || kind === 'transfer') && 2 * away.length < voters;

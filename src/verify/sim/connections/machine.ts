@@ -4,7 +4,7 @@ import type { ClientHost } from '../../../base/host/client-host.js';
 import type { Scheduler } from '../../../base/host/scheduler.js';
 import { ANY_DELAY, Timeouts } from '../../../base/progress/timeouts.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
-import type { ConnectionPlan, Plan } from '../plan.js';
+import { type ConnectionPlan, nodeZonesOf, type Plan } from '../plan.js';
 import { ViolationError } from '../violation.js';
 import type { ClientPorts } from '../workload/clients.js';
 import { NodeClock } from '../world/clock.js';
@@ -30,9 +30,11 @@ export interface Machine extends ClientPorts {
   readonly allowManyListeners: ClientHost['allowManyListeners'];
 }
 
-export function addressesOf({ nodes }: Plan): readonly MemberAddress[] {
-  return nodes.map((id, at) => ({
+export function addressesOf(plan: Plan): readonly MemberAddress[] {
+  const zones = nodeZonesOf(plan);
+  return plan.nodes.map((id, at) => ({
     id,
+    ...(zones && { zone: zones[id] }),
     host: '127.0.0.1',
     clientPort: ENDPOINT_PORT + 1 + at,
     peerPort: PEER_PORT + 1 + at,

@@ -1,5 +1,6 @@
 /** What a cluster promises its clients in a run. That follows from the faults, so it stays right when a plan is shrunk or scheduled. */
 
+import { slowdownOf } from '../faults/slowness.js';
 import type { Plan, PlannedFault } from '../plan.js';
 
 /** A node that is slower than this is more than starved: its requests may time out. */
@@ -20,24 +21,29 @@ export interface Promises {
   readonly knowsOutcomes: boolean;
 }
 
-export function promisesOf({ connections, engine, faults, founders, leaseMs = 0, sharding }: Plan): Promises {
+export function recoveryMsOf(plan: Plan): number {
+  return RECOVERY_MS * slowdownOf(plan);
+}
+
+export function promisesOf(plan: Plan): Promises {
+  const { connections, engine, faults, founders, leaseMs = 0, sharding } = plan;
+  const recoveryMs = recoveryMsOf(plan);
   const hasSpare = Math.min(founders, sharding?.replicas ?? founders) >= 3;
   const losesNoReply =
     hasSpare && faults.every(isGentle) && !connections?.endpointStops.some(({ isKill }) => isKill);
   const stopsAll = faults.some(({ amount, name }) => name === 'stop' && amount === TOGETHER);
   // A saved plan may have a lease so long that it holds off the election until requests time out.
   const knowsOutcomes =
-    hasSpare && engine === 'raft' && leaseMs <= RECOVERY_MS && faults.every(isSingleFailure);
+    hasSpare &&
+    engine === 'raft' &&
+    leaseMs <= recoveryMs &&
+    faults.every((fault, at) => isSingleFailure(fault, (faults[at - 1]?.untilMs ?? 0) + recoveryMs));
   return { losesNoReply, failsNoRequest: losesNoReply && !stopsAll, knowsOutcomes };
 }
 
-function isSingleFailure(
-  { atMs, name, target }: PlannedFault,
-  at: number,
-  all: readonly PlannedFault[],
-): boolean {
+function isSingleFailure({ atMs, name, target }: PlannedFault, recoveredMs: number): boolean {
   const isOfOne = target === 'leader' || (typeof target !== 'string' && target.length === 1);
-  return ['crash', 'pause'].includes(name) && isOfOne && atMs >= (all[at - 1]?.untilMs ?? 0) + RECOVERY_MS;
+  return ['crash', 'pause'].includes(name) && isOfOne && atMs >= recoveredMs;
 }
 
 function isGentle({ amount, name, words }: PlannedFault): boolean {

@@ -1,6 +1,7 @@
 /** Draws the clients, programs, links and faults of a run with connections. Drains and the endpoint have fixed times, so the nodes get real ones. */
 
 import { Random } from '../../../base/random/random.js';
+import { zoneNames } from '../../../contracts/zones/zones.js';
 import { RECEIPT_MS } from '../../../server/store/receipts/receipt-table.js';
 import { programsFor } from '../connections/programs/programs.js';
 import { FEW_DEAF_CLIENTS, RECOVERY_MS, STARVED_MS_MAX, TOGETHER } from '../connections/promises.js';
@@ -45,10 +46,11 @@ const STOP_MS = 5000;
 /** Each run has only a few programs, which keeps it cheap and varies what they meet. */
 const PROGRAM_COUNTS = [1, 1, 2];
 
-export function withConnections(drawn: Plan, { faults, nodeCount, schedule }: PlanChoices): Plan {
+export function withConnections(drawn: Plan, { faults, nodeCount, schedule, zones }: PlanChoices): Plan {
   const random = new Random(drawn.seed, 'connections');
   const isGentle = random.chance(GENTLE_RUNS);
-  const founders = nodeCount ?? Math.max(drawn.sharding?.replicas ?? 0, random.pick([3, 3, 3, 4]));
+  const founders =
+    nodeCount ?? Math.max(drawn.sharding?.replicas ?? 0, zoneNames(zones).length, random.pick([3, 3, 3, 4]));
   const own = { ...drawn, founders, nodes: numberedNodes(founders) };
   const isFree = faults === undefined && schedule === undefined;
   const drawOthers = random.chance(SINGLE_FAILURE_RUNS) ? drawSingleFailures : drawHarshFaults;

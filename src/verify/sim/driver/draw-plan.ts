@@ -7,6 +7,7 @@
 import { Random } from '../../../base/random/random.js';
 import type { StepPlan } from '../../../contracts/faults/plan-fault.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
+import { zoneNames } from '../../../contracts/zones/zones.js';
 import { drawWorkload, ofSingleKeys, withApplications } from '../../workload/workload.js';
 import { drawFaults, drawLastingFaults, withLeaseFaults } from '../faults/draw-faults.js';
 import { DEMOTED, drawSpareCount, KEPT } from '../faults/draw-member-changes.js';
@@ -29,6 +30,7 @@ import { withOperations } from './draw-operations.js';
 import { withoutSyncs, withRareFault } from './draw-outages.js';
 import { withPeers } from './draw-peers.js';
 import { withProxy, withStruckProxy } from './draw-proxy.js';
+import { withZones } from './draw-zones.js';
 
 const FOUNDERS: readonly number[] = [1, 2, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];
 /** The share of runs in which the members of the cluster change. */
@@ -77,10 +79,11 @@ export function drawPlan(seed: number, chosen: PlanChoices = {}): Plan {
       ? withSlowness(asPaxosPlan(drawn, choices), choices.faults)
       : asRaftPlan(withSlowness(drawn, choices.faults), choices);
   const ofClients = withoutSyncs(withBursts(withWorkload(ofEngine, choices), choices), choices);
-  const { durationMs, faults, schedule } = choices;
+  const { faults, schedule } = choices;
   const hasProxy = choices.workload === 'proxy' && ofClients.engine === 'raft' && !ofClients.sharding;
-  if (hasProxy && !schedule) return withStruckProxy(ofClients, choices);
-  const plan = schedule ? withSchedule(ofClients, schedule, durationMs) : withRareFault(ofClients, choices);
+  if (hasProxy && !schedule) return withStruckProxy(withZones(ofClients, choices), choices);
+  const faulty = schedule ? withSchedule(ofClients, schedule, choices) : withRareFault(ofClients, choices);
+  const plan = withZones(faulty, choices);
   // What these draw depends on what the cluster promises, and so on the final faults.
   if (plan.connections) return withOperations(withPrograms(withPeers(withProxy(plan, choices))), choices);
   const lasting = drawLastingFaults(new Random(seed, 'lasting faults'), faults);
@@ -178,9 +181,9 @@ function withWorkload(plan: Plan, choices: PlanChoices): Plan {
   return { ...plan, workload, snapshotChunkBytesMax, ...(isWatched && { watchers }) };
 }
 
-function withSchedule(drawn: Plan, { founders, steps }: PlannedSchedule, chosenMs?: number): Plan {
+function withSchedule(drawn: Plan, { founders, steps }: PlannedSchedule, choices: PlanChoices): Plan {
   const endMs = steps.reduce((last, { atMs, plan }) => Math.max(last, atMs + (plan.forMs ?? 0)), 0);
-  const durationMs = chosenMs ?? endMs + AFTER_SCHEDULE_MS;
+  const durationMs = choices.durationMs ?? endMs + AFTER_SCHEDULE_MS;
   const faults = steps
     .filter(({ atMs }) => atMs < durationMs)
     .map(({ atMs, plan: { forMs, kind, text } }) => {
@@ -188,7 +191,9 @@ function withSchedule(drawn: Plan, { founders, steps }: PlannedSchedule, chosenM
       const untilMs = Math.min(durationMs, atMs + (forMs ?? (isOverAtOnce ? 0 : durationMs)));
       return { name: kind.name, atMs, untilMs, target: [], amount: 0, words: text.split(' ') };
     });
-  const spareCount = steps.reduce((count, { plan }) => count + joiningMax(plan, founders.length), 0);
+  const joining = steps.reduce((count, { plan }) => count + joiningMax(plan, founders.length), 0);
+  // Any zone may need all of the new nodes.
+  const spareCount = joining * Math.max(1, zoneNames(choices.zones).length);
   const names = [...new Set([...founders, ...numberedNodes(PLAN_NODES_MAX - founders.length)])];
   return {
     ...drawn,
@@ -230,8 +235,8 @@ function asPaxosPlan(plan: Plan, { hasDuels }: PlanChoices): Plan {
 function drawRaftPlan(seed: number, choices: PlanChoices): Plan {
   const random = new Random(seed, 'plan');
   const durationMs = choices.durationMs ?? DEFAULT_DURATION_MS;
-  const founders =
-    choices.nodeCount ?? random.pick(choices.sharding === undefined ? FOUNDERS : SHARDED_FOUNDERS);
+  const sizes = choices.sharding === undefined ? FOUNDERS : SHARDED_FOUNDERS;
+  const founders = choices.nodeCount ?? Math.max(zoneNames(choices.zones).length, random.pick(sizes));
   const spareCount = changesMembers(random, choices) ? drawSpareCount(random.stream('spares')) : 0;
   const nodes = numberedNodes(founders + spareCount);
   const heartbeatTicks = random.integer(1, 4);

@@ -2,7 +2,7 @@
 
 import { Random } from '../../../base/random/random.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
-import { RECOVERY_MS } from '../connections/promises.js';
+import { recoveryMsOf } from '../connections/promises.js';
 import { inOrder } from '../faults/draw-faults.js';
 import { type Plan, type PlanChoices, type PlannedFault, PROXY_NAME } from '../plan.js';
 
@@ -107,17 +107,19 @@ export function withStruckProxy(plan: Plan, { faults: allowed }: PlanChoices): P
   return { ...plan, nodes: [...nodes, PROXY_NAME], proxy: PROXY_NAME, faults: inOrder(faults) };
 }
 
-function drawSingleFailures(random: Random, { durationMs, engine, nodes }: Plan): readonly PlannedFault[] {
+function drawSingleFailures(random: Random, plan: Plan): readonly PlannedFault[] {
+  const { durationMs, engine, nodes } = plan;
+  const recoveryMs = recoveryMsOf(plan);
   const { hasLeader } = ENGINES[engine];
   const kinds = KINDS.filter((name) => hasLeader || name !== 'transfer');
   const faults: PlannedFault[] = [];
-  for (let atMs = JOINED_MS + random.between(0, RECOVERY_MS); atMs < durationMs;) {
+  for (let atMs = JOINED_MS + random.between(0, recoveryMs); atMs < durationMs;) {
     const name = random.pick(kinds);
     const untilMs = Math.min(durationMs, atMs + random.pick(LENGTHS_MS));
     const target = name === 'transfer' || (hasLeader && random.chance(0.7)) ? 'leader' : [random.pick(nodes)];
     const amountMax = name === 'transfer' ? nodes.length - 1 : Number(name === 'one-way-partition');
     faults.push({ name, atMs, untilMs, target, amount: random.integer(0, amountMax) });
-    atMs = untilMs + random.between(1, 2) * RECOVERY_MS;
+    atMs = untilMs + random.between(1, 2) * recoveryMs;
   }
   return faults;
 }

@@ -26,14 +26,14 @@ import { withPastFiles } from '../connections/operations/kept-past.js';
 import { Nemesis } from '../faults/nemesis.js';
 import { Operator } from '../faults/operator.js';
 import { hasRecoveredShards } from '../faults/survival.js';
-import { foundersOf, hasOutages, type Plan, type PlannedFault } from '../plan.js';
+import { distanceMsOf, foundersOf, hasOutages, type Plan, type PlannedFault, zonesOf } from '../plan.js';
 import type { Violation, ViolationError } from '../violation.js';
 import { type ClientObserver, type ClientPorts, Clients } from '../workload/clients.js';
 import { JudgingClients } from '../workload/judging-clients.js';
 import { keyPrefixesOf } from '../workload/key-prefixes.js';
 import { EventQueue } from '../world/event-queue.js';
 import { FrontEnd } from '../world/front-end.js';
-import { Network, type SimulatedLink } from '../world/network.js';
+import { Network, type NetworkObserver, type SimulatedLink } from '../world/network.js';
 import { RandomStreams } from '../world/random-streams.js';
 import type { Sabotage } from '../world/replicas.js';
 import { type NodePorts, SimulatedNode } from '../world/simulated-node.js';
@@ -123,7 +123,7 @@ export class Simulation {
     const streams = (name: string): RandomStreams => new RandomStreams(plan, name);
     this.engine = plan.sharding === undefined ? ENGINES[plan.engine] : shardedEngine(plan.sharding);
     this.checker = this.engine.checker(plan, hasOutages(plan) ? () => this.nowMs : undefined);
-    this.network = new Network(this.queue, streams('network'), plan.latency, {
+    const observer: NetworkObserver = {
       sent: (transmission) => {
         this.step({ type: 'sent', timeMs: this.nowMs, transmission });
         this.observeMessage(transmission.from, transmission.message);
@@ -135,7 +135,9 @@ export class Simulation {
         if (plan.connections?.peers === undefined)
           this.byId.get(transmission.to)?.receive(transmission.from, transmission.message);
       },
-    });
+    };
+    const distanceMs = (from: NodeId, to: NodeId): number => distanceMsOf(plan, from, to);
+    this.network = new Network(this.queue, streams('network'), plan.latency, observer, distanceMs);
     this.nodes = plan.nodes.map((id) => this.createNode(id, streams(`node ${id}`)));
     this.byId = new Map(this.nodes.map((node) => [node.id, node]));
     this.outages = new Outages(plan, this.checker, this.nodes, this.queue);
@@ -303,6 +305,7 @@ export class Simulation {
       random: new RandomStreams(plan, 'operator'),
       durationMs: plan.durationMs,
       observer: this.clientObserver,
+      zonesOf: (members) => zonesOf(plan, members),
       proxy: plan.proxy,
     });
     if (plan.proxy !== undefined) operator.addProxy();

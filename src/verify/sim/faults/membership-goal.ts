@@ -30,7 +30,7 @@ export function nextChange(
   if (wanted.length === 0) return null;
   const members = membersOf(configuration).filter((id) => id !== proxy);
   const joining = wanted.filter((id) => !members.includes(id));
-  if (joining.length > 0) return { ...NO_CHANGE, add: joining.map(addressOf) };
+  if (joining.length > 0) return { ...NO_CHANGE, add: joining.map((id) => addressOf(id)) };
   const promote = wanted.filter((id) => !configuration.voters.includes(id));
   const others = members.filter((id) => !wanted.includes(id));
   // With shards, a voter is demoted first, which moves its replicas away.
@@ -52,8 +52,8 @@ function changeOfOthers(
 }
 
 /** Simulated messages need no address, but every member has one. */
-export function addressOf(id: NodeId): MemberAddress {
-  return { id, host: id, clientPort: 1, peerPort: 1 };
+export function addressOf(id: NodeId, zone?: string): MemberAddress {
+  return { id, host: id, clientPort: 1, peerPort: 1, ...(zone !== undefined && { zone }) };
 }
 
 /** For transcripts. */

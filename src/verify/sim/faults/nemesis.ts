@@ -145,8 +145,9 @@ export class Nemesis {
 
   /** As on a real cluster, a step that is not possible is reported and skipped. */
   private async takeStep(fault: PlannedFault): Promise<void> {
-    const { engine, nodes, notify, proxy, queue, random } = this.ports;
-    const members = nodes.filter(({ isDeployed }) => isDeployed).map(({ id }) => id);
+    const { engine, nodes, notify, operator, proxy, queue, random } = this.ports;
+    const deployed = nodes.filter(({ isDeployed }) => isDeployed);
+    const members = deployed.map(({ id }) => id);
     const voters = members.filter((id) => id !== proxy);
     const running = nodes
       .filter(({ id, isPaused, replica }) => replica !== null && !isPaused && id !== proxy)
@@ -163,7 +164,7 @@ export class Nemesis {
       random: random.of('selectors').next,
     };
     const resolve = async (typed: string): Promise<readonly string[]> => {
-      const selector = normalSelector(typed, members, proxy);
+      const selector = normalSelector(typed, members, proxy, operator.zonesOf(deployed));
       const eligible = selector === 'random' && running.length > 0 ? running : voters;
       return resolveSelector(selector, { ...cluster, eligible });
     };

@@ -5,6 +5,7 @@
 
 import type { Random } from '../../../base/random/random.js';
 import { OK } from '../../../base/resp/reply.js';
+import { smallestZone, type ZoneMembers } from '../../../contracts/zones/zones.js';
 import { enterChange, type MemberChange } from '../../../protocols/consensus/member-change.js';
 import { isQuorum, membersOf } from '../../../protocols/consensus/quorum.js';
 import type { Configuration, NodeId } from '../../../protocols/consensus/types.js';
@@ -12,7 +13,7 @@ import { ViolationError } from '../violation.js';
 import type { ClientObserver } from '../workload/clients.js';
 import type { EventQueue } from '../world/event-queue.js';
 import type { SimulatedNode } from '../world/simulated-node.js';
-import { commandOf, type MembershipGoal, nextChange } from './membership-goal.js';
+import { addressOf, commandOf, type MembershipGoal, nextChange } from './membership-goal.js';
 import { hasSpareVoter } from './survival.js';
 
 const NAME = 'operator';
@@ -35,6 +36,7 @@ export interface OperatorPorts {
   readonly observer: ClientObserver;
   /** It stays a learner, whatever the goal. */
   readonly proxy: NodeId | undefined;
+  zonesOf(members: readonly NodeId[]): ZoneMembers;
 }
 
 export class Operator {
@@ -59,13 +61,28 @@ export class Operator {
     return this.removed.has(node);
   }
 
+  zonesOf(nodes: readonly SimulatedNode[]): ZoneMembers {
+    return this.ports.zonesOf(nodes.map(({ id }) => id));
+  }
+
+  /** Undefined for the proxy, and without zones. */
+  private zoneOf(id: NodeId): string | undefined {
+    return [...this.ports.zonesOf([id])].find(([, nodes]) => nodes.length > 0)?.[0];
+  }
+
   /** Removes members and adds spare nodes, on top of earlier calls. Returns the new nodes. */
   exchange(leaving: readonly SimulatedNode[], joiningCount: number): readonly SimulatedNode[] {
     const { durationMs, proxy, queue } = this.ports;
     const nodes = this.ports.nodes.filter(({ id }) => id !== proxy);
     const members = this.wanted ?? nodes.filter(({ isDeployed }) => isDeployed);
     for (const node of members) this.used.add(node);
-    const joining = nodes.filter((node) => !this.used.has(node)).slice(0, joiningCount);
+    const spares = new Set(nodes.filter((node) => !this.used.has(node)));
+    const joining = Array.from({ length: joiningCount }, (_, at) => leaving[at]).flatMap((former) => {
+      // As in a real cluster, a node takes the zone of the one that it replaces, or else the smallest one.
+      const zone = former === undefined ? smallestZone(this.zonesOf(members)) : this.zoneOf(former.id);
+      const spare = [...spares].find(({ id }) => this.zoneOf(id) === zone);
+      return spare !== undefined && spares.delete(spare) ? spare : [];
+    });
     const wanted = [...members.filter((node) => !leaving.includes(node)), ...joining];
     if (wanted.length === 0 || queue.nowMs + LATENCY_MS_MAX >= durationMs) return [];
     this.wanted = wanted;
@@ -124,7 +141,8 @@ export class Operator {
     const command = commandOf(change);
     for (const each of this.named(change.add.map(({ id }) => id))) each.deploy();
     observer.invoked(NAME, node.id, command);
-    engine.changeMembers?.(change, (reply) => {
+    const add = change.add.map(({ id }) => addressOf(id, this.zoneOf(id)));
+    engine.changeMembers?.({ ...change, add }, (reply) => {
       observer.completed(NAME, command, reply);
       if (reply === OK) this.confirmed(change, engine.configuration, goal);
       done();

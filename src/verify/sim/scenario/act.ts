@@ -149,7 +149,7 @@ async function changeMembers(cluster: ScenarioCluster, { at, change }: Of<'chang
   if (unnamed !== undefined)
     throw badLine(`A new node cannot be called "${unnamed}".`, 'Use a name such as n4.');
   const changed = {
-    add: change.add.map(addressOf),
+    add: change.add.map((id) => addressOf(id)),
     promote: promote ?? [],
     demote: demote ?? [],
     remove: remove ?? [],

@@ -58,6 +58,7 @@ export class Network {
     private readonly random: RandomStreams,
     private readonly latency: Latency,
     readonly observer: NetworkObserver,
+    private readonly distanceMsOf: (from: NodeId, to: NodeId) => number = () => 0,
   ) {}
 
   send(from: NodeId, to: NodeId, message: ReplicaMessage): void {
@@ -122,8 +123,11 @@ export class Network {
     if (known !== undefined) return known;
     const { latency } = this;
     const random = this.random.of(`${from} to ${to}`);
-    const link = new FaultyLink(this.rulesOf(from, to), random.of('faults').next, () =>
-      random.between(latency.minMs, latency.maxMs),
+    const distanceMs = this.distanceMsOf(from, to);
+    const link = new FaultyLink(
+      this.rulesOf(from, to),
+      random.of('faults').next,
+      () => distanceMs + random.between(latency.minMs, latency.maxMs),
     );
     this.links.set(from, outgoing.set(to, link));
     return link;

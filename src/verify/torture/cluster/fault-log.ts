@@ -6,7 +6,7 @@ import type { RunFault } from '../run.js';
 import { endsProcesses, firstWord, isStopOrRestart, stopsNodes } from './stopping-faults.js';
 
 /** The state of a run at one moment. `sent` counts the requests so far, and `open` those that have not ended. */
-export interface Moment extends Pick<Disturbance, 'fromMs' | 'members'> {
+export interface Moment extends Pick<Disturbance, 'fromMs' | 'members' | 'zones'> {
   readonly sent: number;
   readonly open: number;
 }

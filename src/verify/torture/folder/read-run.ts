@@ -21,7 +21,7 @@ import { HistoryError } from '../../check/history.js';
 import { objectOf, readCommand, readResponse, readTime } from '../../check/read-json.js';
 import type { OpenOperation } from '../../workload/operation-log.js';
 import { COORDINATION_RECORD } from '../coordination/records.js';
-import { type Finding, modeIn, type Outcome, type RecordedRun, type RunOperation } from '../run.js';
+import { type Finding, modeIn, type Outcome, type RecordedRun, type RunOperation, zonesIn } from '../run.js';
 import { TYPES } from './history-lines.js';
 import { COORDINATION_FILE, EVENTS_FILE, FAULTS_FILE, HISTORY_FILE, RESULT_FILE } from './run-folder.js';
 
@@ -52,6 +52,7 @@ const RESULT = fields({
     ['backgroundSync', 'leaseReads', 'adaptiveHeartbeat', 'keepConnections'],
     v.optional(v.literal(true)),
   ),
+  ...v.entriesFromList(['zones', 'zoneDelay'], v.optional(v.string())),
   seed: v.number(),
   startedAt: v.number(),
   incomplete: v.nullable(v.string()),
@@ -91,6 +92,7 @@ export async function readRun(path: string): Promise<RecordedRun> {
     nodes,
     sharding,
     ...modeIn(result),
+    ...zonesIn(result),
     seed,
     startedAt,
     incomplete,

@@ -28,7 +28,7 @@ export interface SavedResult
       TortureRun,
       'verdict' | 'reason' | 'engine' | 'nodes' | 'sharding' | keyof Mode | 'seed' | 'startedAt' | 'leaders'
     >,
-    Pick<RecordedRun, 'incomplete'> {
+    Pick<RecordedRun, 'incomplete' | 'zoneDelay' | 'zones'> {
   readonly findings: ReadonlyArray<{ readonly type: Finding['type'] }>;
   /** Null: the run has not come this far. */
   readonly healedMs: number | null;

@@ -143,3 +143,16 @@ test('a fault begins at 35 % of the measurement and is lifted at 70 %, unless it
   expect(scheduleOf({ ...PLAN, fault: 'kill-leader' })).toMatchObject({ faultAtMs: 350, liftAtMs: null });
   expect(scheduleOf({ ...PLAN, fault: null })).toMatchObject({ faultAtMs: null, liftAtMs: null });
 });
+
+test('with zones, it shows the latency in each and where the leader is, and refuses etcd', () => {
+  const flags = { ...FLAGS, reads: 50, zones: 'a,b', 'zone-delay': '35ms' };
+  const pace = (medianMs: number) => ({ ...COSTS, medianMs });
+  const zones = [
+    { name: 'a', hasLeader: false, writes: pace(140), reads: pace(141) },
+    { name: 'b', hasLeader: true, writes: pace(70), reads: pace(71) },
+  ];
+  expect(formatComparison(planOf(flags), [{ ...RUN, zones }], view)).toMatch(
+    /zone of the leader +b\n +writes in a +140 ms\n +writes in b +70 ms\n +reads in a +141 ms\n +reads in b +71 ms/,
+  );
+  expect(() => planOf(flags, ['raft', 'etcd'])).toThrow('Zones need Raft or Paxos');
+});

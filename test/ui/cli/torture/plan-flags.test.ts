@@ -47,3 +47,10 @@ it.each([{}, { existing: true }, { shards: 4 }, { engine: 'etcd' as const }])(
     expect(planOf({ ...FLAGS, ...flags }, null).faults).toEqual(expect.arrayContaining(['stop', 'restart']));
   },
 );
+
+it('zones go into the plan, unless they are impossible', () => {
+  const zoned = { ...FLAGS, zones: 'a,b,c', 'zone-delay': '2ms' };
+  expect(planOf(zoned, null)).toMatchObject({ zones: 'a,b,c', zoneDelay: '2ms' });
+  expect(() => planOf({ ...zoned, engine: 'etcd' }, null)).toThrow('Zones need Raft or Paxos');
+  expect(() => planOf({ ...zoned, zones: 'a,b,c,d', nodes: 3 }, null)).toThrow('The zone d would be empty');
+});

@@ -144,3 +144,14 @@ describe('a drain', () => {
     expect(judgeDrains([drain], [{ ...ROLLING, members: [] }])).toEqual([]);
   });
 });
+
+it.each([
+  ['one zone of three', 'n1,n4', 'n1,n4 n2,n5 n3', true],
+  ['nodes of two zones', 'n1,n2', 'n1,n4 n2,n5 n3', false],
+  ['one zone of two, which may have two replicas', 'n1,n4', 'n1,n4 n2,n3,n5', false],
+])('with shards, a request fails after the loss of %s: is that a finding?', (_, lost, layout, expected) => {
+  const zones = new Map(layout.split(' ').map((nodes) => [nodes, nodes.split(',')]));
+  expect(isFound(request('n3'), [fault('kill zone:a', lost, { zones })], { learners: 0, replicas: 3 })).toBe(
+    expected,
+  );
+});

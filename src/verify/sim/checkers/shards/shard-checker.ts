@@ -1,8 +1,10 @@
 /** Checks a run with shards: the invariants of Raft in each group, and that keys are only in their own shard. */
-import { placeShards } from '../../../../contracts/shards/placement.js';
+
+import { firstNote, placementIn, type ShardPlacement } from '../../../../contracts/shards/placement.js';
 import { type ShardId, shardOfGroup, shardOfKey } from '../../../../contracts/shards/slots.js';
 import type { ReplicaEvent } from '../../../../contracts/trace/events.js';
-import type { NodeId } from '../../../../protocols/consensus/types.js';
+import type { NodeZones } from '../../../../contracts/zones/zones.js';
+import type { Configuration, NodeId } from '../../../../protocols/consensus/types.js';
 import type { ReplicaMessage } from '../../../../server/replica/contract/replica-message.js';
 import type { RaftReplica } from '../../../../server/replica/engines/raft/raft-replica.js';
 import { ShardedReplica } from '../../../../server/replica/engines/shards/sharded-replica.js';
@@ -16,6 +18,7 @@ import { NodeObserver } from '../raft/observation.js';
 import { removedForGood } from '../raft/removed-for-good.js';
 import { NO_SHARD_COUNTS, type ShardCounts } from '../shard-counts.js';
 import { placementsAdvance } from './placements-advance.js';
+import { spreadIsKept } from './spread-is-kept.js';
 import { survivesMoves } from './survives-moves.js';
 
 /** A node may leave a shard and come back. */
@@ -48,21 +51,21 @@ export class ShardChecker implements EngineChecker {
   /** In the order of `groupsOf`. */
   private readonly groups: readonly Group[];
   private readonly checkpoints = new Map<NodeId, number>();
+  /** With zones, the committed ones by version. */
+  private readonly placements = new Map<number, ShardPlacement>();
+  private readonly noted = new WeakSet<Configuration>();
 
   constructor(
     private readonly founders: readonly NodeId[],
     private readonly sharding: PlannedSharding,
     algorithm: number,
+    private readonly zones: NodeZones | undefined,
     nowMs?: () => number,
   ) {
-    const placement = placeShards(
-      founders.map((name) => ({ name, weight: 1 })),
-      sharding,
-      algorithm,
-    );
+    const placement = placementIn({ voters: founders, placement: firstNote(algorithm, zones) }, sharding);
     this.groups = groupsOf(sharding.shards).map((shard) => {
       const voters = shard === null ? founders : (placement[shard] ?? []);
-      const checker = new InvariantChecker(voters, shard === null ? invariants : shardInvariants, nowMs);
+      const checker = new InvariantChecker(voters, this.invariantsOf(shard), nowMs);
       return { shard, checker, held: new Map(), former: new Set(), voters: voters.join(), commitIndex: 0 };
     });
   }
@@ -77,6 +80,7 @@ export class ShardChecker implements EngineChecker {
 
   stepped(node: NodeId, replica: SimulatedReplica): void {
     if (!(replica instanceof ShardedReplica)) return;
+    this.notePlacement(replica.cluster.core.committedConfiguration);
     for (const group of this.groups) {
       try {
         this.observe(group, node, replicaOf(replica, group.shard));
@@ -131,6 +135,24 @@ export class ShardChecker implements EngineChecker {
       return isWhole;
     });
     return areWhole.every(Boolean);
+  }
+
+  private invariantsOf(shard: ShardId | null): readonly Invariant[] {
+    if (shard === null) return invariants;
+    if (this.zones === undefined) return shardInvariants;
+    return [...shardInvariants, spreadIsKept(this.zones, (version) => this.placements.get(version)?.[shard])];
+  }
+
+  /** It uses the true zones, so a cluster that has forgotten one cannot excuse a move by its own placement. */
+  private notePlacement(configuration: Configuration): void {
+    const { placement, voters } = configuration;
+    const { sharding, zones } = this;
+    if (zones === undefined || placement === undefined || this.noted.has(configuration)) return;
+    this.noted.add(configuration);
+    this.placements.set(
+      placement.version,
+      placementIn({ voters, placement: { ...placement, zones } }, sharding),
+    );
   }
 
   private checkerOf(shard: ShardId | null): InvariantChecker | undefined {

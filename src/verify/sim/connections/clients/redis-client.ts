@@ -6,6 +6,7 @@ import { encodeRequest } from '../../../../base/resp/encode-request.js';
 import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { ReplyDecoder } from '../../../../base/resp/reply-decoder.js';
 import { REPLY_LIMITS } from '../../../../cluster/client/node-connection.js';
+import { slowdownOf } from '../../faults/slowness.js';
 import { ViolationError } from '../../violation.js';
 import type { Way } from '../ledger.js';
 import { deployedAddressesOf, ENDPOINT_PORT, Program } from '../machine.js';
@@ -178,7 +179,8 @@ export class RedisClient implements Client {
         world.hasStoppedSince(this.waitingSinceMs) || world.connections.deafClients > FEW_DEAF_CLIENTS;
       const pauseMs = world.connections.programs?.includes('pauses') ? LONG_PAUSE_MS : 0;
       const waitMs = pending[0]?.commands[0]?.waitMs ?? 0;
-      const allowedMs = REPLY_MS_MAX + (mayWait ? DELAY_MS_MAX : 0) + pauseMs + waitMs;
+      const allowedMs =
+        Math.round((REPLY_MS_MAX + (mayWait ? DELAY_MS_MAX : 0)) * slowdownOf(world.plan)) + pauseMs + waitMs;
       if (
         connection !== null &&
         !this.isIdle &&

@@ -2,6 +2,7 @@
 
 import type { EventLoop } from '../../../../base/host/event-loop.js';
 import { every } from '../../../../base/host/waiting.js';
+import { delayBetween } from '../../../../contracts/zones/zone-delay.js';
 import { membersOf } from '../../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../../protocols/consensus/types.js';
 import { FLOOR_OFFER, OWN_OFFER } from '../../../../server/peers/handshake/offer.js';
@@ -58,7 +59,9 @@ export class NodePeers implements PeerProcess {
       self,
       clusterId: CLUSTER_ID,
       secret: CLUSTER_SECRET,
-      faults: new LinkFaults(this.random.of('faults').next),
+      faults: new LinkFaults(this.random.of('faults').next, 0, (zone) =>
+        delayBetween(machine.plan.zoneDelay, self.zone, zone),
+      ),
       log: plain.log,
       loop,
       offer,

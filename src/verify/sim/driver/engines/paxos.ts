@@ -1,4 +1,5 @@
 /** The Paxos engine in simulations. */
+import { longestDelayMs } from '../../../../contracts/zones/zone-delay.js';
 import { newConfiguration } from '../../../../protocols/consensus/configuration.js';
 import { isJoint } from '../../../../protocols/consensus/member-change.js';
 import { membersOf } from '../../../../protocols/consensus/quorum.js';
@@ -52,6 +53,7 @@ function settingsOf(plan: Plan, id: NodeId): PaxosReplicaSettings {
     configuration: newConfiguration(foundersOf(plan)),
     dataFolder: `/${id}`,
     tickMs,
+    messageDelayMs: longestDelayMs(plan),
     requestTimeoutMs,
     ...(plan.connections && { dataBytesMax: plan.connections.dataBytesMax }),
     snapshotLogBytes,

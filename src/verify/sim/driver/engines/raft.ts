@@ -1,4 +1,6 @@
 /** The Raft engine in simulations. */
+
+import { longestDelayMs } from '../../../../contracts/zones/zone-delay.js';
 import { newConfiguration } from '../../../../protocols/consensus/configuration.js';
 import { isJoint } from '../../../../protocols/consensus/member-change.js';
 import { membersOf } from '../../../../protocols/consensus/quorum.js';
@@ -6,7 +8,8 @@ import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type { RaftReplicaSettings } from '../../../../server/replica/engines/raft/raft-parts.js';
 import { RaftReplica } from '../../../../server/replica/engines/raft/raft-replica.js';
 import { RaftChecker } from '../../checkers/raft/invariants.js';
-import { foundersOf, type Plan } from '../../plan.js';
+import { addressOf } from '../../faults/membership-goal.js';
+import { foundersOf, nodeZonesOf, type Plan } from '../../plan.js';
 import { ViolationError } from '../../violation.js';
 import { SEGMENT_BYTES } from '../../world/replicas.js';
 import type { SimulatedEngine } from './engine.js';
@@ -17,6 +20,7 @@ const LOG_MEMORY_BYTES = 200;
 const ELECTIONS_MAX = 30;
 /** A node that is far behind may receive only one entry per round trip. */
 const CATCH_UP_MS = 30_000;
+const CATCH_UP_MESSAGES = 1_500;
 
 export const raftEngine: SimulatedEngine = {
   recoversFrom: ['tail', 'disk'],
@@ -25,7 +29,10 @@ export const raftEngine: SimulatedEngine = {
       RaftReplica.open({ ...raftSettingsOf(plan, id), ...survivor }, host, makeCore?.(clock));
   },
   checker: (plan, nowMs) => new RaftChecker(plan.nodes, foundersOf(plan), nowMs),
-  recoveryMs: (plan) => CATCH_UP_MS + ELECTIONS_MAX * 2 * plan.electionTimeoutTicks * plan.tickMs,
+  recoveryMs: (plan) =>
+    CATCH_UP_MS +
+    CATCH_UP_MESSAGES * longestDelayMs(plan) +
+    ELECTIONS_MAX * 2 * plan.electionTimeoutTicks * plan.tickMs,
   membersAmong: (nodes) => {
     const cores = nodes.flatMap(({ raft }) => raft?.core ?? []);
     if (cores.length === 0) return nodes;
@@ -53,9 +60,13 @@ export function haveSameState(replicas: readonly RaftReplica[]): boolean {
 }
 
 export function raftSettingsOf(plan: Plan, id: NodeId): RaftReplicaSettings {
+  const zones = nodeZonesOf(plan);
+  // A node learns its own zone from its address, as a real one does.
+  const located =
+    zones && [...new Set([...foundersOf(plan), id])].map((each) => addressOf(each, zones[each]));
   return {
     id,
-    bootstrap: newConfiguration(foundersOf(plan)),
+    bootstrap: newConfiguration(foundersOf(plan), located),
     dataFolder: `/${id}`,
     tickMs: plan.tickMs,
     leaseMs: plan.leaseMs,

@@ -6,7 +6,7 @@ import { membersOf } from '../../../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import { ShardedReplica } from '../../../../server/replica/engines/shards/sharded-replica.js';
 import { ShardChecker } from '../../checkers/shards/shard-checker.js';
-import { foundersOf, type PlannedSharding } from '../../plan.js';
+import { foundersOf, nodeZonesOf, type PlannedSharding } from '../../plan.js';
 import { replicaOf } from '../../world/replicas.js';
 import type { SimulatedNode } from '../../world/simulated-node.js';
 import type { SimulatedEngine } from './engine.js';
@@ -24,6 +24,7 @@ export function shardedEngine(sharding: PlannedSharding): SimulatedEngine {
         segmentBytes: SEGMENT_BYTES,
         sharding: { ...sharding, redirects: false },
         firstPlacementAlgorithm: PLACEMENT_ALGORITHM,
+        zones: plan.zones,
       };
       return (host, clock, survivor) =>
         ShardedReplica.open({ ...settings, ...survivor }, host, {
@@ -31,7 +32,8 @@ export function shardedEngine(sharding: PlannedSharding): SimulatedEngine {
           ...(makeCore && { makeCore: makeCore(clock) }),
         });
     },
-    checker: (plan, nowMs) => new ShardChecker(foundersOf(plan), sharding, PLACEMENT_ALGORITHM, nowMs),
+    checker: (plan, nowMs) =>
+      new ShardChecker(foundersOf(plan), sharding, PLACEMENT_ALGORITHM, nodeZonesOf(plan), nowMs),
     unfinishedWork: (members) => unsettledShard(members, sharding),
   };
 }

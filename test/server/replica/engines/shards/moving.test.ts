@@ -1,7 +1,9 @@
 /** The rules by which replicas move, one at a time. */
+
 import { describe, expect, it } from 'vitest';
 import { newConfiguration } from '../../../../../src/protocols/consensus/configuration.js';
-import { NO_CHANGE } from '../../../../../src/protocols/consensus/member-change.js';
+import { enterChange, leaveJoint, NO_CHANGE } from '../../../../../src/protocols/consensus/member-change.js';
+import type { Configuration } from '../../../../../src/protocols/consensus/types.js';
 import type { RaftCore } from '../../../../../src/protocols/raft/core.js';
 import { hasLeft } from '../../../../../src/server/replica/engines/shards/moving/held-replicas.js';
 import {
@@ -9,6 +11,7 @@ import {
   successorsOf,
 } from '../../../../../src/server/replica/engines/shards/moving/next-step.js';
 import { Directory } from '../../../../../src/server/replica/engines/shards/routing/directory.js';
+import { flawOf } from '../../../../../src/verify/sim/checkers/shards/spread-is-kept.js';
 
 const group = (voters: string, learners = '', version = 2) => ({
   ...newConfiguration([...voters]),
@@ -51,6 +54,78 @@ describe('the next step', () => {
     const leading = { leader: 'a', configuration: group('abcd'), ready: ['c', 'd'] };
     expect(nextChange(leading, target('bcd'))).toBeNull();
     expect(successorsOf(leading, target('bcd'))).toEqual(['c', 'd']);
+  });
+});
+
+describe('the next step with zones', () => {
+  /** The letter of a node is its zone, and the first voter leads. Without `silent`, all others are ready. */
+  function stepOf(from: string, to: string, silent = '') {
+    const [voters, nodes] = [from.split(' '), to.split(' ')];
+    const learners = nodes.filter((id) => !voters.includes(id));
+    const all = [...voters, ...learners];
+    const ready = all.slice(1).filter((id) => !silent.includes(id));
+    const leading = { leader: voters[0]!, configuration: { ...group(''), voters, learners }, ready };
+    const change = nextChange(leading, { nodes, version: 2, zones: zonesOf(all) });
+    return (
+      change && [...change.promote.map((id) => `+${id}`), ...change.remove.map((id) => `-${id}`)].join(' ')
+    );
+  }
+  const zonesOf = (nodes: readonly string[]) => Object.fromEntries(nodes.map((id) => [id, id.charAt(0)]));
+
+  it.each([
+    ['swaps within a zone', 'a1 b1 c1', 'a1 b2 c2', 'b2', '+c2 -c1'],
+    ['waits until the leader has handed over', 'a1 b1 c1', 'a2 b1 c1', '', null],
+    ['keeps a leaving leader beside the other zones', 'a1 b1 c1', 'a2 b2 c2', '', '+b2 +c2 -b1 -c1'],
+    ['gives no zone a majority that it has at neither end', 'a1 b1 c1', 'a1 a2 b2', 'a2', '+b2 -b1'],
+    ['does not grow to four voters, of which a zone has half', 'a1 b1 c1', 'a1 a2 b1 b2 c1', 'b2', null],
+    ['grows by two voters at once', 'a1 b1 c1', 'a1 a2 b1 b2 c1', '', '+a2 +b2'],
+    ['gives a sole leader no neighbour', 'a1', 'a2 b1 c1', '', '+b1 +c1'],
+    ['moves a single replica within its zone', 'a1', 'a2', '', '+a2'],
+    ['keeps no silent voters in place of a majority that answers', 'a1 b1 c1', 'a1 b1', 'b1', null],
+  ])('%s', (_, from, to, silent, expected) => {
+    expect(stepOf(from, to, silent)).toBe(expected);
+  });
+
+  it('ends every move of up to four replicas with the spread kept, in whichever order they get ready', () => {
+    const all = ['a1', 'a2', 'a3', 'b1', 'b2', 'c1', 'c2', 'd1'];
+    const zones = zonesOf(all);
+    const sets = all
+      .reduce<string[][]>((rest, id) => rest.flatMap((set) => [set, [...set, id]]), [[]])
+      .filter(({ length }) => length >= 1 && length <= 4);
+    const problems: string[] = [];
+    // Zones and their nodes are alike, so one start of each shape is enough.
+    const shapes = [
+      'a1',
+      'a1 a2',
+      'a1 b1',
+      'a1 a2 a3',
+      'a1 a2 b1',
+      'a1 b1 c1',
+      'a1 a2 b1 b2',
+      'a1 a2 b1 c1',
+      'a1 b1 c1 d1',
+    ];
+    for (const [at, first] of shapes.map((shape) => shape.split(' ')).entries())
+      for (const [turn, nodes] of sets.entries()) {
+        const learners = nodes.filter((id) => !first.includes(id));
+        const waiting = (at + turn) % 2 === 0 ? [...learners] : learners.toReversed();
+        const goal = { nodes, version: 2, zones };
+        let configuration: Configuration = { ...group(''), voters: first, learners };
+        let leader = first[turn % first.length]!;
+        for (;;) {
+          const leading = { leader, configuration, ready: all.filter((id) => !waiting.includes(id)) };
+          const change = nextChange(leading, goal);
+          const [successor] = successorsOf(leading, goal);
+          if (change !== null) configuration = leaveJoint(enterChange(configuration, change));
+          else if (successor !== undefined) leader = successor;
+          else if (waiting.pop() === undefined) break;
+          const flaw = flawOf(configuration.voters, leading.configuration.voters, nodes, zones);
+          if (flaw !== null) problems.push(`${first} to ${nodes} by ${configuration.voters}: ${flaw}`);
+        }
+        if (configuration.voters.toSorted().join() !== nodes.join())
+          problems.push(`${first} to ${nodes} stops at ${configuration.voters} under ${leader}`);
+      }
+    expect(problems.slice(0, 10)).toEqual([]);
   });
 });
 

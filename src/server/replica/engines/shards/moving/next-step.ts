@@ -6,8 +6,10 @@
 import { pairsInOneZone } from '../../../../../contracts/shards/spread.js';
 import type { NodeZones } from '../../../../../contracts/zones/zones.js';
 import { isJoint, type MemberChange, NO_CHANGE } from '../../../../../protocols/consensus/member-change.js';
-import { membersOf } from '../../../../../protocols/consensus/quorum.js';
+import { majorityOf, membersOf } from '../../../../../protocols/consensus/quorum.js';
 import type { Configuration, NodeId } from '../../../../../protocols/consensus/types.js';
+
+type Nodes = readonly NodeId[];
 
 /** The nodes that a shard should have, by the placement of this version. */
 export interface Target {
@@ -44,33 +46,48 @@ export function nextChange(
   const leaving = voters
     .filter((node) => !isPlanned(node) && node !== leader)
     .sort((one, other) => Number(ready.includes(one)) - Number(ready.includes(other)));
-  // A sole voter has no one to hand over to before another node has a vote.
-  if (zones !== undefined && voters.length > 1)
-    return spreadKeepingChange(voters, { promote, leaving }, nodes, zones);
-  const remove = leaving.slice(0, Math.max(voters.length + promote.length - nodes.length, 0));
+  if (promote.length + leaving.length === 0) return null;
+  const surplusAfter = (promoted: Nodes): number =>
+    Math.max(voters.length + promoted.length - nodes.length, 0);
+  if (zones === undefined) return stepOf(promote, leaving.slice(0, surplusAfter(promote)));
+  // The step is the largest one that keeps the spread, so a new replica may have to wait without a vote for another one.
+  for (const promoted of subsetsOf(promote)) {
+    for (const removed of subsetsOf(leaving).filter(({ length }) => length <= surplusAfter(promoted))) {
+      const next = [...voters.filter((node) => !removed.includes(node)), ...promoted];
+      // If silent voters were to stay instead of those that answer, the step could not be committed.
+      const answering = next.filter((node) => node === leader || ready.includes(node));
+      if (answering.length >= majorityOf(next.length) && keepsSpread(next, voters, nodes, zones))
+        return stepOf(promoted, removed);
+    }
+  }
+  return null;
+}
+
+function stepOf(promote: Nodes, remove: Nodes): MemberChange | null {
   return promote.length + remove.length > 0 ? { ...NO_CHANGE, promote, remove } : null;
 }
 
-/**
- * Changes one voter at a time. A new replica waits without a vote until it can take the place of an old one in the same step, since
- * a zone with two of four votes would take the majority with it.
- */
-function spreadKeepingChange(
-  voters: readonly NodeId[],
-  { leaving, promote }: { readonly promote: readonly NodeId[]; readonly leaving: readonly NodeId[] },
-  planned: readonly NodeId[],
-  zones: NodeZones,
-): MemberChange | null {
-  const steps = [
-    ...leaving.flatMap((from) => promote.map((to) => ({ promote: [to], remove: [from] }))),
-    ...(voters.length < planned.length ? promote.map((to) => ({ promote: [to], remove: [] })) : []),
-    ...(voters.length > planned.length ? leaving.map((from) => ({ promote: [], remove: [from] })) : []),
-  ].map((step): MemberChange => ({ ...NO_CHANGE, ...step }));
-  const pairsAfter = (step: MemberChange): number =>
-    pairsInOneZone([...voters.filter((node) => !step.remove.includes(node)), ...step.promote], zones);
-  const pairsMax = Math.max(pairsInOneZone(voters, zones), pairsInOneZone(planned, zones));
-  const [best] = steps.toSorted((one, other) => pairsAfter(one) - pairsAfter(other));
-  return best !== undefined && pairsAfter(best) <= pairsMax ? best : null;
+/** The largest come first, and of equal ones those with the earliest nodes. */
+function subsetsOf(nodes: Nodes): readonly Nodes[] {
+  let subsets: Nodes[] = [[]];
+  for (const node of nodes) subsets = subsets.flatMap((subset) => [[...subset, node], subset]);
+  return subsets.sort((one, other) => other.length - one.length);
+}
+
+/** Whether `next` is in no respect worse than both the present and the planned voters. */
+function keepsSpread(next: Nodes, voters: Nodes, planned: Nodes, zones: NodeZones): boolean {
+  const isKept = (cost: (nodes: Nodes) => number): boolean =>
+    cost(next) <= Math.max(cost(voters), cost(planned));
+  const beside = (node: NodeId, nodes: Nodes): number =>
+    nodes.filter((other) => zones[other] === zones[node]).length;
+  const survivesLosses = next.every((node) =>
+    isKept((nodes) => Number(nodes.length - beside(node, nodes) < majorityOf(nodes.length))),
+  );
+  // A leader hands over only to a voter, so a single replica that moves within its zone has to share it for a moment.
+  if (planned.length === 1) return survivesLosses;
+  const crowdsNoZone = next.every((node) => isKept((nodes) => beside(node, nodes)));
+  const leavesNoZone = isKept((nodes) => -new Set(nodes.map((node) => zones[node])).size);
+  return survivesLosses && crowdsNoZone && leavesNoZone && isKept((nodes) => pairsInOneZone(nodes, zones));
 }
 
 /** The voters that could take over from a leader that is to leave, in the order of preference; none if it may stay, or has to. */
