@@ -20,7 +20,7 @@ import {
   standInText,
   wrapText,
 } from '../../src/ui/cli/ring/lookup-text.js';
-import { RingCommand, ringFlags, ringGlobalFlags } from '../../src/ui/cli/ring/ring-command.js';
+import { RingCommand, ringFlags, ringGlobalFlags, zonesFlag } from '../../src/ui/cli/ring/ring-command.js';
 import { ShardLookup } from '../../src/ui/cli/ring/shard-lookup.js';
 
 const STANDARD_INPUT = '-';
@@ -54,6 +54,7 @@ With -, reads keys from standard input, one per line, and prints one line for ea
   static override flags = {
     ...ringGlobalFlags,
     ...ringFlags,
+    zones: zonesFlag,
     raw: boolean({
       description:
         'With -, hash the exact bytes of each line, including spaces, a carriage return and empty lines.',
@@ -67,7 +68,7 @@ With -, reads keys from standard input, one per line, and prints one line for ea
       ...ignored([
         'the table shows all replicas that a shard has.',
         (line) =>
-          without('nodes', 'hash', 'virtual-nodes', 'json')(line) &&
+          without('nodes', 'hash', 'virtual-nodes', 'zones', 'json')(line) &&
           !readsInput(line) &&
           Boolean(clusterOf(line)?.sharding),
       ]),
@@ -142,7 +143,7 @@ With -, reads keys from standard input, one per line, and prints one line for ea
     }
     const placed = keys.map((key) => place(source, key, replicas));
     if (this.jsonEnabled()) write(placed.map(placedToJson));
-    else this.print(formatPlaced(placed, this.paint, tableColumnsOf(this.context)));
+    else this.print(formatPlaced(placed, this.paint, tableColumnsOf(this.context), source.zones));
     if (!this.context.showsTables) return;
     const tokens = formatCount(source.virtualNodes, 'virtual node');
     this.remark(`${wrapText(placed)}The hash is ${source.hash}, with ${tokens} for a node of weight 1.\n`);

@@ -3,7 +3,7 @@
 import { string } from '@oclif/core/flags';
 import type { ShardStatus } from '../../src/cluster/api/status.js';
 import { tableColumnsOf } from '../../src/ui/cli/command-context.js';
-import { RingCommand, ringFlags, ringGlobalFlags } from '../../src/ui/cli/ring/ring-command.js';
+import { RingCommand, ringFlags, ringGlobalFlags, zonesFlag } from '../../src/ui/cli/ring/ring-command.js';
 import { shardRing } from '../../src/ui/cli/ring/shard-lookup.js';
 import {
   formatRing,
@@ -22,12 +22,14 @@ export default class RingShow extends RingCommand {
     '<%= config.bin %> ring show',
     '<%= config.bin %> ring show --nodes 3 --virtual-nodes 2 --key user:7',
     '<%= config.bin %> ring show --nodes a,b,c:2 --virtual-nodes 20',
+    '<%= config.bin %> ring show --nodes 6 --zones a,b,c',
     '<%= config.bin %> ring show --nodes a,b,c --json > ring.json',
   ];
 
   static override flags = {
     ...ringGlobalFlags,
     ...ringFlags,
+    zones: zonesFlag,
     key: string({
       description: 'Key whose way to its owner is drawn (default: an example).',
       helpValue: 'TEXT',

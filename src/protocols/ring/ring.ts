@@ -42,6 +42,9 @@ export class Ring implements Placement {
   readonly hash: HashName;
   /** The number of tokens for a node of weight 1. */
   readonly virtualNodes: number;
+  /** The option; undefined if the ring has no zones. */
+  readonly zones: RingOptions['zones'];
+  private readonly zoneCount: number;
   private readonly hashKey: (key: Key) => number;
   private readonly names: readonly string[];
 
@@ -57,6 +60,9 @@ export class Ring implements Placement {
     this.virtualNodes = options.virtualNodes;
     this.hashKey = hashFunction(options.hash).hashKey;
     this.names = nodes.map((node) => node.name);
+    const { zones } = options;
+    this.zones = zones;
+    this.zoneCount = zones === undefined ? 0 : new Set(this.names.map((name) => zones[name])).size;
   }
 
   /**
@@ -105,6 +111,9 @@ export class Ring implements Placement {
    * The key's owner, followed by the next `count` - 1 distinct nodes around the ring. Replicas go to these
    * nodes, and each takes over if those before it fail. Shorter if there are fewer nodes. Throws `NO_NODES`,
    * or `BAD_OPTION` unless `count` is a whole number above 0.
+   *
+   * With zones, it skips nodes whose zone it already has (DeCandia et al., "Dynamo", 2007, section 4.6). If there
+   * are too few zones, the skipped nodes follow at its end.
    */
   preferenceList(key: Key, count: number): string[] {
     return this.preferenceListAt(this.hashKey(key), count);
@@ -114,6 +123,7 @@ export class Ring implements Placement {
   preferenceListAt(hash: number, count: number): string[] {
     checkCount('count', count);
     checkHash(hash);
+    if (this.zones !== undefined) return this.spreadOver(this.zones, hash, count);
     const chosen: string[] = [];
     for (const owner of this.preference(hash)) {
       chosen.push(owner);
@@ -185,7 +195,20 @@ export class Ring implements Placement {
 
   /** Everything that `fromJSON` needs to restore this ring. Called by `JSON.stringify`. */
   toJSON(): SerializedRing {
-    return { hash: this.hash, virtualNodes: this.virtualNodes, nodes: this.nodes };
+    const { hash, nodes, virtualNodes, zones } = this;
+    return { hash, virtualNodes, nodes, ...(zones && { zones: { ...zones } }) };
+  }
+
+  private spreadOver(zones: NonNullable<RingOptions['zones']>, hash: number, count: number): string[] {
+    const firstOfZone = new Map<string | undefined, string>();
+    const skipped: string[] = [];
+    for (const node of this.preference(hash)) {
+      if (firstOfZone.has(zones[node])) skipped.push(node);
+      else firstOfZone.set(zones[node], node);
+      const { size } = firstOfZone;
+      if (size === count || (size === this.zoneCount && size + skipped.length >= count)) break;
+    }
+    return [...firstOfZone.values(), ...skipped].slice(0, count);
   }
 
   /** Rebuilds the table if the number of tokens of other nodes changes, which happens with ketama. */

@@ -2,16 +2,16 @@
 import type { HashName } from './hash-functions.js';
 import type { NodeInput, WeightedNode } from './placement.js';
 import { RingError } from './ring-error.js';
-import { isHashName } from './ring-options.js';
+import { isHashName, isZones, type RingOptions } from './ring-options.js';
 
-export interface SerializedRing {
+export interface SerializedRing extends Pick<RingOptions, 'zones'> {
   readonly hash: HashName;
   readonly virtualNodes: number;
   readonly nodes: readonly WeightedNode[];
 }
 
 /** A ring description written by hand, with optional fields. */
-export interface RingDescription {
+export interface RingDescription extends Pick<RingOptions, 'zones'> {
   readonly hash?: HashName;
   readonly virtualNodes?: number;
   readonly nodes: readonly NodeInput[];
@@ -23,7 +23,7 @@ export function parseRing(value: unknown): RingDescription {
     throw malformed('expected an object with an array "nodes"');
   }
   checkSpelling(value, 'hash', 'virtualNodes');
-  const { hash, virtualNodes } = value;
+  const { hash, virtualNodes, zones } = value;
   if (hash !== undefined && !isHashName(hash)) throw malformed(`unknown hash ${JSON.stringify(hash)}`);
   if (virtualNodes !== undefined && typeof virtualNodes !== 'number') {
     throw malformed('"virtualNodes" must be a number');
@@ -32,6 +32,8 @@ export function parseRing(value: unknown): RingDescription {
     nodes: value.nodes.map(parseNode),
     ...(hash === undefined ? {} : { hash }),
     ...(virtualNodes === undefined ? {} : { virtualNodes }),
+    // Older descriptions may have a field of this name for a purpose of their own.
+    ...(isZones(zones) && { zones }),
   };
 }
 

@@ -1,4 +1,5 @@
 /** The picture of the dashboard and of the tour: the ring, the share of each node, and the keys that a change moves. */
+
 import type { BinaryString } from '../../base/resp/reply.js';
 import { formatNumber } from '../../base/text/count.js';
 import { percent } from '../../base/text/figures.js';
@@ -17,6 +18,7 @@ import {
   type RingDrawing,
 } from './ring-drawing.js';
 import type { RingScene } from './what-if.js';
+import { zonedWayLines } from './zoned-ring.js';
 
 export interface SceneView {
   /** Empty: an example. */
@@ -51,7 +53,11 @@ export function sceneLines(scene: RingScene, view: SceneView): readonly Line[] {
   const key = view.key === '' ? EXAMPLE_KEY : view.key;
   const mark = { label: cut(toPrintableText(key), 24, glyphs.ellipsis), hash: ring.hashOf(key) };
   const drawing: RingDrawing = { ring, before, names, mark, reach, glyphs };
-  const magnified = isCrowded(ring) ? magnifiedLines(drawing, width) : [];
+  const magnified = ring.zones
+    ? zonedWayLines(drawing, width)
+    : isCrowded(ring)
+      ? magnifiedLines(drawing, width)
+      : [];
   const way = [...magnified, waySentence(drawing, key, scene)];
   const circleAbove = (rows: number): CircleSize | null =>
     circleWithin(width - TEXT_COLUMNS_MIN - 1, height - rows, !isCrowded(ring));
@@ -65,7 +71,7 @@ export function sceneLines(scene: RingScene, view: SceneView): readonly Line[] {
   const circle = size === null ? [] : circleLines(drawing, size);
   const room = height - Math.max(panel ? 0 : shares.length + 2, circle.length);
   // The magnified piece can do without its title, but its labels say nothing without its line.
-  const below = way.slice(room < WAY_ROWS - 1 ? -1 : -room);
+  const below = way.slice(room < Math.max(WAY_ROWS, way.length) - 1 ? -1 : -room);
   const rows = Math.max(1, height - below.length);
   const gap = rows >= shares.length + 1 + Math.min(moves.length, MOVE_ROWS_MIN) ? [BLANK] : [];
   const text = [...shares, ...gap, ...moves].slice(0, rows);

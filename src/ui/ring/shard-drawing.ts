@@ -9,6 +9,11 @@ import type { Glyphs } from '../terminal/glyphs.js';
 import { arrowAt, Circle, type CircleSize, distance, RADIUS_MIN } from './circle.js';
 import { colourOfNode, columnsOf, nameOf, type Stop, straightLines } from './ring-drawing.js';
 
+/** The way of a shard, or of a key. No bounds limit the keys of a node. */
+export interface Way extends Pick<ShardWalk, 'hash'> {
+  readonly stops: readonly (Omit<WalkStop, 'bounds'> & Partial<WalkStop>)[];
+}
+
 export interface ShardDrawing {
   /** Of all shards. */
   readonly walks: readonly ShardWalk[];
@@ -58,8 +63,19 @@ export function walkLines(
   conditionOf: (node: string) => string | null,
   width: number,
 ): readonly Line[] {
-  const { glyphs, names, shard, walks } = drawing;
-  const { hash = 0, stops: all = [] } = walks[shard] ?? {};
+  const { shard, walks } = drawing;
+  return wayLines(drawing, `shard ${shard}`, walks[shard] ?? { hash: 0, stops: [] }, width, conditionOf);
+}
+
+/** Like `walkLines`, for a shard or a key that is named `subject`. */
+export function wayLines(
+  drawing: Pick<ShardDrawing, 'glyphs' | 'names'>,
+  subject: string,
+  { hash, stops: all }: Way,
+  width: number,
+  conditionOf: (node: string) => string | null = () => null,
+): readonly Line[] {
+  const { glyphs, names } = drawing;
   const tokens = all.map(({ distance: far, node, verdict }): Stop => {
     const isChosen = verdict === 'chosen';
     const word = conditionOf(node) ?? (isChosen ? 'replica' : verdict === 'beyond' ? '' : 'skipped');
@@ -75,22 +91,27 @@ export function walkLines(
   });
   // One node beyond the way shows that the ring goes on.
   const needed = tokens.findLastIndex(({ labels }) => labels[1]?.text !== '') + 1;
-  const label: Span = { text: `shard ${shard}`, bold: true };
+  const label: Span = { text: subject, bold: true };
   const start: Stop = { hash, sign: { text: glyphs.key, bold: true }, labels: [label], isOnWay: false };
   const inTwoRows = [start, ...tokens.slice(0, needed + 1)];
-  const inOneRow = inTwoRows.map((stop): Stop => {
+  const withZones = inTwoRows.map((stop, at): Stop => {
+    const [name = label, ...others] = stop.labels;
+    const zone = all[at - 1]?.zone;
+    return zone === undefined
+      ? stop
+      : { ...stop, labels: [{ ...name, text: `${name.text} (${zone})` }, ...others] };
+  });
+  const inOneRow = withZones.map((stop): Stop => {
     const text = stop.labels.map((span) => span.text).join(' ');
     return { ...stop, labels: [{ ...stop.labels[0], text: text.trimEnd() }] };
   });
-  const title = `Magnified, clockwise from shard ${shard}: ${ruleText(all, ` (${glyphs.point})`)}.`;
-  return [
-    ...wrapWords(title, width).map((text) => [{ text }]),
-    ...straightLines(columnsOf(inOneRow) <= width ? inOneRow : inTwoRows, glyphs, width),
-  ];
+  const fitting = [inOneRow, withZones].find((stops) => columnsOf(stops) <= width) ?? inTwoRows;
+  const title = `Magnified, clockwise from ${subject}: ${ruleText(all, ` (${glyphs.point})`)}.`;
+  return [...wrapWords(title, width).map((text) => [{ text }]), ...straightLines(fitting, glyphs, width)];
 }
 
 /** `sign`: what stands for a node in the picture. */
-function ruleText(stops: readonly WalkStop[], sign: string): string {
+function ruleText(stops: Way['stops'], sign: string): string {
   const { length } = stops.filter(({ verdict }) => verdict === 'chosen');
   // The plain rule would contradict the picture if a node among them is skipped.
   if (stops.slice(0, length).some(({ verdict }) => verdict !== 'chosen'))
@@ -101,22 +122,31 @@ function ruleText(stops: readonly WalkStop[], sign: string): string {
 }
 
 /** Which nodes are skipped, and why. */
-export function skipText({ stops }: ShardWalk): string {
-  const [chosen = [], full = [], yielded = []] = (['chosen', 'full', 'yielded'] as const).map((wanted) =>
-    stops.filter(({ verdict }) => verdict === wanted),
-  );
-  const namesOf = (some: readonly WalkStop[]): string => listed(some.map(({ node }) => node));
-  const skipped = (some: readonly WalkStop[], reason: string): readonly string[] =>
+export function skipText({ stops }: Way): string {
+  const { chosen = [], full = [], yielded = [], zone = [] } = Object.groupBy(stops, ({ verdict }) => verdict);
+  const zones = [...new Set(zone.map((stop) => stop.zone ?? ''))];
+  const hasOne = chosen.filter((stop) => stop.zone === zones[0]).length === 1;
+  const namesOf = (some: Way['stops']): string => listed(some.map(({ node }) => node));
+  const skipped = (some: Way['stops'], reason: string): readonly string[] =>
     some.length === 0 ? [] : [`${namesOf(some)} ${some.length === 1 ? 'is' : 'are'} skipped: ${reason}.`];
-  const share = formatCount(full[0]?.bounds.max ?? 0, 'replica');
+  const share = formatCount(full[0]?.bounds?.max ?? 0, 'replica');
+  const byTaker = Map.groupBy(yielded, ({ yieldsTo }) => yieldsTo ?? chosen.at(-1)?.node);
   const sentences = [
+    ...skipped(
+      zone,
+      zones.length === 1
+        ? `zone ${zones[0]} already has ${hasOne ? 'a replica' : 'its replicas'}`
+        : `zones ${listed(zones)} already have their replicas`,
+    ),
     ...skipped(
       full,
       full.length === 1
         ? `it has its full share, ${share}, of other shards`
         : 'each has its full share of replicas of other shards',
     ),
-    ...skipped(yielded, `${chosen.at(-1)?.node} needs this replica to reach its fair share`),
+    ...[...byTaker].flatMap(([taker, some]) =>
+      skipped(some, `${taker} needs this replica to reach its fair share`),
+    ),
   ];
   return sentences.join(' ') || `No node is skipped, so the ring picks ${namesOf(chosen)}.`;
 }

@@ -1,5 +1,7 @@
 /** Changes that a viewer tries out on a picture of the ring, and the rings that result. No cluster is changed. */
+import type { NodeZones } from '../../contracts/zones/zones.js';
 import { Ring } from '../../protocols/ring/index.js';
+import { withZonesFor } from './zoned-ring.js';
 
 export interface WhatIf {
   readonly virtualNodes: number;
@@ -21,6 +23,7 @@ export interface RingMembers {
   readonly all: readonly string[];
   /** The others are off the ring. */
   readonly running: readonly string[];
+  readonly zones?: NodeZones | undefined;
 }
 
 /** The result of one of `WHAT_IF_KEYS`. Plus and minus undo each other first; otherwise minus removes the selected node. */
@@ -62,20 +65,26 @@ export interface RingScene {
 }
 
 /** The cluster may have changed since the what-if began, so names that no longer apply are ignored. */
-export function sceneOf({ all, running }: RingMembers, whatIf: WhatIf): RingScene {
+export function sceneOf({ all, running, zones }: RingMembers, whatIf: WhatIf): RingScene {
   const down = all.filter((name) => !running.includes(name));
   const added = whatIf.added.filter((name) => !all.includes(name));
   const removed = whatIf.removed.filter((name) => running.includes(name));
-  const whole = Ring.of(all, { virtualNodes: whatIf.virtualNodes });
+  const whole = Ring.of(all, { virtualNodes: whatIf.virtualNodes, zones });
   const live = whole.remove(...down);
-  const ring = live.remove(...removed).add(...added);
+  const ring = withZonesFor(live.remove(...removed).add(...added), added, [
+    ...new Set(Object.values(zones ?? {})),
+  ]);
   const before = added.length + removed.length > 0 ? live : down.length > 0 ? whole : null;
   const isComparable = before !== null && before.nodes.length > 0 && ring.nodes.length > 0;
   return { names: [...all, ...added], down, ring, before: isComparable ? before : null };
 }
 
 /** All of `present` are running. */
-export function sceneAfterChange(former: readonly string[], present: readonly string[]): RingScene {
+export function sceneAfterChange(
+  former: readonly string[],
+  present: readonly string[],
+  zones?: NodeZones,
+): RingScene {
   const names = [...present, ...former.filter((name) => !present.includes(name))];
-  return { names, down: [], ring: Ring.of(present), before: Ring.of(former), isPast: true };
+  return { names, down: [], ring: Ring.of(present, { zones }), before: Ring.of(former), isPast: true };
 }

@@ -30,6 +30,7 @@ export function formatPlaced(
   placed: readonly Placed[],
   paint: Paint,
   width = Number.POSITIVE_INFINITY,
+  zones?: Ring['zones'],
 ): string {
   const columns = [
     { title: 'KEY' },
@@ -45,7 +46,7 @@ export function formatPlaced(
       String(hash),
       String(token),
       paint('bold', toPrintableText(owner)),
-      preferenceList.map(toPrintableText).join(', '),
+      preferenceList.map((node) => toPrintableText(zones ? `${node} (${zones[node]})` : node)).join(', '),
     ]),
     width,
     ['TOKEN', 'HASH'],

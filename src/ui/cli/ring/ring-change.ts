@@ -6,15 +6,21 @@ import { percent } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import { formatTable } from '../../../base/text/table.js';
+import { DEFAULT_REPLICAS } from '../../../contracts/shards/slots.js';
+import type { Holder } from '../../../contracts/shards/spread.js';
+import type { NodeZones } from '../../../contracts/zones/zones.js';
 import {
   type Balance,
   balanceOf,
   type Move,
   movementBetween,
+  RING_SIZE,
   type Ring,
 } from '../../../protocols/ring/index.js';
+import { distance } from '../../ring/circle.js';
 import { movedByModulo, numberingOf } from '../../ring/modulo.js';
 import { unusedName } from '../../ring/what-if.js';
+import { holdersOn, zonesOfNodes } from '../../ring/zoned-ring.js';
 import type { NamedNode } from './node-names.js';
 import { withRingErrors } from './ring-errors.js';
 import { formatBalance } from './show-text.js';
@@ -33,6 +39,10 @@ export interface RingChange {
   readonly moves: ReadonlyArray<Pick<Move, 'from' | 'to' | 'fraction'>>;
   readonly before: Evenness;
   readonly after: Evenness;
+  /** With zones, which change no owner: the fraction of the replicas that move, if the preference list of each key has three nodes. */
+  readonly replicasMoved?: number;
+  /** With zones, those of the new nodes. */
+  readonly addedZones?: NodeZones;
 }
 
 /** The ring with the added and without the removed nodes. Throws a usage error. */
@@ -50,7 +60,8 @@ export function changedRing(ring: Ring, added: readonly NamedNode[], removed: re
 }
 
 /** Throws a usage error if the rings cannot be compared, or one of them is empty. */
-export function changeBetween(before: Ring, after: Ring): RingChange {
+export function changeBetween(before: Ring, after: Ring, added: readonly string[] = []): RingChange {
+  const addedZones = zonesOfAdded(holdersOn(after), added);
   return withRingErrors(() => {
     const { moved, minimum, fairMinimum, moves } = movementBetween(before, after);
     return {
@@ -61,8 +72,35 @@ export function changeBetween(before: Ring, after: Ring): RingChange {
       moves: moves.map(({ from, to, fraction }) => ({ from, to, fraction })),
       before: evenness(before),
       after: evenness(after),
+      ...((before.zones ?? after.zones) && { replicasMoved: replicasMovedBetween(before, after) }),
+      ...(addedZones && { addedZones }),
     };
   });
+}
+
+/** Between two neighbouring tokens of either ring, both preference lists stay the same. */
+function replicasMovedBetween(before: Ring, after: Ring): number {
+  const tokens = Uint32Array.from(new Set([...before.table.tokens, ...after.table.tokens])).sort();
+  return tokens.reduce((sum, token, at) => {
+    const [former = [], present = []] = [before, after].map((ring) =>
+      ring.preferenceListAt(token, DEFAULT_REPLICAS),
+    );
+    const places = distance(tokens.at(at - 1) ?? 0, token) || RING_SIZE;
+    return (
+      sum + (places / RING_SIZE) * (present.filter((node) => !former.includes(node)).length / present.length)
+    );
+  }, 0);
+}
+
+export function zonesOfAdded(holders: readonly Holder[], added: readonly string[]): NodeZones | undefined {
+  return zonesOfNodes(holders.flatMap(({ name, zone }) => (added.includes(name) ? { id: name, zone } : [])));
+}
+
+/** A line for each new node, since its zone may have been chosen for it. */
+export function addedZonesText(zones: NodeZones = {}): string {
+  return Object.entries(zones)
+    .map(([name, zone]) => `${toPrintableText(name)} joins zone ${zone}.\n`)
+    .join('');
 }
 
 function evenness(ring: Ring): Evenness {
@@ -74,7 +112,7 @@ function evenness(ring: Ring): Evenness {
 const LISTED_MAX = 100;
 
 export function formatChange(change: RingChange, paint: Paint): string {
-  const { moved, minimum, fairMinimum, moves, before, after } = change;
+  const { moved, minimum, fairMinimum, moves, before, after, replicasMoved } = change;
   const columns = [{ title: 'FROM' }, { title: 'TO' }, { title: 'OF ALL KEYS', alignRight: true }];
   const largest = [...moves].sort((one, other) => other.fraction - one.fraction).slice(0, LISTED_MAX);
   const rows = largest.map(({ from, to, fraction }) => [
@@ -84,8 +122,12 @@ export function formatChange(change: RingChange, paint: Paint): string {
   ]);
   const rest = moves.length > LISTED_MAX ? `and ${moves.length - LISTED_MAX} smaller moves\n` : '';
   return [
+    addedZonesText(change.addedZones),
     `${paint('bold', percent(moved, 3))} of all keys move (minimum: ${percent(minimum, 3)}, or ${percent(fairMinimum, 3)} with fair shares)\n`,
-    `${percent(change.movedByModulo, 3)} would move with hash mod N\n\n`,
+    `${percent(change.movedByModulo, 3)} would move with hash mod N\n`,
+    replicasMoved === undefined
+      ? '\n'
+      : `${percent(replicasMoved, 3)} of all replicas move, if each key has ${DEFAULT_REPLICAS}, spread over the zones\n\n`,
     moves.length === 0 ? '' : `${formatTable(columns, rows)}${rest}\n`,
     `before: ${formatBalance(before)}\n`,
     `after:  ${formatBalance(after)}\n`,

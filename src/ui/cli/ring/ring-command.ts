@@ -5,7 +5,10 @@ import type { Input, ParserOutput } from '@oclif/core/interfaces';
 import { UserError } from '../../../base/errors/user-error.js';
 import { type Backend, countedNodesOf } from '../../../cluster/api/backend.js';
 import type { ClusterStatus } from '../../../cluster/api/status.js';
+import { checkZones } from '../../../cluster/api/zones.js';
+import { parseZones, zoneNames, zonesOfFounders } from '../../../contracts/zones/zones.js';
 import { HASH_NAMES, type HashName, Ring, type RingOptions } from '../../../protocols/ring/index.js';
+import { zonesOfNodes } from '../../ring/zoned-ring.js';
 import { BaseCommand, type GlobalFlags, type Parsed } from '../base-command.js';
 import { clusterOf, ignoredGlobals, type Rule, withAny } from '../flags/ignored-flags.js';
 import { NODES_FLAG } from '../flags/shared-flags.js';
@@ -44,6 +47,12 @@ export const ringFlags = {
   ...ringOptionFlags,
 };
 
+export const zonesFlag = custom<string>({ parse: reading(parseZones) })({
+  description:
+    'Zones that the nodes take in turn, such as a,b,c (default: those of the cluster). A preference list skips nodes whose zone it already has.',
+  helpValue: 'NAMES',
+});
+
 const WITH_OWN_NODES: Rule = ['with --nodes, no cluster is used.', withAny('nodes')];
 
 export const ringGlobalFlags = ignoredGlobals({
@@ -52,7 +61,7 @@ export const ringGlobalFlags = ignoredGlobals({
     WITH_OWN_NODES,
     [
       'this ring is computed without asking the nodes.',
-      (line) => withAny('hash', 'virtual-nodes', 'to')(line) || clusterOf(line)?.sharding === null,
+      (line) => withAny('hash', 'virtual-nodes', 'zones', 'to')(line) || clusterOf(line)?.sharding === null,
     ],
   ],
 });
@@ -61,6 +70,7 @@ export interface RingFlags extends GlobalFlags {
   readonly nodes?: readonly NamedNode[] | undefined;
   readonly 'virtual-nodes'?: number | undefined;
   readonly hash?: HashName | undefined;
+  readonly zones?: string | undefined;
 }
 
 export abstract class RingCommand extends BaseCommand {
@@ -77,9 +87,22 @@ export abstract class RingCommand extends BaseCommand {
 
   /** Uses `--nodes`, or the nodes of the cluster, which does not have to run. Throws a `UserError`. */
   protected ring(flags: RingFlags): Ring {
-    const nodes = flags.nodes ?? countedNodesOf(this.cluster(flags)).map(({ id }) => id);
+    const members = flags.nodes === undefined ? countedNodesOf(this.cluster(flags)) : [];
+    const nodes = flags.nodes ?? members.map(({ id }) => ({ name: id }));
+    checkZones({ zones: flags.zones }, nodes.length);
+    const zones =
+      zonesOfFounders(
+        nodes.map(({ name }) => name),
+        flags.zones,
+      ) ?? zonesOfNodes(members);
     if (flags.nodes === undefined && this.cluster(flags).sharding === null) this.remarkNoShards(flags);
-    return withRingErrors(() => Ring.of(nodes, ringOptions(flags)));
+    return withRingErrors(() => Ring.of(nodes, { ...ringOptions(flags), zones }));
+  }
+
+  /** Of the ring that `flags` describe. They include zones whose last node has left. */
+  protected zoneNames(flags: RingFlags): readonly string[] {
+    if (flags.zones !== undefined || flags.nodes !== undefined) return zoneNames(flags.zones);
+    return [...(this.cluster(flags).zones?.keys() ?? [])];
   }
 
   /** The status of the cluster if it has shards; null if it has none, or if the flags describe a ring of their own. */
@@ -87,9 +110,9 @@ export abstract class RingCommand extends BaseCommand {
     if (flags.nodes !== undefined) return null;
     const backend = this.cluster(flags);
     if (backend.sharding === null) return null;
-    if (flags.hash !== undefined || flags['virtual-nodes'] !== undefined) {
+    if (flags.hash !== undefined || flags['virtual-nodes'] !== undefined || flags.zones !== undefined) {
       this.warning(
-        `With --hash or --virtual-nodes, this is not the ring that places the shards of "${backend.name}".`,
+        `With ${flags.zones === undefined ? '--hash or --virtual-nodes' : '--zones'}, this is not the ring that places the shards of "${backend.name}".`,
       );
       return null;
     }

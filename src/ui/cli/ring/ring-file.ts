@@ -15,6 +15,7 @@ const RING = fields({
   hash: v.optional(v.pipe(v.string(), v.trim(), v.toLowerCase(), v.picklist(HASH_NAMES))),
   virtualNodes: v.optional(v.number()),
   nodes: v.array(v.lazy((node) => (typeof node === 'string' ? v.string() : NODE))),
+  zones: v.optional(v.custom<Ring['zones']>(() => true)),
 });
 
 /** White space, and characters without width that come with copied text. */
@@ -40,5 +41,5 @@ export function readRing(file: string, like: Ring, warn?: (sentence: string) => 
   }
   // Each hash has its own default number of virtual nodes.
   const defaults = 'hash' in options ? {} : { hash: like.hash, virtualNodes: like.virtualNodes };
-  return withRingErrors(() => Ring.of(nodes, { ...defaults, ...options }));
+  return withRingErrors(() => Ring.of(nodes, { zones: like.zones, ...defaults, ...options }));
 }

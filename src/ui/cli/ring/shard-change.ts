@@ -11,24 +11,29 @@ import {
   placeShards,
   reasonAgainstWeight,
 } from '../../../contracts/shards/placement.js';
+import type { NodeZones } from '../../../contracts/zones/zones.js';
 import { Ring } from '../../../protocols/ring/index.js';
 import { type MoveFigures, moveFiguresOf, moveFiguresText } from '../../ring/move-figures.js';
+import { holdersOn, withZonesFor, zonesOfNodes } from '../../ring/zoned-ring.js';
 import { movesTable } from '../clusters/moves-text.js';
 import type { NamedNode } from './node-names.js';
-import { changedRing } from './ring-change.js';
+import { addedZonesText, changedRing, zonesOfAdded } from './ring-change.js';
 
 export interface ShardChange extends MoveFigures {
   /** `replicasMoved` as a fraction. */
   readonly moved: number;
   readonly moves: readonly ShardMove[];
+  /** With zones, those of the new nodes. */
+  readonly addedZones?: NodeZones;
 }
 
 /** Moves that are under way already count, too, as they will for the command that makes the change. Throws a `UserError`. */
 export function shardChange(
-  { cluster, holders: present, nodes, placementAlgorithm = 1, sharding, shards }: ClusterStatus,
+  { cluster, holders: present, nodes, placementAlgorithm = 1, sharding, shards, zones = [] }: ClusterStatus,
   added: readonly NamedNode[],
   removed: readonly string[],
   option: string = clusterOption({ name: cluster }),
+  zone?: string,
 ): ShardChange {
   if (sharding === undefined || present === undefined) {
     throw new UserError(
@@ -42,28 +47,33 @@ export function shardChange(
     if (reason !== null)
       throw usageError('BAD_WEIGHT', `Cannot add ${name}: ${reason}.`, `Example: --add ${name}:2`);
   }
-  const ring = Ring.of(present);
+  const ring = Ring.of(present, { zones: zonesOfNodes(nodes) });
   // A learner has no replicas.
   const isLearner = (name: string): boolean =>
     nodes.some(({ id }) => id === name) && ring.nodes.every((node) => node.name !== name);
-  const holders = changedRing(
-    ring,
-    added,
-    removed.filter((name) => !isLearner(name)),
-  ).nodes;
+  const leaving = removed.filter((name) => !isLearner(name));
+  const joining = added.map(({ name }) => name);
+  const known = zones.map(({ name }) => name);
+  const holders = holdersOn(withZonesFor(changedRing(ring, added, leaving), joining, known, zone));
   if (holders.length === 0)
     throw usageError('NO_NODES', 'No node would be left for the shards.', 'Remove fewer nodes.');
   const before = shards.map(({ replicas }) => replicas);
-  const changed = [...added.map(({ name }) => name), ...removed.filter((name) => !isLearner(name))];
+  const changed = [...joining, ...leaving];
   const algorithm = changed.length === 0 ? placementAlgorithm : PLACEMENT_ALGORITHM;
   const after = placeShards(holders, sharding, algorithm);
   const moves = explainedMoves(before, after, { holders, changed });
   const figures = moveFiguresOf({ before, after, formerNodes: present.map(({ name }) => name), holders });
-  return { ...figures, moved: figures.replicasMoved / figures.replicas, moves };
+  const addedZones = zonesOfAdded(holders, joining);
+  return {
+    ...figures,
+    moved: figures.replicasMoved / figures.replicas,
+    moves,
+    ...(addedZones && { addedZones }),
+  };
 }
 
 export function formatShardChange(change: ShardChange, paint: Paint): string {
   const [first = '', ...others] = moveFiguresText(change, `move (${percent(change.moved, 1)})`);
   const table = change.moves.length === 0 ? '' : `\n${movesTable(change.moves)}`;
-  return `${[paint('bold', first), ...others].join('\n')}\n${table}`;
+  return `${addedZonesText(change.addedZones)}${[paint('bold', first), ...others].join('\n')}\n${table}`;
 }

@@ -1,4 +1,5 @@
 /** Looks up keys in a cluster with shards: key to slot, slot to shard, and shard to nodes. */
+
 import { keySlot } from '../../../base/resp/key-slot.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toBinary, toJsonField } from '../../../base/text/binary-text.js';
@@ -10,6 +11,7 @@ import { PLACEMENT_ALGORITHM, ringKeyOf } from '../../../contracts/shards/placem
 import { shardOfSlot } from '../../../contracts/shards/slots.js';
 import { type ShardWalk, walksOf } from '../../../contracts/shards/walks.js';
 import { type Location, Ring } from '../../../protocols/ring/index.js';
+import { holdersOn, zonesOfNodes } from '../../ring/zoned-ring.js';
 import type { KeyFormatter, LineFormat } from './lookup-stream.js';
 
 /** `hash` and `token` are those of the shard, which is what the ring places. */
@@ -31,8 +33,10 @@ const COLUMNS = [
 ];
 
 /** The ring that places the shards. If no node answers, the weights are not known. */
-export function shardRing({ holders, shards }: ClusterStatus): Ring {
-  return Ring.of(holders ?? [...new Set(shards.flatMap(({ planned }) => planned))]);
+export function shardRing({ holders, nodes, shards }: ClusterStatus): Ring {
+  return Ring.of(holders ?? [...new Set(shards.flatMap(({ planned }) => planned))], {
+    zones: zonesOfNodes(nodes),
+  });
 }
 
 /** `ring`: the result of `shardRing`. */
@@ -41,7 +45,7 @@ export function shardWalks(
   { placementAlgorithm = PLACEMENT_ALGORITHM, shards }: Pick<ClusterStatus, 'placementAlgorithm' | 'shards'>,
 ): readonly ShardWalk[] {
   const sharding = { shards: shards.length, replicas: shards[0]?.planned.length ?? 0 };
-  return walksOf(ring.nodes, sharding, placementAlgorithm);
+  return walksOf(holdersOn(ring), sharding, placementAlgorithm);
 }
 
 export class ShardLookup {

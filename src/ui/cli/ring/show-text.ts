@@ -11,7 +11,13 @@ import type { ClusterStatus, ShardStatus } from '../../../cluster/api/status.js'
 import { ringKeyOf } from '../../../contracts/shards/placement.js';
 import { shardOfKey } from '../../../contracts/shards/slots.js';
 import type { ShardWalk } from '../../../contracts/shards/walks.js';
-import { type Balance, balanceOf, type Location, type Ring } from '../../../protocols/ring/index.js';
+import {
+  type Balance,
+  balanceOf,
+  type Location,
+  type Ring,
+  type RingOptions,
+} from '../../../protocols/ring/index.js';
 import { type CircleSize, circleColumns } from '../../ring/circle.js';
 import {
   circleLines,
@@ -22,11 +28,12 @@ import {
   type RingDrawing,
 } from '../../ring/ring-drawing.js';
 import { type ShardDrawing, shardCircleLines, skipText, walkLines } from '../../ring/shard-drawing.js';
+import { zonedWayLines } from '../../ring/zoned-ring.js';
 import type { Glyphs } from '../../terminal/glyphs.js';
 import { withRingErrors } from './ring-errors.js';
 import { shardWalks } from './shard-lookup.js';
 
-export interface ShownRing extends Omit<Balance, 'nodes'> {
+export interface ShownRing extends Omit<Balance, 'nodes'>, Pick<RingOptions, 'zones'> {
   readonly hash: string;
   readonly virtualNodes: number;
   readonly tokens: number;
@@ -43,6 +50,7 @@ export function showRing(ring: Ring): ShownRing {
     nodes: nodes.map(({ name, weight, tokens, share, load }) => ({ name, weight, tokens, share, load })),
     coefficientOfVariation,
     maxOverMean,
+    ...(ring.zones && { zones: { ...ring.zones } }),
   };
 }
 
@@ -116,7 +124,11 @@ interface Picture {
 function keyPicture(drawing: RingDrawing, width: number): Picture {
   return {
     circle: circleLines(drawing, SIZE),
-    way: isCrowded(drawing.ring) ? magnifiedLines(drawing, width) : [],
+    way: drawing.ring.zones
+      ? zonedWayLines(drawing, width)
+      : isCrowded(drawing.ring)
+        ? magnifiedLines(drawing, width)
+        : [],
   };
 }
 
@@ -163,16 +175,27 @@ function explanationLines(
 }
 
 /** Loads are bounded, so a node's share of the ring says little about its data. Its replicas do. */
-function formatHolders({ nodes }: ShownRing, shards: readonly ShardStatus[], coloured: Coloured): string {
+function formatHolders(
+  { nodes, zones }: ShownRing,
+  shards: readonly ShardStatus[],
+  coloured: Coloured,
+): string {
   const columns = [
     { title: 'NODE' },
+    ...(zones ? [{ title: 'ZONE' }] : []),
     { title: 'WEIGHT', alignRight: true },
     { title: 'REPLICAS', alignRight: true },
     { title: 'SHARDS' },
   ];
   const rows = nodes.map(({ name, weight }) => {
     const held = shards.filter(({ replicas }) => replicas.includes(name)).map(({ id }) => id);
-    return [coloured(name, name), String(weight), String(held.length), held.join(' ')];
+    return [
+      coloured(name, name),
+      ...(zones ? [zones[name] ?? '-'] : []),
+      String(weight),
+      String(held.length),
+      held.join(' '),
+    ];
   });
   return formatTable(columns, rows);
 }
@@ -196,6 +219,7 @@ function formatSlots(shards: readonly ShardStatus[]): string {
 function formatShares(shown: ShownRing, glyphs: Glyphs, coloured: Coloured, width: number): string {
   const columns = [
     { title: 'NODE' },
+    ...(shown.zones ? [{ title: 'ZONE' }] : []),
     { title: 'WEIGHT', alignRight: true },
     { title: 'TOKENS', alignRight: true },
     { title: 'SHARE', alignRight: true },
@@ -207,6 +231,7 @@ function formatShares(shown: ShownRing, glyphs: Glyphs, coloured: Coloured, widt
     .slice(0, LISTED_MAX)
     .map((node) => [
       coloured(node.name, toPrintableText(node.name)),
+      ...(shown.zones ? [shown.zones[node.name] ?? '-'] : []),
       String(node.weight),
       String(node.tokens),
       percent(node.share, 2),

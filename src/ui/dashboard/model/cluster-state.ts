@@ -27,6 +27,7 @@ import type { BallotTables } from '../../../contracts/trace/ballots/ballot-table
 import type { ZoneSettings } from '../../../contracts/zones/zone-delay.js';
 import { byZone, zoneNames } from '../../../contracts/zones/zones.js';
 import type { RingMembers } from '../../ring/what-if.js';
+import { zonesOfNodes } from '../../ring/zoned-ring.js';
 import { type Application, NO_APPLICATION } from './application.js';
 import { type DecisionHistory, NO_DECISIONS } from './decision-history.js';
 import type {
@@ -379,7 +380,8 @@ export function paxosFigures(state: ClusterState): PaxosFigures | null {
 
 /** The nodes that run and answer are on the ring. */
 export function ringMembersOf({ nodes }: ClusterState): RingMembers {
-  return { all: nodes.map(({ id }) => id), running: nodes.filter(isPresent).map(({ id }) => id) };
+  const running = nodes.filter(isPresent).map(({ id }) => id);
+  return { all: nodes.map(({ id }) => id), running, zones: zonesOfNodes(nodes) };
 }
 
 /** The role as text names it; undefined without a report, and under Paxos. */

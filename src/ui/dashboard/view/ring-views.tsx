@@ -25,7 +25,9 @@ export function RingView(view: ViewProps): ReactElement {
   const members = JSON.stringify(ringMembersOf(state));
   const picture = useMemo(() => {
     const present = JSON.parse(members);
-    const scene = former ? sceneAfterChange(former, present.all) : sceneOf(present, whatIf ?? UNCHANGED);
+    const scene = former
+      ? sceneAfterChange(former, present.all, present.zones)
+      : sceneOf(present, whatIf ?? UNCHANGED);
     const ownKeys = former && exampleKeys;
     return sceneLines(scene, { key, selected, ownKeys, glyphs, width, height: height - 2 });
   }, [members, former, exampleKeys, whatIf, key, selected, glyphs, width, height]);
