@@ -69,7 +69,8 @@ export function sceneLines(scene: RingScene, view: SceneView): readonly Line[] {
   const moves = panel ? [] : before === null ? keyLines(ring, mark) : moveLines(scene, view, columns);
   // The figures for all keys matter more than the magnified piece, and that more than the sample keys.
   const circle = size === null ? [] : circleLines(drawing, size);
-  const room = height - Math.max(panel ? 0 : shares.length + 2, circle.length);
+  const figureRows = before === null && ring.zones ? 0 : 2;
+  const room = height - Math.max(panel ? 0 : shares.length + figureRows, circle.length);
   // The magnified piece can do without its title, but its labels say nothing without its line.
   const below = way.slice(room < Math.max(WAY_ROWS, way.length) - 1 ? -1 : -room);
   const rows = Math.max(1, height - below.length);

@@ -13,9 +13,15 @@ import type {
 } from '../../../src/ui/dashboard/model/observation.js';
 import { observe } from '../../../src/ui/dashboard/model/observe.js';
 
-export function membership(count = 3, engine: Membership['engine'] = 'raft'): Membership {
+export function membership(
+  count = 3,
+  engine: Membership['engine'] = 'raft',
+  zones?: readonly string[],
+): Membership {
   const nodes = Array.from({ length: count }, (_, place) => ({ id: `n${place + 1}`, port: 7401 + place }));
-  return { cluster: 'default', engine, nodes };
+  if (zones === undefined) return { cluster: 'default', engine, nodes };
+  const located = nodes.map((node, place) => ({ ...node, zone: zones[place % zones.length] }));
+  return { cluster: 'default', engine, nodes: located, zones: zones.join(), zoneDelay: '2ms' };
 }
 
 /** Noon in local time, so that the dashboard shows the same time in every time zone. */

@@ -158,6 +158,8 @@ export interface DeskOptions {
   readonly nodes?: number;
   readonly engine?: Membership['engine'];
   readonly shards?: number;
+  /** The nodes take them in turn. */
+  readonly zones?: readonly string[];
   readonly isPretty?: boolean;
   readonly separator?: string;
   readonly readSizes?: DashboardSource['readSizes'];
@@ -182,7 +184,7 @@ export class Desk {
 
   constructor(options: DeskOptions = {}) {
     const members = {
-      ...membership(options.nodes, options.engine),
+      ...membership(options.nodes, options.engine, options.zones),
       shards: options.shards,
       ...(options.identity && { identity: options.identity }),
     };

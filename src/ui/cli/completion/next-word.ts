@@ -114,7 +114,11 @@ function argumentValues({ choices, description, name }: CommandArgument, place: 
     case 'faults':
       return selectors(place);
     case 'node':
-      return [...place.nodes(), ...place.fitting(ONE_NODE)];
+      return [
+        ...place.nodes(),
+        ...(description?.includes('zone:') ? zoneSelectors(place) : []),
+        ...place.fitting(ONE_NODE),
+      ];
     case 'setting':
       return SETTING_NAMES;
     case 'file':
@@ -128,11 +132,19 @@ function argumentValues({ choices, description, name }: CommandArgument, place: 
   }
 }
 
-function selectors({ fitting, nodes, prefix, zones }: Place): readonly string[] {
+function zoneSelectors({ zones }: Place): readonly string[] {
+  return zones().map((zone) => `zone:${zone}`);
+}
+
+function selectors(place: Place): readonly string[] {
+  const { fitting, nodes, prefix } = place;
   // These come only once the word and its colon are typed, since most clusters have no shards.
   const ofShards = prefix.includes(':') ? SHARD_WORDS.map((word) => `${word}:key=`) : [];
-  const ofZones = zones().map((zone) => `zone:${zone}`);
-  return continuedList(prefix, [...nodes(), ...ofZones, ...fitting([...SELECTOR_WORDS, ...ofShards])]);
+  return continuedList(prefix, [
+    ...nodes(),
+    ...zoneSelectors(place),
+    ...fitting([...SELECTOR_WORDS, ...ofShards]),
+  ]);
 }
 
 /** Keeps what is typed up to the last comma, and adds each item that is not in the list yet. */
