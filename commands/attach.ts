@@ -84,6 +84,10 @@ Exits with code 1 if no member of etcd can be used. With --foreground, it does s
     standalone: boolean({
       description: 'Show applications one Redis without cluster support. Implies --gateway.',
     }),
+    tls: settingFlag('tls', 'up', 'Let the gateway speak only TLS to applications. Implies --gateway.'),
+    'tls-cert-file': settingFlag('tls-cert-file'),
+    'tls-key-file': settingFlag('tls-key-file'),
+    'tls-ca-cert-file': settingFlag('tls-ca-cert-file'),
     port: wholeFlag(
       PORT_MIN,
       PORT_MAX,

@@ -10,7 +10,7 @@ import { Supervisor } from '../src/base/process/supervisor.js';
 import { formatJson } from '../src/base/text/printable.js';
 import type { Backend } from '../src/cluster/api/backend.js';
 import { clusterOption, DAEMON_CONNECT_MS, type Daemons } from '../src/cluster/api/clusters.js';
-import { bracketed, environmentOf } from '../src/cluster/api/environment.js';
+import { bracketed, environmentOf, programEnvironmentOf } from '../src/cluster/api/environment.js';
 import { type ClusterEvent, isSample } from '../src/contracts/trace/events.js';
 import { settingFlags } from '../src/ui/cli/clusters/setting-flags.js';
 import { formatLoaded, StartCommand } from '../src/ui/cli/clusters/up-command.js';
@@ -65,7 +65,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       this.warnOfMissingKeys(backend);
       const { REDIS_HOST = '', REDIS_PORT } = environmentOf(backend, '');
       const project = await this.project(flags);
-      const variables = environmentOf(backend, this.clusters.files.folder, project?.env);
+      const variables = programEnvironmentOf(backend, this.clusters.files.folder, project?.env);
       const ready = `Cluster "${name}" is ready at ${bracketed(REDIS_HOST)}:${REDIS_PORT}.\n`;
       await notes.begin(
         { use: 'dev', command, folder: project?.folder, leftOut: project?.leftOut },

@@ -21,7 +21,7 @@ import { rolldown } from 'rolldown';
 import { minifySync } from 'rolldown/utils';
 import { LIBRARIES } from './libraries.js';
 import { licensesOf } from './licenses.js';
-import { HELPERS, SERVERS, SIMULATOR, SOURCES_BY_FOLDER, WORKERS } from './programs.js';
+import { HELPERS, SERVERS, SIGNING, SIMULATOR, SOURCES_BY_FOLDER, WORKERS } from './programs.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const commands = readdirSync(join(root, 'commands'), { recursive: true })
@@ -298,11 +298,13 @@ const modules = [
   )),
   ...(await bundle(
     'node',
-    Object.entries({ ...SERVERS, 'code-cache': 'src/base/system/code-cache.ts' }).map(([name, source]) => ({
-      [name]: source,
-    })),
+    Object.entries({ ...SERVERS, ...SIGNING, 'code-cache': 'src/base/system/code-cache.ts' }).map(
+      ([name, source]) => ({
+        [name]: source,
+      }),
+    ),
     { ...SMALLER, ...COMMON_JS },
-    [launchers, copying(dirname(LUA), [basename(LUA)])],
+    (input) => ('signing' in input ? [withoutLayout] : [launchers, copying(dirname(LUA), [basename(LUA)])]),
   )),
   ...(await bundle('library', libraries, BOTH_FORMATS)),
   // `#string-width` is loaded on demand with `require`, which in some test runners takes only CommonJS.

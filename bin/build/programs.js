@@ -25,8 +25,11 @@ export const SERVERS = {
   past: 'src/server/past/process/main.ts',
 };
 
+/** Only a process that issues a certificate loads it. */
+export const SIGNING = { signing: 'src/contracts/tls/signing.ts' };
+
 /** By the name of the built file, without its ending. */
-export const PROGRAMS = { ...WORKERS, ...SIMULATOR, ...HELPERS, ...SERVERS };
+export const PROGRAMS = { ...WORKERS, ...SIMULATOR, ...HELPERS, ...SERVERS, ...SIGNING };
 
 /** By the name of a folder in dist that is used as a whole. */
 export const SOURCES_BY_FOLDER = {

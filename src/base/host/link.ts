@@ -1,6 +1,6 @@
 /**
  * A stream of bytes in both directions, with backpressure, a half-close and a reset. It is the part of a TCP socket of Node that conclave's
- * connections use, under the same names, so a socket is a link without an adapter and without a cost. The simulator has the other kind.
+ * connections use, under the same names, so a socket is a link without an adapter and without a cost, also with TLS. The simulator has the other kind.
  * `test/verify/sim/connections/link.test.ts` states how both behave.
  */
 
@@ -72,9 +72,19 @@ export interface Link {
 export interface LinkTarget {
   readonly host: string;
   readonly port: number;
+  /** The port speaks TLS. The server must know this secret of its cluster, or else have a `certificate` that the process trusts. */
+  readonly tls?: { readonly secret: string } | 'certificate' | undefined;
   /** Input goes into this buffer, and not to `data`. Returning false pauses the link. */
   readonly onread?: { readonly buffer: Buffer; callback(bytes: number): boolean };
 }
 
 /** Begins to connect. The link then emits `connect` or `error`. It closes by itself once the other side has. */
 export type Connect = (target: LinkTarget) => Link;
+
+/** For a link of conclave's own programs to a node of this cluster. */
+export function linkTlsOf(cluster?: {
+  readonly clusterSecret?: string | undefined;
+  readonly tls?: boolean | undefined;
+}): LinkTarget['tls'] {
+  return cluster?.tls && cluster.clusterSecret !== undefined ? { secret: cluster.clusterSecret } : undefined;
+}

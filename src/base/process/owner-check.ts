@@ -75,9 +75,14 @@ export class OwnerCheck {
     return this.enforce(socket, reason, await input.first);
   }
 
-  /** `first` is what the caller has read from the link, which is paused. A link that is not admitted is refused and closed here. */
-  async admits(link: Link, first: Buffer | undefined): Promise<boolean> {
-    return this.enforce(link, await this.judge(link, Promise.resolve(first)), first);
+  /**
+   * `first` is what the caller has read from the link, which is paused. A link that is not admitted is refused and closed here. `secure` gives
+   * the link on which its client can read the refusal.
+   */
+  async admits(link: Link, first: Buffer | undefined, secure?: () => Promise<Link | null>): Promise<boolean> {
+    const reason = await this.judge(link, Promise.resolve(first));
+    const answered = reason === null || secure === undefined ? link : await secure();
+    return answered !== null && this.enforce(answered, reason, first);
   }
 
   /** Resolves with the reason for a refusal, or null. A proof that comes late still counts, since a lookup may be slow or fail. */

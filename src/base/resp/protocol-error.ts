@@ -17,3 +17,11 @@ export class ProtocolError extends Error {
     return new ErrorReply(`ERR ${this.message}`);
   }
 }
+
+/** The detail for a client that begins a handshake on a port without TLS. */
+export const UNWANTED_TLS = 'this port does not speak TLS';
+
+/** The first byte of a TLS handshake is a control character, with which no request begins. */
+export function beginsTls(bytes: Uint8Array, at = 0): boolean {
+  return bytes[at] === 0x16;
+}

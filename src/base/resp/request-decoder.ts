@@ -8,15 +8,13 @@ import { InputBuffer } from '../bytes/input-buffer.js';
 import { latin1Text } from '../bytes/latin1-text.js';
 import { decodeInteger } from './decode-integer.js';
 import { REQUEST_ARGUMENTS_MAX, STRING_TOO_LONG, TOO_MANY_ARGUMENTS, VALUE_BYTES_MAX } from './limits.js';
-import { ProtocolError } from './protocol-error.js';
+import { beginsTls, ProtocolError, UNWANTED_TLS } from './protocol-error.js';
 import type { BinaryString, ErrorReply } from './reply.js';
 import { splitArguments } from './split-arguments.js';
 
 const NUL = 0;
 const LINE_FEED = 10;
 const CARRIAGE_RETURN = 13;
-/** The first byte of a TLS record that opens a handshake. */
-const TLS_HANDSHAKE = 22;
 const DOLLAR = 36;
 const ASTERISK = 42;
 
@@ -301,7 +299,7 @@ export class RequestDecoder {
 
   private findLineFeed(): number {
     const { bytes, start, end } = this.input;
-    if (bytes[start] === TLS_HANDSHAKE) this.fail('this port does not speak TLS');
+    if (beginsTls(bytes, start)) this.fail(UNWANTED_TLS);
     const limit = Math.min(end, start + LINE_BYTES_MAX + 1);
     let at = start + this.scannedBytes;
     while (at < limit && bytes[at] !== LINE_FEED) {

@@ -9,3 +9,5 @@ export const createHmac = (algorithm: string, key: string): Crypto.Hmac =>
 export const timingSafeEqual = (one: Buffer, other: Buffer): boolean => crypto().timingSafeEqual(one, other);
 export const randomBytes = (size: number): Buffer => crypto().randomBytes(size);
 export const randomUUID = (): string => crypto().randomUUID();
+export const parseCertificate = (pem: string): Crypto.X509Certificate => new (crypto().X509Certificate)(pem);
+export const parsePrivateKey = (pem: string): Crypto.KeyObject => crypto().createPrivateKey(pem);

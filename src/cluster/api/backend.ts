@@ -1,6 +1,7 @@
 /** One cluster, as commands, the REPL and the dashboard use it. */
 
 import { UserError } from '../../base/errors/user-error.js';
+import type { LinkTarget } from '../../base/host/link.js';
 import { PROXY_WORD } from '../../contracts/faults/proxy-faults.js';
 import type { EngineName, EngineTraits } from '../../contracts/report/engines.js';
 import { zoneSelectorOf } from '../../contracts/report/node-names.js';
@@ -14,6 +15,7 @@ import type { Operation, OperationEnd, OperationState } from './operation.js';
 import type { Past, PastOptions } from './past.js';
 import { severalNodesError } from './selectors.js';
 import type { ClusterStatus, Mode } from './status.js';
+import type { TlsAddress } from './tls.js';
 
 /** Where a node listens for clients. */
 export interface NodeAddress {
@@ -51,6 +53,12 @@ export interface Backend extends NamedCluster {
   readonly endpointPort: number | null;
   /** The address of the endpoint that applications are given, if there is an endpoint. */
   readonly endpointHost?: string | undefined;
+  /** Present if applications must speak TLS. */
+  readonly tls?: TlsAddress | undefined;
+  /** How conclave's own connections to its nodes are secured. */
+  readonly linkTls?: LinkTarget['tls'];
+  /** For NODE_EXTRA_CA_CERTS: a file with the authority of the cluster, and those in the file `trusted`, by default this process's own. */
+  trustFile?(trusted: string | undefined): string;
   /** Distinguishes two clusters of the same name. */
   readonly clusterId: string;
   /** Never changes. Another one than that of a `Backend` opened earlier: its connections have to be opened again. */

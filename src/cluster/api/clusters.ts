@@ -4,6 +4,7 @@ import { UserError, usageError } from '../../base/errors/user-error.js';
 import { reasonAgainstName } from '../../contracts/report/node-names.js';
 import type { ClusterSettings } from '../../contracts/settings/cluster-settings.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
+import type { TlsSettings } from '../../contracts/tls/given-certificates.js';
 import type { Backend, NamedCluster } from './backend.js';
 import type { NodeFailure, Patience, StartPatience } from './control.js';
 import type { ClusterAddress } from './environment.js';
@@ -152,6 +153,8 @@ export interface AttachRequest {
   readonly password?: string | undefined;
   /** What the clients of the gateway must send. Undefined: they need no password. */
   readonly clientPassword?: string | undefined;
+  /** Between the gateway and its clients. */
+  readonly tls?: TlsSettings | undefined;
   /** Keep the gateway running for applications. */
   readonly isGatewayKept: boolean;
   /** Applications see one Redis without cluster support. */

@@ -1,10 +1,12 @@
 /** The environment variables through which programs in any language find a cluster. */
+
 import { type Backend, countedNodesOf } from './backend.js';
+import { schemeOf } from './tls.js';
 
 /** Where a cluster is reached. One that does not exist yet has no nodes. */
 export type ClusterAddress = Pick<
   Backend,
-  'endpointHost' | 'endpointPort' | 'name' | 'nodes' | 'password' | 'proxy'
+  'endpointHost' | 'endpointPort' | 'name' | 'nodes' | 'password' | 'proxy' | 'tls'
 >;
 
 /** The values of `env` in a project's file, by the names of their variables. Null leaves one of the `PLACEHOLDERS` unset. */
@@ -24,22 +26,23 @@ export function environmentOf(
   const [first] = cluster.nodes;
   const address: Readonly<Record<(typeof PLACEHOLDERS)[number], string>> = {
     REDIS_URL: urlOf(cluster),
-    REDIS_HOST: cluster.endpointHost ?? first?.host ?? '',
+    REDIS_HOST: hostFor(cluster),
     REDIS_PORT: String(cluster.endpointPort ?? first?.clientPort ?? ''),
     REDIS_PASSWORD: decodeURIComponent(percentEncoded(cluster.password ?? '')),
   };
   // Before the first start, only the address of the endpoint is known. It tells a client about the nodes too.
   const seeds = first
     ? countedNodesOf(cluster).map(({ clientPort, host }) => ({
+        nodes: [],
+        password: cluster.password,
+        tls: cluster.tls,
         endpointHost: host,
         endpointPort: clientPort,
       }))
     : [cluster];
   const lists: Readonly<Record<(typeof NODE_LISTS)[number], string>> = {
-    CONCLAVE_NODES: seeds
-      .map(({ endpointHost, endpointPort }) => `${bracketed(endpointHost ?? '')}:${endpointPort}`)
-      .join(),
-    CONCLAVE_NODE_URLS: seeds.map((seed) => urlOf({ nodes: [], password: cluster.password, ...seed })).join(),
+    CONCLAVE_NODES: seeds.map((seed) => `${bracketed(hostFor(seed))}:${seed.endpointPort}`).join(),
+    CONCLAVE_NODE_URLS: seeds.map(urlOf).join(),
   };
   const values = { ...address, ...lists };
   // Before a port, an IPv6 address needs its brackets.
@@ -55,17 +58,37 @@ export function environmentOf(
       ),
     ),
     ...(first && { CONCLAVE_NODES: lists.CONCLAVE_NODES }),
+    ...(cluster.tls?.caFile !== undefined && { REDIS_CA_FILE: cluster.tls.caFile }),
     CONCLAVE_CLUSTER: cluster.name,
     CONCLAVE_HOME: home,
   };
 }
 
+/** For a program that conclave starts. One in Node.js then trusts the authority of the cluster, beside those that it trusted before. */
+export function programEnvironmentOf(
+  backend: Backend,
+  home: string,
+  templates?: VariableTemplates,
+): Readonly<Record<string, string>> {
+  const variables = environmentOf(backend, home, templates);
+  const trusted = backend.tls?.caFile && backend.trustFile?.(variables.NODE_EXTRA_CA_CERTS);
+  return trusted ? { ...variables, NODE_EXTRA_CA_CERTS: trusted } : variables;
+}
+
 /** The same cluster, for clients that know this machine by another name. */
 export function withHost(
-  { endpointPort, name, nodes, password, proxy }: ClusterAddress,
+  { endpointPort, name, nodes, password, proxy, tls }: ClusterAddress,
   endpointHost: string,
 ): ClusterAddress {
-  return { endpointHost, endpointPort, name, nodes, password, proxy };
+  return {
+    endpointHost,
+    endpointPort,
+    name,
+    nodes,
+    password,
+    proxy,
+    tls: tls && { ...tls, needsLocalhost: false },
+  };
 }
 
 /**
@@ -76,15 +99,15 @@ export function isAddressList(text: string): boolean {
 }
 
 /** The endpoint or else the first node, as Redis clients expect it. Every node accepts every command. */
-export function urlOf({
-  endpointHost,
-  endpointPort,
-  nodes: [first],
-  password,
-}: Omit<ClusterAddress, 'name'>): string {
+export function urlOf(cluster: Omit<ClusterAddress, 'name'>): string {
+  const { endpointPort, nodes, password, tls } = cluster;
   // Without the user, redis-cli sends an empty name, which is rejected.
   const access = password === null ? '' : `default:${percentEncoded(password)}@`;
-  return `redis://${access}${bracketed(endpointHost ?? first?.host ?? '')}:${endpointPort ?? first?.clientPort}`;
+  return `${schemeOf(tls)}://${access}${bracketed(hostFor(cluster))}:${endpointPort ?? nodes[0]?.clientPort}`;
+}
+
+function hostFor({ endpointHost, nodes, tls }: Omit<ClusterAddress, 'name'>): string {
+  return tls?.needsLocalhost ? 'localhost' : (endpointHost ?? nodes[0]?.host ?? '');
 }
 
 /** A host as it is written before a port. */

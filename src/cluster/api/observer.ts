@@ -203,7 +203,7 @@ export interface Observer {
 
 /** A failure of the cluster that the user has not asked for. */
 export interface Incident {
-  readonly cause: 'outage' | 'limit' | 'script' | 'ended' | 'paused';
+  readonly cause: 'outage' | 'limit' | 'script' | 'tls' | 'ended' | 'paused';
   /** The processes that have ended or are paused, named as in a sentence. */
   readonly processes: readonly string[];
   /** What a client has seen, as a sentence without its period; null if that is not known. */

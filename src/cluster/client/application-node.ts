@@ -1,5 +1,6 @@
 /** Finds the node to which the application is connected. Only that node knows its connections, commands and subscriptions. */
 
+import { linkTlsOf } from '../../base/host/link.js';
 import { mapOf } from '../../contracts/report/fields.js';
 import { USAGE_FIELDS } from '../../contracts/report/usage-report.js';
 import type { NodeAddress } from '../api/backend.js';
@@ -57,7 +58,11 @@ async function askEndpoint(
   nodes: readonly NodeAddress[],
   { cluster, ...options }: SearchOptions,
 ): Promise<Candidate | null> {
-  const connection = await connectToNode(endpoint, { ...options, secret: cluster.clusterSecret });
+  const connection = await connectToNode(endpoint, {
+    ...options,
+    secret: cluster.clusterSecret,
+    tls: linkTlsOf(cluster),
+  });
   try {
     const [{ id }, clients] = await Promise.all([
       nodeReport(connection, cluster.engine, options.timeoutMs),

@@ -1,5 +1,6 @@
 /** The counters of the nodes of a cluster, read from their `INFO`. */
 
+import { linkTlsOf } from '../../base/host/link.js';
 import { VerbatimReply } from '../../base/resp/reply.js';
 import { ClientError } from '../api/client-error.js';
 import type { Counters, CountersReader, NodeCounters } from '../api/observer.js';
@@ -15,7 +16,13 @@ export class ClusterCounters implements CountersReader {
   private constructor(private readonly connections: readonly NodeConnection[]) {}
 
   static async open({ cluster, host, members, password }: ClusterAccess): Promise<ClusterCounters> {
-    const options = { host, password, secret: cluster?.clusterSecret, timeoutMs: COUNTERS_TIMEOUT_MS };
+    const options = {
+      host,
+      password,
+      secret: cluster?.clusterSecret,
+      tls: linkTlsOf(cluster),
+      timeoutMs: COUNTERS_TIMEOUT_MS,
+    };
     const attempts = members.map((member) => connectToNode(member, options));
     try {
       return new ClusterCounters(await Promise.all(attempts));

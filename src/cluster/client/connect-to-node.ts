@@ -4,6 +4,7 @@
  */
 
 import { awaitingNode, type ClientHost, remainingMsOf } from '../../base/host/client-host.js';
+import { linkTlsOf } from '../../base/host/link.js';
 import { type BinaryString, ErrorReply } from '../../base/resp/reply.js';
 import { toReadable } from '../../base/text/printable.js';
 import { TOOL_NAME } from '../../contracts/faults/tool-commands.js';
@@ -24,6 +25,7 @@ export interface ClusterIdentity {
   readonly engine: EngineName;
   /** See `ConnectOptions.secret`. */
   readonly clusterSecret?: string | undefined;
+  readonly tls?: boolean | undefined;
 }
 
 /** What it takes to ask each node of a cluster. */
@@ -72,9 +74,9 @@ export async function connectToNode(
   options: ConnectOptions,
   handlers: ConnectionHandlers = {},
 ): Promise<NodeConnection> {
-  const { host, signal, timeoutMs } = options;
+  const { host, signal, timeoutMs, tls = linkTlsOf(options.cluster) } = options;
   const sinceMs = host.nowMs();
-  const connection = await NodeConnection.open(address, options, handlers);
+  const connection = await NodeConnection.open(address, { host, signal, timeoutMs, tls }, handlers);
   const giveUp = (): void => connection.close();
   signal?.addEventListener('abort', giveUp);
   try {

@@ -51,13 +51,16 @@ export interface ClusterClientOptions
   readonly patienceMs?: number;
   /** By how much the cluster's tempo delays each message between nodes; 0 by default. */
   readonly messageDelayMs?: number | undefined;
+  /** For nodes that are known only by their addresses. */
+  readonly tls?: ConnectOptions['tls'];
 }
 
 /** What every new connection of a client sends first. */
 export function handshakeOf(options: ClusterClientOptions): Omit<ConnectOptions, 'timeoutMs'> {
-  const { cluster, host, password, runsRaft, sharding } = options;
+  const { cluster, host, password, runsRaft, sharding, tls } = options;
   return {
     host,
+    tls,
     password,
     cluster: cluster?.(),
     runsRaft,

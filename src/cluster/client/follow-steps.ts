@@ -1,6 +1,7 @@
 /** The individual steps of commands, reported for a short while by all reachable nodes of a cluster. */
 
 import { systemErrorCode } from '../../base/errors/user-error.js';
+import { linkTlsOf } from '../../base/host/link.js';
 import { ErrorReply, type Reply } from '../../base/resp/reply.js';
 import type { NodeReport } from '../../contracts/report/node-report.js';
 import type { NodePresence } from '../../contracts/trace/command/command-trace.js';
@@ -79,8 +80,12 @@ export class StepStream {
       if (!this.isClosed && this.connections.has(member.id)) this.cutOff.add(member.id);
     };
     try {
-      const secret = options.cluster?.clusterSecret;
-      const connection = await connectToNode(member, { host, password, secret, timeoutMs }, { push, closed });
+      const [secret, tls] = [options.cluster?.clusterSecret, linkTlsOf(options.cluster)];
+      const connection = await connectToNode(
+        member,
+        { host, password, secret, timeoutMs, tls },
+        { push, closed },
+      );
       this.connections.set(member.id, connection);
       const report = await memberReport(connection, options, timeoutMs);
       const reply = report === null ? null : await connection.call(['TRACE', 'FOLLOW'], timeoutMs);

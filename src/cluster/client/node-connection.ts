@@ -4,7 +4,7 @@
  */
 
 import { type ClientHost, replyTimeout } from '../../base/host/client-host.js';
-import type { Link } from '../../base/host/link.js';
+import type { Link, LinkTarget } from '../../base/host/link.js';
 import type { Excuses, Timeout } from '../../base/progress/timeouts.js';
 import { changesNothing } from '../../base/resp/catalog/read-commands.js';
 import { encodeRequest, requestText } from '../../base/resp/encode-request.js';
@@ -36,6 +36,7 @@ export interface OpenOptions {
   readonly timeoutMs: number;
   /** Cancels the attempt. Has no effect once the connection is open. */
   readonly signal?: AbortSignal | undefined;
+  readonly tls?: LinkTarget['tls'];
 }
 
 /** A call waiting for its answer. Answers arrive in the order of the calls. */
@@ -87,11 +88,11 @@ export class NodeConnection {
    */
   static open(
     address: NodeAddress,
-    { host, signal, timeoutMs }: OpenOptions,
+    { host, signal, timeoutMs, tls }: OpenOptions,
     handlers: ConnectionHandlers,
   ): Promise<NodeConnection> {
     return new Promise((resolve, reject) => {
-      const socket = host.connect({ host: address.host, port: address.clientPort });
+      const socket = host.connect({ host: address.host, port: address.clientPort, tls });
       const settle = (): void => {
         timer.cancel();
         signal?.removeEventListener('abort', giveUp);

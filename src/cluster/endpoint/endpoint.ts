@@ -3,9 +3,11 @@
 import type { ClientHost } from '../../base/host/client-host.js';
 import type { Link } from '../../base/host/link.js';
 import { timeLimitOf } from '../../base/host/waiting.js';
+import { beginsTls } from '../../base/resp/protocol-error.js';
 import { DRAIN_TIMES } from '../../contracts/draining/draining.js';
 import { awaitReaders } from '../../contracts/draining/unread-replies.js';
 import type { Channel } from '../../contracts/handover/handover.js';
+import { HANDSHAKE_MS_MAX } from '../../contracts/tls/mistakes.js';
 import { FirstBytes } from './first-bytes.js';
 import { type GreetingSettings, greetingOf } from './greeting.js';
 import { HEALTH_CHECK, healthReply } from './health-check.js';
@@ -32,7 +34,9 @@ export interface EndpointOptions extends GreetingSettings {
   /** Ends long scripts without a connection. Resolves with whether there were any. */
   killScripts(): Promise<boolean>;
   /** Whether a client may use a cluster that has no password. If not, it has been refused. `first` is what was read from it. */
-  admits(client: Link, first: Buffer | undefined): Promise<boolean>;
+  admits(client: Link, first: Buffer | undefined, secure?: () => Promise<Link | null>): Promise<boolean>;
+  /** Needed if the cluster has TLS. Runs the handshake of a client whose input is unread. Null: it has failed, and is closed. */
+  secure?(client: Link): Promise<Link | null>;
   /** Undefined if the node cannot be handed sockets. */
   channelTo(node: string): Channel | undefined;
 }
@@ -78,19 +82,19 @@ export class Endpoint {
    * check does not count as a client, so that watching a cluster causes no reads in it.
    */
   async accept(client: Link): Promise<void> {
-    const { clients, options } = this;
-    // The socket closes after an error, and that is handled.
-    client.on('error', () => undefined);
-    clients.add(client.once('close', () => clients.delete(client)));
-    const input = new FirstBytes(client);
-    const first = await input.within(this.host, FIRST_BYTES_MS);
-    if (client.destroyed) return;
+    const { options } = this;
+    this.track(client);
     options.refresh();
+    const { tls } = this.router.cluster;
+    const input = new FirstBytes(client);
+    const first = await input.within(this.host, tls ? HANDSHAKE_MS_MAX : FIRST_BYTES_MS);
+    if (client.destroyed) return;
     if (first?.toString('latin1') === HEALTH_CHECK) {
       // A command that has started the proxy ends with this check, and its user expects the clients to be there.
       this.router.checkUnusedProxy();
       return void client.end(healthReply(this.host.pid), () => client.destroy());
     }
+    if (tls) return first === undefined ? void client.destroy() : this.serveSecurely(client, input, first);
     // The nodes see only the endpoint's user, so they cannot check this.
     if (this.router.cluster.password === null && !(await options.admits(client, first)))
       return void client.removeAllListeners('data').resume();
@@ -115,6 +119,32 @@ export class Endpoint {
     this.checkNodes();
     const readers = [...clients].flatMap((client) => relay.readers.get(client) ?? []);
     return awaitReaders(readers, DRAIN_TIMES.readMs, timeLimitOf(host, DRAIN_TIMES.totalMs + CLOSE_MS), host);
+  }
+
+  private track(client: Link): void {
+    const { clients } = this;
+    // The socket closes after an error, and that is handled.
+    client.on('error', () => undefined);
+    clients.add(client.once('close', () => clients.delete(client)));
+  }
+
+  /** The node runs the handshake if it can be handed the socket. Otherwise the endpoint does, so that it can relay and refuse. */
+  private async serveSecurely(client: Link, input: FirstBytes, first: Buffer): Promise<void> {
+    const { options, relay } = this;
+    const secure = async (): Promise<Link | null> => {
+      const link = (await options.secure?.(client)) ?? null;
+      if (link === null) return null;
+      this.clients.delete(client);
+      this.track(link);
+      return link;
+    };
+    if (!beginsTls(first)) return void (await secure());
+    if (this.router.cluster.password === null && !(await options.admits(client, first, secure))) return;
+    const greeting = greetingOf(options, this.hasShards, client.localAddress);
+    await relay.serve(client, greeting, input, async () => {
+      const link = await secure();
+      if (link !== null) await relay.serve(link, greeting);
+    });
   }
 
   /**

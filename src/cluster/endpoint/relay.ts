@@ -4,7 +4,7 @@
  */
 
 import type { ClientHost } from '../../base/host/client-host.js';
-import type { Link } from '../../base/host/link.js';
+import { type Link, linkTlsOf } from '../../base/host/link.js';
 import { SLOW_MACHINE } from '../../base/progress/timeouts.js';
 import { DRAIN_TIMES } from '../../contracts/draining/draining.js';
 import type { Reader } from '../../contracts/draining/unread-replies.js';
@@ -32,6 +32,8 @@ interface Pair {
   readonly node: Link;
   readonly route: Route;
   readonly reader: { sentMs: number };
+  /** See `serve`. */
+  readonly instead: (() => Promise<void>) | undefined;
   hidden: GreetingReplies;
   onGreeted?: () => void;
   /** With which the node has ended the lifeline. */
@@ -55,19 +57,31 @@ export class Relay {
     private readonly channelTo: (node: string) => Channel | undefined,
   ) {}
 
-  /** The caller handles the errors of `client`. Without `first`, it is not handed over. */
-  async serve(client: Link, greeting: readonly Buffer[], first?: FirstBytes): Promise<void> {
+  /**
+   * The caller handles the errors of `client`. Without `first`, it is not handed over. With `instead`, it is never relayed or answered: that
+   * is called if it cannot be handed over, and nothing has been read from it or written to it then.
+   */
+  async serve(
+    client: Link,
+    greeting: readonly Buffer[],
+    first?: FirstBytes,
+    instead?: () => Promise<void>,
+  ): Promise<void> {
     const refused = new Set<Route>();
     for (;;) {
       const route = await this.router.assign(client, refused);
       if (client.destroyed) return void route?.clients.delete(client);
+      if (instead !== undefined && (route === null || !this.canHandOver(route))) {
+        route?.clients.delete(client);
+        return instead();
+      }
       if (route === null) {
         this.incidents.report('outage', 'The endpoint refused a connection, because no node answered');
         return void client.resume().end(NO_NODE, () => client.destroy());
       }
       // Writing nothing reveals a reset behind unread input, which a client that has waited for long may have sent.
       client.write('');
-      if (await this.join(client, route, greeting, first)) return;
+      if (await this.join(client, route, greeting, first, instead)) return;
       refused.add(route);
     }
   }
@@ -78,16 +92,18 @@ export class Relay {
     route: Route,
     greeting: readonly Buffer[],
     first: FirstBytes | undefined,
+    instead: Pair['instead'],
   ): Promise<boolean> {
     const { check, clients, generation, links } = route;
     const node = this.host.connect({
       host: check.address.host,
       port: check.address.clientPort,
+      tls: linkTlsOf(this.router.cluster),
       // Returning false pauses the node until the client has caught up.
       onread: { buffer: this.replies, callback: (bytes) => this.receive(pair, bytes) },
     });
     const reader = { socket: client, sentMs: Number.NEGATIVE_INFINITY };
-    const pair: Pair = { client, node, route, reader, hidden: new GreetingReplies(greeting.length) };
+    const pair: Pair = { client, node, route, reader, instead, hidden: new GreetingReplies(greeting.length) };
     this.readers.set(client, reader);
     links.add(node);
     node.on('error', () => undefined).once('close', () => links.delete(node));
@@ -106,13 +122,17 @@ export class Relay {
     client.once('close', () => node.resume().end());
     client.on('drain', () => node.resume());
     node.on('close', (hasFailed) => this.part(pair, hasFailed));
-    // Without a generation, nothing could stop the node from running what it reads after the endpoint has given it up.
-    if (first !== undefined && generation !== null && this.channelTo(check.address.id)?.isOpen)
+    if (first !== undefined && generation !== null && this.canHandOver(route))
       this.handOver(pair, first, generation);
     else this.passRequests(pair);
     if (client.readableEnded) node.end();
     else client.once('end', () => node.end());
     return true;
+  }
+
+  /** Without a generation, nothing could stop the node from running what it reads after the endpoint has given it up. */
+  private canHandOver({ check, generation }: Route): boolean {
+    return generation !== null && this.channelTo(check.address.id)?.isOpen === true;
   }
 
   /** Waits for the first bytes, and for the replies to the greeting. Those show that the node has a session, and has not refused the client. */
@@ -134,7 +154,8 @@ export class Relay {
     proceed();
   }
 
-  private passRequests({ client, node, route }: Pair): void {
+  private passRequests({ client, instead, node, route }: Pair): void {
+    if (instead !== undefined) return void node.destroy();
     const pass = (bytes: Buffer): void => {
       if (node.readableEnded) return;
       if (!this.send(client, node, bytes)) client.pause();
@@ -166,14 +187,20 @@ export class Relay {
       );
     }
     const passed = hidden.strip(replies.subarray(0, bytes));
+    // The node has refused the client, and closes the link.
+    if (passed.length > 0 && pair.instead !== undefined) return true;
     const hasRoom = passed.length === 0 || this.send(client, client, Buffer.from(passed));
     if (hidden.isDone) pair.onGreeted?.();
     return hasRoom;
   }
 
   /** The link to the node has closed. */
-  private part({ client, lastSignal, node, reader, route }: Pair, hasFailed: boolean): void {
+  private part({ client, instead, lastSignal, node, reader, route }: Pair, hasFailed: boolean): void {
     const isHandedOver = route.handedOver.has(client);
+    if (instead !== undefined && !isHandedOver) {
+      route.clients.delete(client);
+      return void instead();
+    }
     if (isHandedOver) reader.sentMs = this.host.nowMs() - ageMsOf(lastSignal ?? 0);
     if (client.readable && lastSignal !== Signal.clientLeft) this.incidents.wakeReader();
     // The fence has failed, so the node would run whatever is left of the input if some of it were dropped here.

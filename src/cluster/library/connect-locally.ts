@@ -19,7 +19,7 @@ import type { ConnectOptions } from './client.js';
 import { encoded, requireNumber, requireText, timeoutMsOf } from './given-values.js';
 import { LocalAccess } from './local-access.js';
 
-const ADDRESS = /^(?:redis:\/\/(?:[^:@]*:(.*)@)?)?(?:\[([\da-f:.]+)\]|([\w.-]+)):(\d{1,5})\/?$/i;
+const ADDRESS = /^(?:rediss?:\/\/(?:[^:@]*:(.*)@)?)?(?:\[([\da-f:.]+)\]|([\w.-]+)):(\d{1,5})\/?$/i;
 
 export async function connectLocally(cluster: unknown, options: ConnectOptions): Promise<LocalAccess> {
   requireNumber('timeoutMs', options?.timeoutMs, 1);
@@ -72,6 +72,8 @@ function byAddresses(
     // Even an address on loopback may be that of a gateway or a tunnel.
     isRemote: true,
     password: secret,
+    // One address that asks for TLS is enough, so that none gets the password in plain text.
+    tls: texts.some((text) => /^\s*rediss:/i.test(text)) ? 'certificate' : undefined,
     consistency: 'linearizable',
     timeoutMs: timeoutMsOf(timeoutMs),
   } as const;

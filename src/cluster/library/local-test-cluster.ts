@@ -7,7 +7,7 @@ import { chooseShard } from '../../contracts/shards/shard-choice.js';
 import { type Backend, controlOf, countedNodesOf } from '../api/backend.js';
 import { parseCondition } from '../api/condition.js';
 import type { NodeAction } from '../api/control.js';
-import { environmentOf, urlOf } from '../api/environment.js';
+import { programEnvironmentOf, urlOf } from '../api/environment.js';
 import { beginFault } from '../api/faults/begin-fault.js';
 import type { ClusterFault } from '../api/faults/fault-control.js';
 import { awaitStrikes } from './await-strikes.js';
@@ -54,7 +54,7 @@ export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> 
   }
 
   get environment(): Readonly<Record<string, string>> {
-    return environmentOf(this.backend, this.home);
+    return programEnvironmentOf(this.backend, this.home);
   }
 
   leader(shardOrKey?: number | string): Promise<string> {

@@ -22,6 +22,15 @@ export interface ClusterOptions {
   readonly bind?: string | undefined;
   /** What clients must send; `url` and `environment` contain it. By default there is none. */
   readonly password?: string | undefined;
+  /** Every port speaks only TLS. `url` then begins with `rediss://`, and `environment.REDIS_CA_FILE` names the authority. Default: false. */
+  readonly tls?: boolean | undefined;
+  /** The paths of your own certificate and of its key. They turn `tls` on. */
+  readonly tlsCertFile?: string | undefined;
+  readonly tlsKeyFile?: string | undefined;
+  /** The path of the authority that must have signed the certificates of clients. It turns `tls` on. */
+  readonly tlsCaCertFile?: string | undefined;
+  /** If false, conclave's certificate names no IP address, as on hosted services. Default: true. */
+  readonly tlsIpAddresses?: boolean | undefined;
   /** Files that fill the cluster before it is returned, as `conclave import` reads them. Paths are relative to the working directory. */
   readonly data?: string | readonly string[] | undefined;
   /** 1 to 9; 3 by default. */

@@ -19,7 +19,10 @@ import { asFlag, checkEndpointChoice, type Spelling } from '../api/endpoint.js';
 import { shardingOf } from '../api/sharding.js';
 
 /** Parses one value, or one item of a list. A switch has no text. */
-export function parseSettingValue({ noun = 'valid value', value }: Setting, text: string): number | string {
+export function parseSettingValue(
+  { field, noun = 'valid value', value }: Setting,
+  text: string,
+): number | string {
   switch (value.type) {
     case 'count':
     case 'port':
@@ -55,7 +58,8 @@ export function parseSettingValue({ noun = 'valid value', value }: Setting, text
         'To load standard input: conclave import -',
       );
     default:
-      return parsePath(text);
+      // The nodes read a stored path, and run in another folder.
+      return field === undefined ? parsePath(text) : resolve(parsePath(text));
   }
 }
 

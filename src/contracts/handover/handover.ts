@@ -6,6 +6,8 @@
  * 3. The node moves the session to that socket. The first connection remains as its _lifeline_: when one side closes that, the other one ends
  *    the client's connection too. Only the node writes to it, one `Signal` at a time.
  *
+ * With TLS, the first bytes begin the handshake, and the node completes it. The endpoint does so only for a client that it has to relay.
+ *
  * The endpoint keeps a copy of the socket, because a paused node cannot close its own. While the node may still run requests, the endpoint
  * must never read from that copy.
  */

@@ -13,8 +13,11 @@ export const INCIDENTS_BYTES_MAX = 4 * 1024 * 1024;
 const REPEAT_MS = 1000;
 const TEXT_LENGTH_MAX = 300;
 
-/** `outage`: the cluster could not serve. `limit`: a client has exceeded a limit. `script`: a script has exceeded its time. */
-const FAILURES = ['outage', 'limit', 'script'] as const;
+/**
+ * `outage`: the cluster could not serve. `limit`: a client has exceeded a limit. `script`: a script has exceeded its time.
+ * `tls`: the text is a `TlsMistake` of a client.
+ */
+const FAILURES = ['outage', 'limit', 'script', 'tls'] as const;
 const KINDS = [...FAILURES, 'begin', 'end'] as const;
 
 type FailureKind = (typeof FAILURES)[number];

@@ -252,6 +252,45 @@ const TABLE = {
     notFor: { library: 'it has the option "password" instead' },
     hasVariable: 'except run',
   },
+  tls: {
+    value: { type: 'switch', isNegatable: true },
+    description:
+      'Let every port for applications speak only TLS, with a certificate that conclave makes. REDIS_CA_FILE names its authority. It stays until --no-tls.',
+    descriptionFor: {
+      run: 'Let every port for applications speak only TLS, with a certificate that conclave makes. The command finds its authority in REDIS_CA_FILE.',
+      file: 'Let every port for applications speak only TLS, with a certificate that conclave makes. REDIS_CA_FILE names its authority.',
+    },
+    default: false,
+    changes: 'restart',
+    field: 'tls',
+  },
+  'tls-cert-file': {
+    value: { type: 'file' },
+    description:
+      'Use TLS with your own certificate, followed by its chain. A renewed file takes effect at once.',
+    changes: 'restart',
+    field: 'tlsCertFile',
+  },
+  'tls-key-file': {
+    value: { type: 'file' },
+    description: 'The key of your own certificate, without a passphrase.',
+    changes: 'restart',
+    field: 'tlsKeyFile',
+  },
+  'tls-ca-cert-file': {
+    value: { type: 'file' },
+    description: 'Use TLS, and admit only applications with a certificate that this authority has signed.',
+    changes: 'restart',
+    field: 'tlsCaCertFile',
+  },
+  'tls-ip-addresses': {
+    value: { type: 'switch', isNegatable: true },
+    description:
+      "Name IP addresses in conclave's certificate (default). Without them, a cluster client fails as it does on hosted services.",
+    default: true,
+    changes: 'restart',
+    field: 'tlsIpAddresses',
+  },
   data: {
     value: { type: 'files' },
     description: 'File of Redis commands, or a backup, that fills a new cluster. Can be repeated.',

@@ -32,7 +32,7 @@ export const FORMATS = {
    * with shards has version 3, and version 2 of `node`. Only an attachment with a standalone gateway has version 4, and only a cluster
    * whose first placement is even has version 5, and version 4 of `node`. Only a cluster that keeps connections has version 6 under
    * Raft, and version 7 under another engine. Only a local etcd, whose members have sockets, has version 8, and version 5 of `node`.
-   * Only a cluster with zones has version 9, and version 6 of `node`.
+   * Only a cluster with zones or TLS has version 9, and version 6 of `node`.
    */
   cluster: { version: 9, title: 'cluster record', code: 'HOME_TOO_NEW' },
   /** The version is in the name of the file. */
@@ -85,10 +85,11 @@ interface Versioned {
   readonly keepsConnections?: unknown;
   readonly proxy?: unknown;
   readonly sharding?: unknown;
+  readonly tls?: unknown;
   readonly zones?: unknown;
 }
 
-/** The oldest version that keeps out the releases that would misread the shards or zones of a cluster, its proxy, its parts or sockets on etcd, or its standalone gateway. */
+/** The oldest version that keeps out the releases that would misread the shards, zones or TLS of a cluster, its proxy, its parts or sockets on etcd, or its standalone gateway. */
 export function versionFor(
   format: 'cluster' | 'node',
   {
@@ -99,10 +100,11 @@ export function versionFor(
     keepsConnections,
     proxy,
     sharding,
+    tls,
     zones,
   }: Versioned,
 ): number {
-  if (zones !== undefined) return format === 'cluster' ? 9 : 6;
+  if (tls || zones !== undefined) return format === 'cluster' ? 9 : 6;
   if (etcdProgram) return format === 'cluster' ? 8 : 5;
   if (format === 'cluster' && (keepsConnections || proxy !== undefined)) return engine === 'raft' ? 6 : 7;
   if (firstPlacementAlgorithm !== undefined) return format === 'cluster' ? 5 : 4;

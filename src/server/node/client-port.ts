@@ -5,6 +5,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { Log } from '../../base/host/log.js';
 import { SerialQueue } from '../../base/host/serial-queue.js';
 import type { OwnerCheck } from '../../base/process/owner-check.js';
+import type { TlsAcceptor } from '../../contracts/tls/tls-acceptor.js';
 import type { ListeningPort } from '../redis/connections/client-server.js';
 
 const BACKLOG = 1024;
@@ -25,6 +26,7 @@ export class ClientPort implements ListeningPort {
     private readonly accept: (socket: Socket) => void,
     private readonly log: Log,
     private readonly owners: OwnerCheck | null = null,
+    private readonly tls: TlsAcceptor | null = null,
   ) {}
 
   /** Does nothing if the port is open. Rejects with the error of `listen`, such as EADDRINUSE. */
@@ -52,15 +54,18 @@ export class ClientPort implements ListeningPort {
     this.server = null;
   }
 
-  private async admit(socket: Socket, owners: OwnerCheck): Promise<void> {
-    if (await owners.admitsUnread(socket)) this.accept(socket.resume());
+  /** The handshake comes first, so that a client can read why it is refused. */
+  private async admit(accepted: Socket): Promise<void> {
+    const socket = this.tls === null ? accepted : await this.tls.accept(accepted);
+    if (socket !== null && (this.owners === null || (await this.owners.admitsUnread(socket))))
+      this.accept(socket.resume());
   }
 
   private async listen(): Promise<void> {
     if (!this.isWanted || this.server !== null) return;
     // Half open: a client may send its requests, close its side and still wait for the replies.
     const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) =>
-      this.owners === null ? this.accept(socket) : void this.admit(socket, this.owners),
+      this.owners === null && this.tls === null ? this.accept(socket) : void this.admit(socket),
     );
     await once(server.listen({ ...this.address, backlog: BACKLOG }), 'listening');
     this.owners?.noteListening();

@@ -14,10 +14,12 @@ import {
   type NodeConfiguration,
 } from '../../contracts/configuration/configuration.js';
 import type { LinkFault } from '../../contracts/faults/node-fault.js';
+import { IncidentFile } from '../../contracts/journal/incident-file.js';
 import { ClusterWitness } from '../../contracts/liveness/cluster-witness.js';
 import { removeScriptFiles } from '../../contracts/liveness/script-files.js';
 import type { Peer } from '../../contracts/partners/partner.js';
 import { ENGINES } from '../../contracts/report/engines.js';
+import { TlsAcceptor } from '../../contracts/tls/tls-acceptor.js';
 import { ClientServer } from '../redis/connections/client-server.js';
 import { stopServing } from '../redis/stop-serving.js';
 import { lockFolder } from '../wal/files/folder-lock.js';
@@ -103,8 +105,9 @@ export class ClusterNode {
     teardown.add(() => lock.release());
     removeScriptFiles(folder);
     // The manager may ask for an endpoint while the data loads. No socket comes before the port is open.
+    const tls = tlsOf(runtime);
     teardown.add(
-      joinEndpoint(configuration, folder, this.endpoint, (...given) => clients.takeOver(...given)),
+      joinEndpoint(configuration, folder, this.endpoint, tls, (...given) => clients.takeOver(...given)),
     );
     onProgress(lifeSigns.progressed);
     teardown.add(() => onProgress(null));
@@ -135,6 +138,7 @@ export class ClusterNode {
       (link) => clients.accept(link),
       log,
       ownerCheckOf(runtime),
+      tls,
     );
     await openPort(self.clientPort, () => clients.listen(port));
     teardown.add(await watchFolder(dataFolder, failed));
@@ -171,6 +175,19 @@ export class ClusterNode {
     // Not at once: the replica may be in the middle of a turn.
     if (this.isStarted) setImmediate(() => this.finished(REMOVED));
   }
+}
+
+function tlsOf({ clusterFolder, configuration, log }: Runtime): TlsAcceptor | null {
+  if (!configuration.tls) return null;
+  const incidents = new IncidentFile(clusterFolder, Date.now);
+  return new TlsAcceptor({
+    settings: configuration,
+    clusterFolder,
+    secret: configuration.clusterSecret,
+    fault: () => undefined,
+    report: (mistake) => incidents.report('tls', mistake),
+    log: (message) => log.warn({}, message),
+  });
 }
 
 /** With a password, the password decides. */

@@ -12,7 +12,7 @@ import type { Paint } from '../../base/text/paint.js';
 import { shellWord } from '../../base/text/shell-word.js';
 import { type Backend, controlOf } from '../../cluster/api/backend.js';
 import type { Clusters, TemporaryRequest } from '../../cluster/api/clusters.js';
-import { environmentOf, type VariableTemplates } from '../../cluster/api/environment.js';
+import { programEnvironmentOf, type VariableTemplates } from '../../cluster/api/environment.js';
 import { beginFault } from '../../cluster/api/faults/begin-fault.js';
 import type { ClusterFault } from '../../cluster/api/faults/fault-control.js';
 import type { NodeLogLine } from '../../cluster/api/observer.js';
@@ -115,7 +115,7 @@ export function runTrial(setup: TrialSetup, plan?: Planner): Promise<Trial> {
 async function runSupervised(setup: TrialSetup, supervisor: Supervisor, plan?: Planner): Promise<Trial> {
   const { command, context, stdio } = setup;
   const variablesOf = (backend: Backend): Readonly<Record<string, string>> =>
-    environmentOf(backend, context.clusters.files.folder, setup.env);
+    programEnvironmentOf(backend, context.clusters.files.folder, setup.env);
   return context.clusters.withTemporary('run', async (start) => {
     const losses = new DataLosses();
     const begun: ClusterFault[] = [];

@@ -3,7 +3,7 @@
  * prints `LISTENING`, or the code of the error that prevents that, and logs to standard error.
  */
 
-import { createServer, type Server } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import { basename, dirname, resolve } from 'node:path';
 import { attempt, errorMessage, systemErrorCode, UserError } from '../../../base/errors/user-error.js';
 import { closeLeakedDescriptors } from '../../../base/process/inherited-descriptors.js';
@@ -20,6 +20,9 @@ import { beginGeneration } from '../../../contracts/liveness/generations.js';
 import { killScripts } from '../../../contracts/liveness/script-files.js';
 import { startPartners } from '../../../contracts/partners/partner.js';
 import { nodeCommand, type ServerCommand } from '../../../contracts/partners/server-commands.js';
+import type { TlsSettings } from '../../../contracts/tls/given-certificates.js';
+import { TlsAcceptor } from '../../../contracts/tls/tls-acceptor.js';
+import { TLS_FIELDS } from '../../api/tls.js';
 import {
   clientPassword,
   endpointFile,
@@ -53,14 +56,17 @@ const owners = new OwnerCheck({
   log,
 });
 const channels = new Channels();
+const incidents = new IncidentFile(clusterFolder, Date.now);
+let tls: { readonly key: string; readonly acceptor: TlsAcceptor } | undefined;
 const endpoint = new Endpoint(processHost, cluster, {
   ...settings,
   isLoopback,
-  incidents: new IncidentFile(clusterFolder, Date.now),
+  incidents,
   log,
   refresh,
   killScripts: () => killScripts(clusterFolder),
-  admits: (client, first) => owners.admits(client, first),
+  admits: (client, first, secure) => owners.admits(client, first, secure),
+  secure: (client) => acceptor().accept(client as Socket),
   channelTo: channels.to,
 });
 const files = new FileChanges([endpointFile(home, name), home.recordFile(name)]);
@@ -137,7 +143,24 @@ function refresh(): void {
   }
 }
 
-function readCluster(): ServedCluster & { readonly clusterSecret: string } {
+/** The endpoint can outlive all nodes, and with them their settings. */
+function acceptor(): TlsAcceptor {
+  const key = JSON.stringify([cluster.clusterSecret, ...TLS_FIELDS.map((field) => cluster[field])]);
+  if (tls?.key === key) return tls.acceptor;
+  const report = (mistake: string): void => incidents.report('tls', mistake);
+  const options = {
+    settings: cluster,
+    clusterFolder,
+    secret: cluster.clusterSecret,
+    fault: () => undefined,
+    report,
+    log,
+  };
+  tls = { key, acceptor: new TlsAcceptor(options) };
+  return tls.acceptor;
+}
+
+function readCluster(): ServedCluster & TlsSettings & { readonly clusterSecret: string } {
   const record = requireClusterRecord(home, name);
   if (isExposed(bind, Boolean(record.password))) {
     log(`the cluster has no password, so it is not served on ${bind}`);

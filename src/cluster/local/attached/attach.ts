@@ -19,6 +19,7 @@ import { quorumRead } from '../../client/quorum-read.js';
 import { Ports } from '../ports/ports.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
+import { arrangeCertificates } from '../registry/certificates.js';
 import { removalCommand } from '../registry/cluster-kind.js';
 import {
   type AttachedRecord,
@@ -86,6 +87,7 @@ export function usableFirst(request: AttachRequest, problems: AttachResult['prob
 
 export function saveAttachment(home: Home, record: ClusterRecord, { name, password }: AttachRequest): void {
   saveClusterRecord(home, record);
+  arrangeCertificates(home, record);
   if (password !== undefined) writeWhole(home, passwordFile(home, name), password);
 }
 
@@ -292,6 +294,7 @@ export async function recordOf(home: Home, request: AttachRequest): Promise<Atta
       ...(isStandalone && { isStandalone }),
     },
     ...(clientPassword !== undefined && { password: clientPassword }),
+    ...request.tls,
     hasParts: true,
     heartbeatMs,
     electionTimeoutMs,

@@ -10,6 +10,7 @@ import {
   clusterExists,
   type ForegroundOptions,
 } from '../../api/clusters.js';
+import { schemeOf } from '../../api/tls.js';
 import type { LaunchedNode } from '../launch/launch.js';
 import { startEachNode } from '../launch/start-nodes.js';
 import { Ports } from '../ports/ports.js';
@@ -133,6 +134,7 @@ class ForegroundGateway {
       former === null || former.prefixOrigin === 'default' ? fresh.attached.access : former;
     const record = {
       ...kept,
+      ...request.tls,
       password,
       members: fresh.members,
       heartbeatMs: fresh.heartbeatMs,
@@ -176,7 +178,10 @@ class ForegroundGateway {
     if (warning !== null) this.log('warn', warning);
     for (const { message } of await findEtcdAdvice(home, record.name)) this.log('warn', message);
     signal.throwIfAborted();
-    this.log('info', `Applications can connect to redis://${LOOPBACK}:${record.members[0]?.clientPort}`);
+    this.log(
+      'info',
+      `Applications can connect to ${schemeOf(record.tls)}://${LOOPBACK}:${record.members[0]?.clientPort}`,
+    );
   }
 
   private async awaitEtcd<T>(check: () => Promise<T>, signal = this.options.signal): Promise<T> {

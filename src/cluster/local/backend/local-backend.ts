@@ -3,6 +3,8 @@
  * demand, since every command pays for the imports of this file.
  */
 
+import type { LinkTarget } from '../../../base/host/link.js';
+import { linkTlsOf } from '../../../base/host/link.js';
 import { processHost } from '../../../base/system/process-host.js';
 import { witnessCluster } from '../../../contracts/liveness/cluster-witness.js';
 import { killScripts } from '../../../contracts/liveness/script-files.js';
@@ -21,8 +23,10 @@ import type { Operation, OperationEnd, OperationState } from '../../api/operatio
 import type { Past, PastOptions } from '../../api/past.js';
 import { type ClusterStatus, type Mode, modeOf } from '../../api/status.js';
 import { answerTimeoutMs, travelMsMax } from '../../api/timeouts.js';
+import type { TlsAddress } from '../../api/tls.js';
 import type { Entrances } from '../../client/application-node.js';
 import { refuseOldProcesses } from '../processes/old-processes.js';
+import { tlsAddressOf, trustFileOf } from '../registry/certificates.js';
 import { removalCommand } from '../registry/cluster-kind.js';
 import {
   type ClusterRecord,
@@ -35,6 +39,7 @@ import {
 import { hostOf, readEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { nodeLimits } from '../registry/node-limits.js';
+import { LOOPBACK } from '../registry/node-ports.js';
 import { clientPassword } from '../registry/password.js';
 import { presentRecord } from '../registry/present-record.js';
 import { LocalControl } from './local-control.js';
@@ -92,6 +97,19 @@ export class LocalBackend implements Backend {
 
   get endpointPort(): number | null {
     return readEndpoint(this.home, this.name)?.port ?? null;
+  }
+
+  get tls(): TlsAddress | undefined {
+    const { record } = this;
+    return record.tls ? tlsAddressOf(this.home, record, this.endpointHost ?? LOOPBACK) : undefined;
+  }
+
+  get linkTls(): LinkTarget['tls'] {
+    return linkTlsOf(this.record);
+  }
+
+  trustFile(trusted = process.env.NODE_EXTRA_CA_CERTS): string {
+    return trustFileOf(this.home, this.name, trusted);
   }
 
   get clusterId(): string {

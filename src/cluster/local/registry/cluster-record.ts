@@ -210,8 +210,8 @@ export function foundersOf({ founders, members }: ClusterRecord): readonly strin
 }
 
 /** Changes when connections to the cluster have to be opened again. */
-export function connectionKeyOf({ clusterId, engine, members, password }: ClusterRecord): string {
-  return JSON.stringify([clusterId, engine, members, password ?? null]);
+export function connectionKeyOf({ clusterId, engine, members, password, tls }: ClusterRecord): string {
+  return JSON.stringify([clusterId, engine, members, password ?? null, tls ?? false]);
 }
 
 /**

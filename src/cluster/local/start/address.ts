@@ -1,9 +1,11 @@
 /** Chooses the password and the port that a request leaves open, for a start or, before the first one, for `env`. */
+
 import { readPasswordFile } from '../../../base/input/password-file.js';
 import { toBinary } from '../../../base/text/binary-text.js';
 import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import type { UpRequest } from '../../api/clusters.js';
 import type { ClusterAddress } from '../../api/environment.js';
+import { tlsAfter } from '../../api/tls.js';
 import { Ports } from '../ports/ports.js';
 import {
   RESERVATIONS_LOCK,
@@ -12,6 +14,7 @@ import {
   removeReservation,
   saveReservation,
 } from '../ports/reservations.js';
+import { tlsAddressOf } from '../registry/certificates.js';
 import { hostOf } from '../registry/endpoint-file.js';
 import { neededPassword, newPassword } from '../registry/generated-password.js';
 import type { Home } from '../registry/home.js';
@@ -77,6 +80,7 @@ export async function reserveAddress(
     nodes: [],
     endpointHost,
     endpointPort: port,
+    tls: tlsAddressOf(home, { name, ...tlsAfter({}, settings) }, endpointHost),
     password: password === undefined ? null : toBinary(password),
   };
 }

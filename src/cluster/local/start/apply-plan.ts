@@ -13,13 +13,14 @@ import { NodeEndedError } from '../launch/node-exit.js';
 import { noteSkippedPorts } from '../ports/port-notices.js';
 import { reclaimPorts } from '../ports/reclaim-ports.js';
 import { ROLLBACK_GRACE_MS, stopNodes } from '../processes/stop-nodes.js';
+import { arrangeCertificates } from '../registry/certificates.js';
 import {
   type ClusterRecord,
   connectionKeyOf,
   isProxyArranged,
   requireClusterRecord,
 } from '../registry/cluster-record.js';
-import { ENDPOINT } from '../registry/endpoint-file.js';
+import { ENDPOINT, endpointAfter, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { changedFiles } from '../registry/loaded-files.js';
 import { endOperation, workerOn } from '../registry/operations.js';
@@ -127,6 +128,11 @@ async function startExisting(
 async function finish(start: Start, running: RunningNodes, load: Load | null): Promise<StartedCluster> {
   const { home, options, plan, request } = start;
   let nodes = running;
+  arrangeCertificates(
+    home,
+    nodes.record,
+    endpointAfter(knownEndpoint(home, request.name), plan.endpoint)?.bind,
+  );
   if (load !== null) nodes = { ...nodes, status: await clusterStatus(home, await load.run(nodes.record)) };
   if (plan.arrangesProxy) nodes = await withProxy(home, nodes, options);
   const endpoint = await (plan.endpointStep === 'resume'

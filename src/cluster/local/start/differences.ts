@@ -10,6 +10,7 @@ import {
 import type { Sharding } from '../../../contracts/shards/slots.js';
 import { clusterOption, resizeCommands } from '../../api/clusters.js';
 import { shardingFlags } from '../../api/sharding.js';
+import { TLS_FIELDS, TLS_KEYS } from '../../api/tls.js';
 import { kindOf, removalCommand, stopAllCommand } from '../registry/cluster-kind.js';
 import { type ClusterRecord, countedMembersOf } from '../registry/cluster-record.js';
 import type { Shape } from './shape.js';
@@ -22,7 +23,7 @@ export interface Aspect {
   readonly describe: (own: Shape, wanted: Shape) => string;
 }
 
-export const ASPECTS: readonly Aspect[] = [
+const NAMED_ASPECTS: readonly Aspect[] = [
   {
     keys: ['nodes'],
     fields: ['nodes'],
@@ -59,7 +60,17 @@ export const ASPECTS: readonly Aspect[] = [
         ? `a heartbeat of ${own.heartbeatMs} ms and an election timeout of ${own.electionTimeoutMs} ms`
         : `${own.zoneDelay ? `a delay of ${own.zoneDelay}` : 'no delay'} between its zones`,
   },
-  ...STORED_SETTINGS.filter(({ name }) => name !== 'zones' && name !== 'zone-delay').map(
+  {
+    keys: TLS_KEYS,
+    fields: TLS_FIELDS,
+    describe: (own, wanted) =>
+      own.tls ? `${wanted.tls ? 'other settings for ' : ''}TLS` : 'plain text, and not TLS',
+  },
+];
+
+export const ASPECTS: readonly Aspect[] = [
+  ...NAMED_ASPECTS,
+  ...STORED_SETTINGS.filter(({ name }) => !NAMED_ASPECTS.some(({ keys }) => keys.includes(name))).map(
     ({ field, name, type }): Aspect => ({
       keys: [name],
       fields: [field],

@@ -16,6 +16,7 @@ import { longestDelayMs } from '../../../contracts/zones/zone-delay.js';
 import type { Difference, UpRequest } from '../../api/clusters.js';
 import { checkEndpointChoice, type EndpointChoice } from '../../api/endpoint.js';
 import { shardingOf } from '../../api/sharding.js';
+import { tlsAfter } from '../../api/tls.js';
 import { checkZones } from '../../api/zones.js';
 import type { CommonRecord } from '../registry/cluster-record.js';
 import { endpointAfter } from '../registry/endpoint-file.js';
@@ -110,7 +111,7 @@ function withChoices(base: Shape, { defaults, password, settings }: UpRequest, i
     const isImplied = value === CLUSTER_SETTINGS[name].default && value === unstoredValueOf(name);
     return value === undefined ? [] : [[field, isImplied ? undefined : value]];
   });
-  const chosen: Shape = { ...base, ...Object.fromEntries(stored) };
+  const chosen: Shape = { ...base, ...Object.fromEntries(stored), ...tlsAfter(base, settings) };
   const distanceMs = longestDelayMs(chosen);
   const timing =
     (tempo ?? heartbeat ?? electionTimeoutMs) === undefined

@@ -1,6 +1,7 @@
 /** Starts a cluster, for `up`, `dev`, `restore` and temporary clusters alike: observe what exists, plan, and apply. */
 
 import { usageError } from '../../../base/errors/user-error.js';
+import { readGivenCertificates } from '../../../contracts/tls/given-certificates.js';
 import { checkClusterName, type UpOptions, type UpPlan, type UpRequest } from '../../api/clusters.js';
 import { checkEndpointPlace } from '../endpoint/endpoint-process.js';
 import { warnOfEarlierData } from '../launch/migrations/earlier-data.js';
@@ -46,6 +47,8 @@ export async function startLocked(
   const observed = await observe(home, request);
   const plan = await bestPlan(home, request, observed);
   requireNoRefusal(plan);
+  // Nodes that run keep the certificate that they have, so a start that changes nothing does not depend on the files.
+  if (plan.nodes.length > 0) readGivenCertificates(plan.shape, home.machine.wallMs());
   await checkEndpointPlace(home, request.name, plan.endpoint);
   return applyPlan(context, request, observed.record, plan, options);
 }

@@ -24,7 +24,7 @@ import type { ClusterMember, OpenReplica } from './cluster-member.js';
 type GatewayEngine = Extract<Engine, { kind: 'etcd' }>;
 
 export async function openGatewayMember(runtime: Runtime, open: OpenReplica): Promise<ClusterMember> {
-  const { electionTimeoutMs, etcdProgram, formerPorts, nodeId, password } = runtime.configuration;
+  const { electionTimeoutMs, etcdProgram, formerPorts, nodeId } = runtime.configuration;
   if (etcdProgram) EtcdProcess.enterFolder(runtime.clusterFolder);
   if (formerPorts) await leavePorts(runtime, formerPorts);
   const etcd = await startEtcd(runtime);
@@ -57,7 +57,9 @@ export async function openGatewayMember(runtime: Runtime, open: OpenReplica): Pr
       if (etcd === null) return;
       // A member of etcd hands over by itself when it stops.
       const staying = presentGateways(runtime).filter(({ id }) => id !== nodeId && !stopping.includes(id));
-      await withGatewaysHeld(staying, password, (release) => etcd.stop(electionTimeoutMs, release));
+      await withGatewaysHeld(staying, runtime.configuration, (release) =>
+        etcd.stop(electionTimeoutMs, release),
+      );
     },
   };
 }

@@ -1,10 +1,12 @@
 /** Asks the other gateways of a local cluster to make no calls while this node's member of etcd stops. `CallGate` says why. */
 
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
+import { linkTlsOf } from '../../../base/host/link.js';
 import { encodeRequest } from '../../../base/resp/encode-request.js';
 import { waitAtMost } from '../../../base/system/poll.js';
+import { connectSocket } from '../../../base/system/secure-link.js';
 import { toBinary } from '../../../base/text/binary-text.js';
-import type { MemberAddress } from '../../../contracts/configuration/configuration.js';
+import type { MemberAddress, NodeConfiguration } from '../../../contracts/configuration/configuration.js';
 import { TOOL_NAME } from '../../../contracts/faults/tool-commands.js';
 
 /** A gateway that is paused never answers. */
@@ -13,12 +15,15 @@ const ANSWER_MS_MAX = 500;
 /** `stop` also runs if gateways are down. It may release them before it ends. */
 export async function withGatewaysHeld(
   gateways: readonly MemberAddress[],
-  password: string | null,
+  cluster: Pick<NodeConfiguration, 'clusterSecret' | 'password' | 'tls'>,
   stop: (release: () => void) => Promise<void>,
 ): Promise<void> {
+  const { password } = cluster;
   const login = password === null ? [] : [['AUTH', toBinary(password)]];
   const requests = [...login, ['CLIENT', 'SETNAME', TOOL_NAME], ['ETCD', 'HOLD']];
-  const sockets = gateways.map(({ clientPort, host }) => connect({ host, port: clientPort, noDelay: true }));
+  const sockets = gateways.map(({ clientPort, host }) =>
+    connectSocket({ host, port: clientPort, tls: linkTlsOf(cluster) }),
+  );
   await waitAtMost(ANSWER_MS_MAX, Promise.all(sockets.map((socket) => ask(socket, requests))));
   const release = (): void => {
     for (const socket of sockets) socket.destroy();

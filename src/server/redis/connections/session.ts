@@ -113,7 +113,7 @@ export class Session extends ClientData implements Client, MemoryHolder {
       lifeline.end(this.inputEnded, this.server.scheduler.nowMs() - this.output.sentMs),
     );
     this.listen();
-    this.receive(first);
+    if (first.length > 0) this.receive(first);
   }
 
   probeAfter(seconds: number): void {

@@ -52,6 +52,7 @@ async function targetOf({ backend, isSpread, timeoutMs }: ClusterSystemOptions):
   return {
     protocol: 'redis',
     isConclave: true,
+    tls: backend.linkTls,
     servers,
     isSpread: isSpread || leader === null,
     password: backend.password,
@@ -71,6 +72,7 @@ async function shardedTargetOf({ backend, isSpread, timeoutMs }: ClusterSystemOp
   return {
     protocol: 'redis',
     isConclave: true,
+    tls: backend.linkTls,
     servers: nodes.map(({ host, clientPort }) => ({ host, port: clientPort })),
     isSpread,
     password,

@@ -1,16 +1,20 @@
 /** What `conclave attach` reads and prints. */
+
 import { resolve } from 'node:path';
 import { usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
 import { splitList } from '../../../base/text/list.js';
 import type { Paint } from '../../../base/text/paint.js';
 import type { AttachRequest, AttachResult } from '../../../cluster/api/clusters.js';
+import { schemeOf, type TLS_KEYS, tlsAfter } from '../../../cluster/api/tls.js';
+import type { ClusterSettings } from '../../../contracts/settings/cluster-settings.js';
+import { readGivenCertificates } from '../../../contracts/tls/given-certificates.js';
 import type { CommandContext } from '../command-context.js';
 import { formatAdvice } from './findings-text.js';
 import { readGivenPassword, warnOfReaders } from './given-password.js';
 import { formatStatus } from './status-text.js';
 
-interface AttachFlags {
+interface AttachFlags extends Pick<ClusterSettings, (typeof TLS_KEYS)[number]> {
   readonly etcd: readonly string[];
   readonly cacert?: string | undefined;
   readonly cert?: string | undefined;
@@ -65,6 +69,8 @@ export async function attachRequest(
       'Give a file to --password-file or to --client-password-file.',
     );
   }
+  const tls = tlsAfter({}, flags);
+  readGivenCertificates(tls, Date.now());
   const read = async (file: string | undefined): Promise<string | undefined> =>
     file === undefined ? undefined : readGivenPassword(file, context);
   const [password, clientPassword] = [await read(passwordFile), await read(clientFile)];
@@ -84,7 +90,12 @@ export async function attachRequest(
     password,
     clientPassword,
     isGatewayKept:
-      gateway || flags.foreground === true || flags.standalone === true || flags.port !== undefined,
+      gateway ||
+      flags.foreground === true ||
+      flags.standalone === true ||
+      flags.port !== undefined ||
+      tls.tls === true,
+    tls,
     isStandalone: flags.standalone,
     port: flags.port,
     electionTimeoutMs: flags['election-timeout'],
@@ -92,7 +103,7 @@ export async function attachRequest(
 }
 
 export function formatAttachResult(
-  { clientPassword, isGatewayKept, name }: AttachRequest,
+  { clientPassword, isGatewayKept, name, tls }: AttachRequest,
   { advice = [], port, problems, status }: AttachResult,
   paint: Paint,
   option: string,
@@ -104,7 +115,9 @@ export function formatAttachResult(
   const commands = [`conclave status${option}`, `conclave dash${option}`, `conclave detach${option}`];
   const login =
     clientPassword === undefined ? '' : `They need the password, which this prints: conclave env${option}\n`;
-  const use = isGatewayKept ? `Applications can connect to redis://127.0.0.1:${port}\n${login}` : '';
+  const use = isGatewayKept
+    ? `Applications can connect to ${schemeOf(tls?.tls)}://127.0.0.1:${port}\n${login}`
+    : '';
   return `Attached "${name}".\n${warnings.join('')}${use}\n${formatStatus(status, paint, option, width)}${formatAdvice(advice, width)}\nTry: ${commands.map((one) => paint('cyan', one)).join('\n     ')}\n`;
 }
 

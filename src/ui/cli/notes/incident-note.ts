@@ -68,6 +68,8 @@ function explain({ cause, processes }: Incident): readonly [cause: string, advic
         'a client has exceeded a limit of the cluster.',
         'Send less at a time, read replies sooner, or close unused connections.',
       ];
+    case 'tls':
+      return ['a client has failed its handshake.', 'Check its address, and which authority it trusts.'];
     case 'script':
       return [
         'a script has exceeded its time, where Redis would let it continue.',

@@ -1,6 +1,8 @@
 /** A client of one server: a connection that carries one batch of requests at a time, and is opened again if it breaks. */
+
 import { connect, type Socket } from 'node:net';
 import { systemErrorCode } from '../../../base/errors/user-error.js';
+import { connectSocket } from '../../../base/system/secure-link.js';
 import { Batch } from '../protocols/batch.js';
 import type { Conversation, ConversationEvents } from '../protocols/conversation.js';
 import { openConversation } from '../protocols/protocols.js';
@@ -52,14 +54,12 @@ export class LoadClient {
   connect(): void {
     const { servers } = this.task;
     const server = servers[(this.position + this.losses) % servers.length];
-    const socket = connect({
-      ...(server?.path === undefined
-        ? { host: server?.host, port: server?.port ?? 0 }
-        : { path: server.path }),
-      noDelay: true,
-      // All reads use one buffer, instead of a new one for each.
-      onread: { buffer: readBuffer, callback: (length) => this.receive(length) },
-    });
+    // All reads use one buffer, instead of a new one for each.
+    const onread = { buffer: readBuffer, callback: (length: number): boolean => this.receive(length) };
+    const socket =
+      server?.path === undefined
+        ? connectSocket({ host: server?.host ?? '', port: server?.port ?? 0, tls: this.task.tls, onread })
+        : connect({ path: server.path, onread });
     const broken = (reason: string): void => this.broken(socket, reason);
     const events: ConversationEvents = {
       write: (bytes) => void socket.write(bytes),

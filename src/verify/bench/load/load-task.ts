@@ -1,4 +1,5 @@
 /** What the load generator is asked to do, and what it reports: plain data that can be copied between threads. */
+import type { LinkTarget } from '../../../base/host/link.js';
 import type { ProtocolName } from '../protocols/protocols.js';
 import type { Workload } from '../workload.js';
 
@@ -15,6 +16,7 @@ export interface LoadTarget {
   readonly isSpread: boolean;
   /** One character per byte; null: none. */
   readonly password: string | null;
+  readonly tls?: LinkTarget['tls'];
   /** The number of the first key; 0 if left out. */
   readonly firstKey?: number | undefined;
   /** The servers are conclave's nodes. They are told that the load is no application, so faults for single commands leave it alone. */

@@ -4,7 +4,7 @@ import { DATABASE_COUNT } from '../../../base/resp/limits.js';
 import { type Backend, controlOf } from '../../../cluster/api/backend.js';
 import { isOperatingError } from '../../../cluster/api/client-error.js';
 import type { Clusters, TemporaryRequest } from '../../../cluster/api/clusters.js';
-import { environmentOf, type VariableTemplates } from '../../../cluster/api/environment.js';
+import { programEnvironmentOf, type VariableTemplates } from '../../../cluster/api/environment.js';
 import { beginFault } from '../../../cluster/api/faults/begin-fault.js';
 import type { Keys } from '../../../cluster/api/keys.js';
 import type { Incident } from '../../../cluster/api/observer.js';
@@ -87,7 +87,7 @@ export class ReusedCluster {
   ): Promise<EmptyCluster> {
     const held = await this.emptyCluster();
     for (const words of this.setup.faults) await beginFault(held.backend, words, this.setup.timeoutMs);
-    const environment = environmentOf(held.backend, this.clusters.files.folder, this.setup.env);
+    const environment = programEnvironmentOf(held.backend, this.clusters.files.folder, this.setup.env);
     await prepare?.(held.backend, environment);
     return {
       environment,

@@ -111,7 +111,7 @@ async function commitAsLeader(node: MovingNode, former: FormerPorts, signal: Abo
       for (const change of changes) await callEtcd(own, 'cluster/member/update', change);
       await causeSnapshots(own);
       // The ports take the connections between the members with them, and so any write that is on its way to the leader.
-      await withGatewaysHeld(configuration.members, configuration.password, async () => {
+      await withGatewaysHeld(configuration.members, configuration, async () => {
         replaceFile(PORTS_LEFT_FILE, '', { flush: true, mode: 0o600, suffix: self.id });
         await sleep(RECONNECT_MS);
       });

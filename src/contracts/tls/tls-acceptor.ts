@@ -1,0 +1,142 @@
+/**
+ * Turns an accepted socket into a link that speaks TLS, for a node and for the endpoint. Nothing above the link knows of it. Handshakes have
+ * a bound in time and in number, and take turns with the other work of the process, so that a burst of them delays no heartbeat.
+ */
+import type { Socket } from 'node:net';
+import type { SecureContextOptions, Server, TLSSocket } from 'node:tls';
+import { OWN_STALLS } from '../../base/progress/timeouts.js';
+import { beginsTls } from '../../base/resp/protocol-error.js';
+import { timeouts } from '../../base/system/process-timeouts.js';
+import { KEY_IDENTITY, sharedKeyOf } from '../../base/system/secure-link.js';
+import type { TlsSettings } from './given-certificates.js';
+import { HANDSHAKE_MS_MAX, mistakeBehind, type TlsMistake } from './mistakes.js';
+import type { CertificateFault } from './own-certificates.js';
+import { PresentedCertificate } from './presented.js';
+
+/** Beyond this, the oldest is closed, so that stalled handshakes cannot keep others out. Each holds about 50 kB. */
+const HANDSHAKES_MAX = 2048;
+/** Each takes about a millisecond. */
+const HANDSHAKES_PER_TURN = 4;
+/** How long a client that speaks plain text may take to read its error. */
+const REFUSAL_MS = 1000;
+const PLAIN_TEXT = '-ERR this port speaks only TLS. Connect with rediss://, or with redis-cli --tls\r\n';
+
+export interface AcceptorOptions {
+  readonly settings: TlsSettings;
+  readonly clusterFolder: string;
+  readonly secret: string;
+  fault(): CertificateFault | undefined;
+  report(mistake: TlsMistake): void;
+  log(message: string): void;
+}
+
+export class TlsAcceptor {
+  private readonly certificate: PresentedCertificate;
+  /** It never listens. A new certificate gets a new one, which also keeps clients from resuming their sessions. */
+  private server: { readonly made: Server; readonly options: SecureContextOptions } | null = null;
+  /** By the two ends of the connection, oldest first. */
+  private readonly pending = new Map<
+    string,
+    { readonly socket: Socket; finish(link: TLSSocket | null): void }
+  >();
+  /** Their first bytes have arrived. */
+  private readonly waiting = new Set<Socket>();
+  private isTurnDue = false;
+
+  constructor(
+    private readonly options: AcceptorOptions,
+    private readonly limits = { handshakeMs: HANDSHAKE_MS_MAX, handshakes: HANDSHAKES_MAX },
+  ) {
+    this.certificate = new PresentedCertificate(options.settings, options.clusterFolder, options.log);
+  }
+
+  /** All input of `socket` must still be unread. Null: it has failed, and is closed here. */
+  accept(socket: Socket): Promise<Socket | null> {
+    const { limits, pending } = this;
+    socket.on('error', () => undefined);
+    if (socket.destroyed) return Promise.resolve(null);
+    if (pending.size >= limits.handshakes) pending.values().next().value?.finish(null);
+    const ends = endsOf(socket);
+    return new Promise((resolve) => {
+      const fail = (): void => finish(null);
+      const timeout = timeouts.start(limits.handshakeMs, fail, { excuses: OWN_STALLS });
+      const finish = (link: TLSSocket | null): void => {
+        timeout.cancel();
+        if (pending.get(ends)?.socket === socket) pending.delete(ends);
+        this.waiting.delete(socket);
+        socket.off('close', fail).off('end', fail);
+        if (link === null) socket.destroy();
+        resolve(link && asLink(link, socket));
+      };
+      pending.set(ends, { socket, finish });
+      socket.once('close', fail).once('end', fail);
+      socket.once('data', (first: Buffer) => this.begin(socket, first)).resume();
+    });
+  }
+
+  private begin(socket: Socket, first: Buffer): void {
+    if (!beginsTls(first)) {
+      this.options.report('plain text');
+      // Closing a socket that has unread input resets it, which can discard the error. So what still arrives is dropped.
+      socket.end(PLAIN_TEXT);
+      setTimeout(() => socket.destroy(), REFUSAL_MS).unref();
+      return;
+    }
+    socket.pause().unshift(first);
+    this.waiting.add(socket);
+    this.awaitTurn();
+  }
+
+  private awaitTurn(): void {
+    if (this.isTurnDue || this.waiting.size === 0) return;
+    this.isTurnDue = true;
+    setImmediate(() => {
+      this.isTurnDue = false;
+      for (const socket of this.waiting.values().take(HANDSHAKES_PER_TURN).toArray()) {
+        this.waiting.delete(socket);
+        this.currentServer().emit('connection', socket);
+      }
+      this.awaitTurn();
+    });
+  }
+
+  private currentServer(): Server {
+    const { fault, report, secret, settings } = this.options;
+    const options = this.certificate.now(fault());
+    if (this.server?.options === options) return this.server.made;
+    const made = process.getBuiltinModule('node:tls').createServer({
+      // Without this, Node would load the authorities of the internet, and accept their certificates from clients.
+      ca: [],
+      ...options,
+      minVersion: 'TLSv1.2',
+      requestCert: settings.tlsCaCertFile !== undefined,
+      rejectUnauthorized: true,
+      pskCallback: (_, identity) => (identity === KEY_IDENTITY ? sharedKeyOf(secret) : null),
+    });
+    made.on('secureConnection', (link) => {
+      const handshake = this.pending.get(endsOf(link));
+      if (handshake === undefined) link.destroy();
+      else handshake.finish(link);
+    });
+    made.on('tlsClientError', (error, link) => {
+      const mistake = mistakeBehind(error, link);
+      if (mistake !== null) report(mistake);
+      link.destroy();
+    });
+    this.server = { made, options };
+    return made;
+  }
+}
+
+function endsOf({ localAddress, remoteAddress, remotePort }: Socket): string {
+  return `${remoteAddress} ${remotePort} ${localAddress}`;
+}
+
+/** Only the TCP socket below can send a reset. */
+function asLink(link: TLSSocket, socket: Socket): Socket {
+  const resetAndDestroy = (): TLSSocket => {
+    socket.resetAndDestroy();
+    return link;
+  };
+  return Object.assign(link, { resetAndDestroy });
+}
