@@ -5,6 +5,7 @@ import { existsSync, openSync, readdirSync, readFileSync, writeFileSync } from '
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFailed, onTestFinished } from 'vitest';
+import { type LinkTarget, linkTlsOf } from '../../src/base/host/link.js';
 import { identityOf, stateOf } from '../../src/base/process/process-identity.js';
 import type { Backend } from '../../src/cluster/api/backend.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
@@ -81,6 +82,13 @@ export class Cluster {
       readFileSync(this.home.recordFile(CLUSTER), 'utf8'),
     );
     return record.members.filter(({ id }) => id !== record.proxy);
+  }
+
+  private get access(): { password: null; tls: LinkTarget['tls'] } {
+    return {
+      password: null,
+      tls: linkTlsOf(JSON.parse(readFileSync(this.home.recordFile(CLUSTER), 'utf8'))),
+    };
   }
 
   get ids(): string[] {
@@ -180,7 +188,7 @@ export class Cluster {
 
   private async answers(id: string): Promise<boolean> {
     try {
-      (await connectToNode(this.member(id), { password: null, timeoutMs: ANSWER_MS_MAX })).close();
+      (await connectToNode(this.member(id), { ...this.access, timeoutMs: ANSWER_MS_MAX })).close();
       return true;
     } catch {
       return false;
@@ -203,7 +211,7 @@ export class Cluster {
   /** A connection that is closed when the test ends. */
   async connect(id: string): Promise<NodeConnection> {
     const connection = await connectToNode(this.member(id), {
-      password: null,
+      ...this.access,
       isVisible: true,
       timeoutMs: ANSWER_MS_MAX,
     });
@@ -214,7 +222,7 @@ export class Cluster {
   /** The report of a node; null if it does not answer. A digest requires a pass over all keys. */
   async status(id: string, detail: ReportDetail = 'with digest'): Promise<RaftReport | null> {
     try {
-      const connection = await connectToNode(this.member(id), { password: null, timeoutMs: STATUS_MS_MAX });
+      const connection = await connectToNode(this.member(id), { ...this.access, timeoutMs: STATUS_MS_MAX });
       try {
         return await nodeReport(connection, 'raft', STATUS_MS_MAX, detail);
       } finally {

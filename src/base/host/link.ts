@@ -5,7 +5,7 @@
  */
 
 export interface LinkEvents {
-  /** Only on the side that has connected. */
+  /** Only on the side that has connected. With TLS, the handshake follows, and writes wait for it. */
   connect(): void;
   data(chunk: Buffer): void;
   /** The other side sends no more, and all that it has sent was read. */
@@ -30,7 +30,7 @@ export interface Link {
   readonly readable: boolean;
   /** Whether `end` was emitted. */
   readonly readableEnded: boolean;
-  /** The bytes that were written, and that the system has not taken yet. */
+  /** The bytes that were written, and that the system has not taken yet. With TLS, they count at least until the end of the turn. */
   readonly writableLength: number;
   /** Whether `drain` is still to come. */
   readonly writableNeedDrain: boolean;
@@ -61,8 +61,12 @@ export interface Link {
   setTimeout(timeoutMs: number): this;
   /** See `keepalive.ts`. */
   setKeepAlive(isOn: boolean, silenceMs: number): this;
-  /** Closes both sides. If input is unread or arrives later, the other side gets a reset, and may lose what it has not read. */
+  /**
+   * Closes both sides, and drops what `writableLength` counts. If input is unread or arrives later, the other side gets a reset, and may lose
+   * what it has not read.
+   */
   destroy(): this;
+  /** With TLS, only on the side that has accepted. */
   resetAndDestroy(): this;
   /** Whether the link keeps its process running. */
   ref(): this;
@@ -74,7 +78,7 @@ export interface LinkTarget {
   readonly port: number;
   /** The port speaks TLS. The server must know this secret of its cluster, or else have a `certificate` that the process trusts. */
   readonly tls?: { readonly secret: string } | 'certificate' | undefined;
-  /** Input goes into this buffer, and not to `data`. Returning false pauses the link. */
+  /** Input goes into this buffer, and not to `data`. Returning false pauses the link, with TLS once all that it has read is passed on. */
   readonly onread?: { readonly buffer: Buffer; callback(bytes: number): boolean };
 }
 

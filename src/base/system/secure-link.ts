@@ -7,7 +7,8 @@ import type { SecureContext } from 'node:tls';
 import type { LinkTarget } from '../host/link.js';
 import { createHmac } from './late-crypto.js';
 
-export const KEY_IDENTITY = 'conclave';
+/** A server finds this in the first bytes of a handshake. With its spaces, it cannot be a part of a host name. */
+export const KEY_IDENTITY = 'conclave shared key';
 
 let withoutAuthorities: SecureContext | undefined;
 
@@ -31,6 +32,7 @@ export function connectSocket({ tls, ...target }: LinkTarget): Socket {
     identity: KEY_IDENTITY,
     psk: sharedKeyOf(tls.secret),
   });
-  // No authority is trusted, so a server without the key fails the handshake.
-  return secure.connect({ ...target, secureContext: withoutAuthorities, pskCallback }).setNoDelay();
+  // No authority is trusted, so a server without the key fails the handshake, even under NODE_TLS_REJECT_UNAUTHORIZED=0.
+  const onlyKey = { secureContext: withoutAuthorities, pskCallback, rejectUnauthorized: true };
+  return secure.connect({ ...target, ...onlyKey }).setNoDelay();
 }

@@ -21,6 +21,8 @@ const ROUTINE_MS = 1000;
 const IDLE_ROUTINE_MS = 2000;
 /** A client that is silent for this long is no health check, and gets its node. */
 const FIRST_BYTES_MS = 50;
+/** How long after its handshake a client may send SCRIPT KILL. It has to check the certificate first. */
+const KILL_MS = 500;
 /** How long a stopping endpoint waits for its clients after the nodes' drain has reached its bound. */
 const CLOSE_MS = 500;
 const SCRIPT_KILL = /^(\*2\r\n\$6\r\nSCRIPT\r\n\$4\r\nKILL\r\n|SCRIPT KILL\r?\n)$/i;
@@ -33,6 +35,8 @@ export interface EndpointOptions extends GreetingSettings {
   refresh(): void;
   /** Ends long scripts without a connection. Resolves with whether there were any. */
   killScripts(): Promise<boolean>;
+  /** Needed if the cluster has TLS. */
+  hasLongScripts?(): boolean;
   /** Whether a client may use a cluster that has no password. If not, it has been refused. `first` is what was read from it. */
   admits(client: Link, first: Buffer | undefined, secure?: () => Promise<Link | null>): Promise<boolean>;
   /** Needed if the cluster has TLS. Runs the handshake of a client whose input is unread. Null: it has failed, and is closed. */
@@ -87,6 +91,8 @@ export class Endpoint {
     options.refresh();
     const { tls } = this.router.cluster;
     const input = new FirstBytes(client);
+    // A client that ends without a byte has only checked the port.
+    if (tls) client.once('end', () => input.bytes === undefined && client.destroy());
     const first = await input.within(this.host, tls ? HANDSHAKE_MS_MAX : FIRST_BYTES_MS);
     if (client.destroyed) return;
     if (first?.toString('latin1') === HEALTH_CHECK) {
@@ -98,11 +104,7 @@ export class Endpoint {
     // The nodes see only the endpoint's user, so they cannot check this.
     if (this.router.cluster.password === null && !(await options.admits(client, first)))
       return void client.removeAllListeners('data').resume();
-    const isAnswered = await this.hasKilledScripts(first);
-    if (isAnswered) {
-      input.drop();
-      client.write('+OK\r\n');
-    }
+    const isAnswered = await this.hasKilledScripts(client, input, first);
     const greeting = greetingOf(options, this.hasShards, client.localAddress);
     await this.relay.serve(client, greeting, isAnswered ? undefined : input);
   }
@@ -139,21 +141,37 @@ export class Endpoint {
       return link;
     };
     if (!beginsTls(first)) return void (await secure());
-    if (this.router.cluster.password === null && !(await options.admits(client, first, secure))) return;
+    const isOpen = this.router.cluster.password === null;
+    if (isOpen && !(await options.admits(client, first, secure))) return;
     const greeting = greetingOf(options, this.hasShards, client.localAddress);
-    await relay.serve(client, greeting, input, async () => {
+    // A node that is busy with a script runs no handshake, and the client may have come to end that script.
+    const mayKill = isOpen && options.hasLongScripts?.();
+    const relayed = async (): Promise<void> => {
       const link = await secure();
-      if (link !== null) await relay.serve(link, greeting);
-    });
+      if (link === null) return;
+      if (mayKill) {
+        const requests = new FirstBytes(link);
+        await this.hasKilledScripts(link, requests, await requests.within(this.host, KILL_MS));
+      }
+      if (!link.destroyed) await relay.serve(link, greeting);
+    };
+    await (mayKill ? relayed() : relay.serve(client, greeting, input, relayed));
   }
 
   /**
    * The node of the clients may be the one that is busy, so the endpoint ends its script itself. Only as the first request can SCRIPT KILL
    * be answered without knowing the state of the connection, and only without a password is the client known to have the right.
    */
-  private async hasKilledScripts(first: Buffer | undefined): Promise<boolean> {
+  private async hasKilledScripts(
+    client: Link,
+    input: FirstBytes,
+    first: Buffer | undefined,
+  ): Promise<boolean> {
     const isKill =
       first !== undefined && SCRIPT_KILL.test(first.toString('latin1', 0, SCRIPT_KILL_BYTES_MAX));
-    return isKill && this.router.cluster.password === null && this.options.killScripts();
+    if (!isKill || this.router.cluster.password !== null || !(await this.options.killScripts())) return false;
+    input.drop();
+    client.write('+OK\r\n');
+    return true;
   }
 }

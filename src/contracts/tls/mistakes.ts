@@ -9,10 +9,11 @@ export type TlsMistake =
 
 /** Null if the failed handshake says nothing about an application, as with garbage. */
 export function mistakeBehind(error: Error, link: TLSSocket): TlsMistake | null {
-  const { code = '' } = error as NodeJS.ErrnoException;
+  const { code = '', syscall } = error as NodeJS.ErrnoException;
   if (code === 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE' || link.authorizationError)
     return 'client certificate';
   if (code === 'ERR_SSL_UNSUPPORTED_PROTOCOL') return 'old protocol';
-  // A client in Node.js sends no alert, and only closes the connection.
-  return /ALERT_.*(CERTIFICATE|UNKNOWN_CA)|^ECONNRESET$/.test(code) ? 'rejected certificate' : null;
+  // A client in Node.js sends no alert, and only closes the connection. The code is the same if the server has closed it at a bound.
+  const hasLeft = code === 'ECONNRESET' && (link.readableEnded || syscall !== undefined);
+  return hasLeft || /ALERT_.*(CERTIFICATE|UNKNOWN_CA)/.test(code) ? 'rejected certificate' : null;
 }

@@ -3,7 +3,7 @@
  * a bound in time and in number, and take turns with the other work of the process, so that a burst of them delays no heartbeat.
  */
 import type { Socket } from 'node:net';
-import type { SecureContextOptions, Server, TLSSocket } from 'node:tls';
+import type { SecureContextOptions, Server, TLSSocket, TlsOptions } from 'node:tls';
 import { OWN_STALLS } from '../../base/progress/timeouts.js';
 import { beginsTls } from '../../base/resp/protocol-error.js';
 import { timeouts } from '../../base/system/process-timeouts.js';
@@ -34,13 +34,15 @@ export class TlsAcceptor {
   private readonly certificate: PresentedCertificate;
   /** It never listens. A new certificate gets a new one, which also keeps clients from resuming their sessions. */
   private server: { readonly made: Server; readonly options: SecureContextOptions } | null = null;
+  /** For conclave's own programs. It has no certificate, so only the shared key can complete a handshake. */
+  private keyServer: Server | null = null;
   /** By the two ends of the connection, oldest first. */
   private readonly pending = new Map<
     string,
     { readonly socket: Socket; finish(link: TLSSocket | null): void }
   >();
-  /** Their first bytes have arrived. */
-  private readonly waiting = new Set<Socket>();
+  /** Their first bytes have arrived, and show whether they offer the shared key. */
+  private readonly waiting = new Map<Socket, boolean>();
   private isTurnDue = false;
 
   constructor(
@@ -83,7 +85,9 @@ export class TlsAcceptor {
       return;
     }
     socket.pause().unshift(first);
-    this.waiting.add(socket);
+    // Otherwise nothing would close a handshake whose client has left.
+    socket.allowHalfOpen = false;
+    this.waiting.set(socket, first.includes(KEY_IDENTITY));
     this.awaitTurn();
   }
 
@@ -92,39 +96,47 @@ export class TlsAcceptor {
     this.isTurnDue = true;
     setImmediate(() => {
       this.isTurnDue = false;
-      for (const socket of this.waiting.values().take(HANDSHAKES_PER_TURN).toArray()) {
+      for (const [socket, offersKey] of this.waiting.entries().take(HANDSHAKES_PER_TURN).toArray()) {
         this.waiting.delete(socket);
-        this.currentServer().emit('connection', socket);
+        (offersKey ? this.serverWithKey() : this.currentServer()).emit('connection', socket);
       }
       this.awaitTurn();
     });
   }
 
+  /** Node.js refuses a shared key on a server that asks clients for certificates, so one server cannot do both. */
+  private serverWithKey(): Server {
+    this.keyServer ??= this.newServer({ pskCallback: () => sharedKeyOf(this.options.secret) });
+    return this.keyServer;
+  }
+
   private currentServer(): Server {
-    const { fault, report, secret, settings } = this.options;
+    const { fault, report, settings } = this.options;
     const options = this.certificate.now(fault());
     if (this.server?.options === options) return this.server.made;
+    const made = this.newServer({ ...options, requestCert: settings.tlsCaCertFile !== undefined });
+    made.prependListener('tlsClientError', (error: Error, link: TLSSocket) => {
+      const mistake = mistakeBehind(error, link);
+      if (mistake !== null) report(mistake);
+    });
+    this.server = { made, options };
+    return made;
+  }
+
+  private newServer(options: TlsOptions): Server {
     const made = process.getBuiltinModule('node:tls').createServer({
       // Without this, Node would load the authorities of the internet, and accept their certificates from clients.
       ca: [],
       ...options,
       minVersion: 'TLSv1.2',
-      requestCert: settings.tlsCaCertFile !== undefined,
       rejectUnauthorized: true,
-      pskCallback: (_, identity) => (identity === KEY_IDENTITY ? sharedKeyOf(secret) : null),
     });
     made.on('secureConnection', (link) => {
       const handshake = this.pending.get(endsOf(link));
       if (handshake === undefined) link.destroy();
       else handshake.finish(link);
     });
-    made.on('tlsClientError', (error, link) => {
-      const mistake = mistakeBehind(error, link);
-      if (mistake !== null) report(mistake);
-      link.destroy();
-    });
-    this.server = { made, options };
-    return made;
+    return made.on('tlsClientError', (_, link) => link.destroy());
   }
 }
 
@@ -136,7 +148,7 @@ function endsOf({ localAddress, remoteAddress, remotePort }: Socket): string {
 function asLink(link: TLSSocket, socket: Socket): Socket {
   const resetAndDestroy = (): TLSSocket => {
     socket.resetAndDestroy();
-    return link;
+    return link.destroy();
   };
-  return Object.assign(link, { resetAndDestroy });
+  return Object.assign(link, { allowHalfOpen: true, resetAndDestroy });
 }

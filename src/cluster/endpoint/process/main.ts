@@ -17,7 +17,7 @@ import { processHost } from '../../../base/system/process-host.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import { progressedAtMs, witnessCluster } from '../../../contracts/liveness/cluster-witness.js';
 import { beginGeneration } from '../../../contracts/liveness/generations.js';
-import { killScripts } from '../../../contracts/liveness/script-files.js';
+import { killScripts, longScriptsIn } from '../../../contracts/liveness/script-files.js';
 import { startPartners } from '../../../contracts/partners/partner.js';
 import { nodeCommand, type ServerCommand } from '../../../contracts/partners/server-commands.js';
 import type { TlsSettings } from '../../../contracts/tls/given-certificates.js';
@@ -65,6 +65,7 @@ const endpoint = new Endpoint(processHost, cluster, {
   log,
   refresh,
   killScripts: () => killScripts(clusterFolder),
+  hasLongScripts: () => longScriptsIn(clusterFolder).length > 0,
   admits: (client, first, secure) => owners.admits(client, first, secure),
   secure: (client) => acceptor().accept(client as Socket),
   channelTo: channels.to,

@@ -8,7 +8,7 @@ import { gatewayDownError, isSupervised } from '../registry/cluster-kind.js';
 import { type ClusterRecord, type MemberAddress, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { portsOf } from '../registry/node-ports.js';
-import { clientPassword } from '../registry/password.js';
+import { credentialsOf } from '../registry/password.js';
 import { saveClusterRecord } from '../registry/registry.js';
 
 /** The name of its node. */
@@ -90,7 +90,7 @@ function isRunning(home: Home, cluster: string): boolean {
 async function remainsRunning(home: Home, cluster: string): Promise<boolean> {
   const record = requireClusterRecord(home, cluster);
   const { withWatchdog } = await import('../state/node-probe.js');
-  const options = { password: clientPassword(record), timeoutMs: GREETING_MS_MAX };
+  const options = { ...credentialsOf(record), timeoutMs: GREETING_MS_MAX };
   const greet = async (member: MemberAddress): Promise<void> => {
     const isFree = (): boolean => announcementIn(home.nodeFolder(cluster, member.id)) === null;
     const connection = await withWatchdog(home, member.id, GREETING_MS_MAX, isFree, (signal) =>

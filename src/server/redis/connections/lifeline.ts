@@ -15,7 +15,8 @@ export class Lifeline {
     socket: Link,
     private readonly reports: RequestReports,
   ) {
-    for (const event of ['data', 'end', 'close'] as const) link.removeAllListeners(event);
+    // The listeners for `close` stay, since one of Node's frees the memory of TLS.
+    link.removeAllListeners('data').removeAllListeners('end');
     // Without the endpoint, nobody could close the connection if this node hangs.
     link.on('end', () => socket.destroy()).on('close', () => socket.destroy());
   }

@@ -90,7 +90,7 @@ export class Session extends ClientData implements Client, MemoryHolder {
     link.on('data', (chunk: Buffer) => this.receive(chunk));
     link.on('end', () => this.endInput());
     link.on('error', () => link.destroy());
-    link.on('close', () => this.cleanUp());
+    link.on('close', () => link === this.link && this.cleanUp());
     this.probeAfter(this.server.keepalive.seconds);
   }
 

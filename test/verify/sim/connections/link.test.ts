@@ -1,12 +1,14 @@
-/** The contract of `Link`. Each test runs on sockets and on simulated links, so the simulator is held to what TCP and Node.js really do. */
+/** The contract of `Link`. Each test runs on sockets, with TLS and on simulated links, so the simulator is held to what TCP and Node.js really do. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Link, LinkTarget } from '../../../../src/base/host/link.js';
+import { connectSocket } from '../../../../src/base/system/secure-link.js';
 import { Loopback } from '../../../../src/verify/sim/connections/links/loopback.js';
 import type { LinkOwner } from '../../../../src/verify/sim/connections/links/simulated-link.js';
 import { EventQueue } from '../../../../src/verify/sim/world/event-queue.js';
 import { RandomStreams } from '../../../../src/verify/sim/world/random-streams.js';
+import { SECRET, securePort } from '../../../contracts/tls/secure-port.js';
 import { TEST_SEED } from '../../../seed.js';
 
 interface Medium {
@@ -37,6 +39,21 @@ function sockets(): Medium {
     },
     connect: (target) => closing(connect({ ...target, noDelay: true })),
     until: (condition) => vi.waitFor(() => expect(condition()).toBe(true), { interval: 1, timeout: 30_000 }),
+  };
+}
+
+function secureSockets(): Medium {
+  return {
+    ...sockets(),
+    async listen(accept) {
+      const { close, port } = await securePort(accept);
+      return [port, close];
+    },
+    connect(target) {
+      const link = connectSocket({ ...target, tls: { secret: SECRET } });
+      onTestFinished(() => void link.destroy());
+      return link;
+    },
   };
 }
 
@@ -78,6 +95,7 @@ function watched(link: Link) {
 
 describe.each([
   ['sockets', sockets],
+  ['sockets with TLS', secureSockets],
   [`simulated links, seed ${TEST_SEED}`, simulatedLinks],
 ])('%s', (_, mediumOf) => {
   async function connected(options: Partial<LinkTarget> = {}) {
@@ -150,6 +168,10 @@ describe.each([
 
   test('input stays readable after the other side has gone, and the end comes behind it', async () => {
     const { client, server, until } = await connected();
+    // A client that has not read the tickets of TLS would leave with a reset.
+    client.read();
+    server.link.write('hello');
+    await until(() => client.text === 'hello');
     server.link.pause();
     client.link.write('left behind');
     client.link.destroy();
@@ -159,6 +181,46 @@ describe.each([
     await until(server.has('end'));
     expect(server.text).toBe('left behind');
   });
+
+  test('a reset by the listener is an error at the other side, and closes the link', async () => {
+    const { client, server, until } = await connected();
+    client.read();
+    server.link.resetAndDestroy();
+    expect(server.link.destroyed).toBe(true);
+    await until(() => client.has('close')() && server.has('close')());
+    expect([client.events, server.events]).toEqual([['connect', 'error', 'close'], ['close']]);
+  });
+
+  test('corked writes wait for uncork', async () => {
+    const { client, server, until } = await connected();
+    server.read();
+    client.link.cork();
+    client.link.write('one');
+    expect([client.link.writableCorked, client.link.writableLength]).toEqual([1, 3]);
+    client.link.uncork();
+    await until(() => server.text === 'one');
+  });
+
+  test('with onread, false slows the writer down until the link resumes', async () => {
+    let bytesRead = 0;
+    let hasRoom = false;
+    const callback = (bytes: number) => {
+      bytesRead += bytes;
+      return hasRoom;
+    };
+    const { client, server, until } = await connected({ onread: { buffer: Buffer.alloc(65_536), callback } });
+    const bytes = Buffer.alloc(12 * 1024 * 1024);
+    server.link.write(bytes);
+    server.link.setTimeout(400 * Number(mediumOf === simulatedLinks) + 5);
+    await until(() => bytesRead > 0 && server.has('timeout')());
+    expect(bytesRead).toBeLessThanOrEqual(2 * 65_536);
+    hasRoom = true;
+    client.link.resume();
+    await until(() => bytesRead === bytes.length);
+  });
+
+  // With TLS, only the listener can reset, a second write waits for the next turn, and a pause begins behind what was read.
+  if (mediumOf === secureSockets) return;
 
   test('a reset is an error at the other side', async () => {
     const { client, server, until } = await connected();
@@ -177,16 +239,6 @@ describe.each([
     client.link.write('second');
     await until(client.has('close'));
     expect([client.text, client.events]).toEqual(['', ['connect', 'error', 'close']]);
-  });
-
-  test('corked writes wait for uncork', async () => {
-    const { client, server, until } = await connected();
-    server.read();
-    client.link.cork();
-    client.link.write('one');
-    expect([client.link.writableCorked, client.link.writableLength]).toEqual([1, 3]);
-    client.link.uncork();
-    await until(() => server.text === 'one');
   });
 
   test('with onread, input fills the given buffer, and false pauses it', async () => {

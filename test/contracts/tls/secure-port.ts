@@ -1,0 +1,49 @@
+/** A port in this process that accepts TLS as a node does, with a certificate of its own. */
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { onTestFinished } from 'vitest';
+import type { TlsMistake } from '../../../src/contracts/tls/mistakes.js';
+import { TlsAcceptor } from '../../../src/contracts/tls/tls-acceptor.js';
+import { type Certified, certify, saveCertified } from '../../certificates.js';
+import { temporaryFolder } from '../../temporary-folder.js';
+
+export const SECRET = 'the secret of the cluster';
+export const SERVER = certify('server');
+
+interface PortOptions {
+  readonly clientAuthority?: Certified;
+  readonly limits?: ConstructorParameters<typeof TlsAcceptor>[1];
+}
+
+export function newAcceptor({ clientAuthority, limits }: PortOptions = {}, mistakes: TlsMistake[] = []) {
+  const clusterFolder = temporaryFolder();
+  const [tlsCertFile, tlsKeyFile] = saveCertified(clusterFolder, SERVER);
+  const tlsCaCertFile = clientAuthority && saveCertified(clusterFolder, clientAuthority)[0];
+  const settings = { tls: true, tlsCertFile, tlsKeyFile, tlsCaCertFile };
+  const report = (mistake: TlsMistake) => void mistakes.push(mistake);
+  return new TlsAcceptor(
+    { settings, clusterFolder, secret: SECRET, fault: () => undefined, report, log() {} },
+    limits,
+  );
+}
+
+/** `sockets` has all that were accepted, and `outcomes` what has become of each so far. */
+export async function securePort(accept: (link: Socket) => void, options?: PortOptions) {
+  const mistakes: TlsMistake[] = [];
+  const sockets: Socket[] = [];
+  const outcomes: (Socket | null)[] = [];
+  const acceptor = newAcceptor(options, mistakes);
+  const server = createServer({ allowHalfOpen: true, noDelay: true }, async (socket) => {
+    sockets.push(socket);
+    const link = await acceptor.accept(socket);
+    outcomes.push(link);
+    if (link !== null) accept(link);
+  });
+  onTestFinished(() => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  return { port, mistakes, outcomes, sockets, close: () => void server.close() };
+}

@@ -1,0 +1,155 @@
+import { once } from 'node:events';
+import { type AddressInfo, connect, type Socket } from 'node:net';
+import { type ConnectionOptions, connect as connectSecurely, createServer } from 'node:tls';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { connectSocket } from '../../../src/base/system/secure-link.js';
+import { type Certified, certify } from '../../certificates.js';
+import { SECRET, SERVER, securePort } from './secure-port.js';
+
+const host = '127.0.0.1';
+const WAIT = { interval: 2, timeout: 20_000 };
+/** Longer than any test, so that what closes a connection is not the timeout. */
+const PATIENT = { limits: { handshakeMs: 600_000, handshakes: 100 } };
+/** The header of a record whose rest never comes. */
+const HALF_HELLO = Buffer.of(0x16, 3, 1, 1, 0, 1);
+
+const greet = (link: Socket) => void link.on('error', () => {}).end('welcome');
+const pairOf = ({ certificate, key }: Certified) => ({ cert: certificate, key });
+const withKey = (port: number, secret = SECRET) => connectSocket({ host, port, tls: { secret } });
+const application = (port: number, options?: ConnectionOptions) =>
+  connectSecurely({ host, port, ca: SERVER.certificate, ...options });
+
+/** All that arrives until the connection closes. */
+function received(socket: Socket): Promise<string> {
+  onTestFinished(() => void socket.destroy());
+  let text = '';
+  socket.on('error', () => {}).on('data', (chunk) => (text += chunk.toString('latin1')));
+  return new Promise((resolve) => socket.on('close', () => resolve(text)));
+}
+
+function sending(port: number, bytes: Buffer | string): Promise<string> {
+  const socket = connect({ host, port });
+  socket.write(bytes);
+  return received(socket);
+}
+
+test.for(['TLSv1.2', 'TLSv1.3'] as const)('a client with %s verifies the certificate', async (maxVersion) => {
+  const { mistakes, port } = await securePort(greet);
+  expect([await received(application(port, { maxVersion })), mistakes]).toEqual(['welcome', []]);
+});
+
+test('an older protocol is refused', async () => {
+  const { mistakes, port } = await securePort(greet, PATIENT);
+  const old = { minVersion: 'TLSv1', maxVersion: 'TLSv1.1', ciphers: 'DEFAULT:@SECLEVEL=0' } as const;
+  expect(await received(application(port, old))).toBe('');
+  await vi.waitFor(() => expect(mistakes).toEqual(['old protocol']), WAIT);
+});
+
+test('plain text gets its error at once, also with many requests behind it', async () => {
+  const { mistakes, port } = await securePort(greet, PATIENT);
+  expect(await sending(port, 'PING\r\n'.repeat(50_000))).toMatch(/^-ERR this port speaks only TLS.*\r\n$/);
+  expect(mistakes).toEqual(['plain text']);
+});
+
+test('garbage that begins like a handshake is closed at once', async () => {
+  const { mistakes, outcomes, port } = await securePort(greet, PATIENT);
+  await sending(port, Buffer.alloc(100_000, 0x16));
+  await vi.waitFor(() => expect([outcomes, mistakes]).toEqual([[null], []]), WAIT);
+});
+
+test('a client that is silent or stalls is closed at the bound, and is not said to reject the certificate', async () => {
+  const { mistakes, outcomes, port } = await securePort(greet, {
+    limits: { handshakeMs: 100, handshakes: 9 },
+  });
+  await Promise.all([sending(port, ''), sending(port, HALF_HELLO)]);
+  await sending(port, '');
+  expect([outcomes, mistakes]).toEqual([[null, null, null], []]);
+});
+
+test('a client that leaves in its handshake is closed at once', async () => {
+  const { outcomes, port } = await securePort(greet, PATIENT);
+  await Promise.all(['', HALF_HELLO].map((bytes) => received(connect({ host, port }).end(bytes))));
+  await vi.waitFor(() => expect(outcomes).toEqual([null, null]), WAIT);
+});
+
+test('a client that rejects the certificate is reported at once', async () => {
+  const { mistakes, port } = await securePort(greet, PATIENT);
+  expect(await received(application(port, { ca: [] }))).toBe('');
+  await vi.waitFor(() => expect(mistakes).toEqual(['rejected certificate']), WAIT);
+});
+
+test('beyond their number, the oldest handshakes are closed, so that a new client still gets in', async () => {
+  const { mistakes, port, sockets } = await securePort(greet, {
+    limits: { ...PATIENT.limits, handshakes: 3 },
+  });
+  for (let count = 1; count <= 5; count += 1) {
+    void sending(port, HALF_HELLO);
+    await vi.waitUntil(() => sockets.length === count, WAIT);
+  }
+  expect(await received(application(port))).toBe('welcome');
+  expect(sockets.slice(0, 5).map(({ destroyed }) => destroyed)).toEqual([true, true, true, false, false]);
+  expect(mistakes).toEqual([]);
+});
+
+describe.each(['TLSv1.2', 'TLSv1.3'] as const)('with an authority for clients, and %s', (maxVersion) => {
+  const clientAuthority = certify('clients');
+  const stranger = certify('stranger', { issuer: certify('others') });
+
+  test.for([
+    ['a certificate of that authority', pairOf(certify('client', { issuer: clientAuthority })), 'welcome'],
+    ['no certificate', {}, ''],
+    ['a certificate of another one', pairOf(stranger), ''],
+    ['an expired certificate', pairOf(certify('client', { issuer: clientAuthority, days: -1 })), ''],
+  ] as const)('a client with %s is judged alike when it resumes its session', async ([, pair, answer]) => {
+    const { mistakes, port } = await securePort(greet, { ...PATIENT, clientAuthority });
+    let session: Buffer | undefined;
+    const first = application(port, { ...pair, maxVersion }).on('session', (given) => (session = given));
+    expect(await received(first)).toBe(answer);
+    expect(await received(application(port, { maxVersion, session }))).toBe(answer);
+    await vi.waitFor(() => expect(mistakes).toEqual(answer ? [] : Array(2).fill('client certificate')), WAIT);
+  });
+});
+
+describe("conclave's own programs", () => {
+  test.for([{}, { clientAuthority: certify('clients') }])(
+    'get in only with the right key (%#)',
+    async (given) => {
+      const { outcomes, port } = await securePort(greet, { ...PATIENT, ...given });
+      expect(await received(withKey(port, 'another secret'))).toBe('');
+      await vi.waitFor(() => expect(outcomes).toEqual([null]), WAIT);
+      expect(await received(withKey(port))).toBe('welcome');
+    },
+  );
+
+  test('are not said to reject the certificate if they give up in the handshake', async () => {
+    const { mistakes, outcomes, port } = await securePort(greet, PATIENT);
+    const link = withKey(port);
+    await received(link.once('connect', () => setImmediate(() => link.destroy())));
+    await vi.waitUntil(() => outcomes.length === 1, WAIT);
+    expect([await received(withKey(port)), mistakes]).toEqual(['welcome', []]);
+  });
+
+  test.for(['1', '0'])(
+    'send nothing to a server without the key, with NODE_TLS_REJECT_UNAUTHORIZED=%s',
+    async (value) => {
+      vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', value);
+      const warning = vi.spyOn(process, 'emitWarning').mockReturnValue();
+      const server = createServer(pairOf(SERVER));
+      onTestFinished(() => {
+        vi.unstubAllEnvs();
+        warning.mockRestore();
+        server.close();
+      });
+      const heard = new Promise((resolve) => {
+        server
+          .on('secureConnection', (link) => resolve(received(link)))
+          .on('tlsClientError', () => resolve(''));
+      });
+      await once(server.listen(0, host), 'listening');
+      const link = withKey((server.address() as AddressInfo).port).end('AUTH password');
+      const failure = once(link, 'error');
+      expect(await heard).toBe('');
+      expect(await failure).toMatchObject([{ code: 'DEPTH_ZERO_SELF_SIGNED_CERT' }]);
+    },
+  );
+});
