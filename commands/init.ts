@@ -6,6 +6,7 @@ import { systemErrorCode, UserError } from '../src/base/errors/user-error.js';
 import { writeFailure } from '../src/base/input/user-file.js';
 import { listed } from '../src/base/text/count.js';
 import { visible } from '../src/base/text/printable.js';
+import { TRUST_VARIABLES } from '../src/cluster/api/environment.js';
 import { PROJECT_FILE, type Project, readSwitch } from '../src/cluster/api/settings.js';
 import { FILE_BYTES_MAX, INIT_REACH } from '../src/cluster/discovery/limits.js';
 import type { Survey } from '../src/cluster/discovery/survey.js';
@@ -58,7 +59,7 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
     const additions = additionsOf(survey);
     const nextStep = formatNextStep(
       folder,
-      Object.keys(additions.env ?? {}),
+      [...Object.keys(additions.env ?? {}), ...(additions.tls ? TRUST_VARIABLES : [])],
       this.paint,
       suggestsPort(survey),
     );

@@ -110,6 +110,10 @@ export interface UpResult {
   readonly outcome: 'created' | 'restarted' | 'completed' | 'already running';
   /** What was done to the endpoint, if anything. `outcome` is only about the nodes. */
   readonly endpointChange?: 'started' | 'resumed' | 'restarted' | 'removed' | undefined;
+  /** With TLS and conclave's certificate: the authority that applications trust. */
+  readonly caFile?: string | undefined;
+  /** With this start, the endpoint has begun to speak plain text beyond loopback. */
+  readonly exposesPassword?: boolean | undefined;
   /** Left out if the proxy has only started together with its cluster. */
   readonly proxyChange?: 'added' | 'repaired' | 'removed' | undefined;
   /** Only for an attached cluster, of which nothing but the gateway is started. */
@@ -201,6 +205,7 @@ export type FindingKind =
   | 'foreign pid'
   | 'taken port'
   | 'damaged file'
+  | 'bad certificate'
   | 'newer data'
   | 'leftover data'
   | 'missing project'

@@ -17,6 +17,12 @@ export const PLACEHOLDERS = ['REDIS_URL', 'REDIS_HOST', 'REDIS_PORT', 'REDIS_PAS
 /** Placeholders for the seed nodes of a cluster client, separated by commas: as `host:port`, and as URLs. */
 export const NODE_LISTS = ['CONCLAVE_NODES', 'CONCLAVE_NODE_URLS'] as const;
 
+/** The placeholder for the authority. A variable that has it is not set unless the cluster has conclave's certificate. */
+export const CA_PLACEHOLDER = `\${REDIS_CA_FILE}`;
+
+/** By these, a program trusts conclave's certificate. */
+export const TRUST_VARIABLES: readonly string[] = ['REDIS_CA_FILE', 'NODE_EXTRA_CA_CERTS'];
+
 /** `home`: the folder of conclave, for commands that the program runs. */
 export function environmentOf(
   cluster: ClusterAddress,
@@ -44,7 +50,7 @@ export function environmentOf(
     CONCLAVE_NODES: seeds.map((seed) => `${bracketed(hostFor(seed))}:${seed.endpointPort}`).join(),
     CONCLAVE_NODE_URLS: seeds.map(urlOf).join(),
   };
-  const values = { ...address, ...lists };
+  const values = { ...address, ...lists, REDIS_CA_FILE: cluster.tls?.caFile ?? '' };
   // Before a port, an IPv6 address needs its brackets.
   const fill = (template: string): string =>
     template.replaceAll(/\$\{(\w+)\}(:?)/g, (_, name: keyof typeof values, colon: string) =>
@@ -54,7 +60,9 @@ export function environmentOf(
     ...Object.fromEntries(Object.entries(address).filter(([name]) => templates[name] !== null)),
     ...Object.fromEntries(
       Object.entries(templates).flatMap(([name, template]) =>
-        template === null ? [] : [[name, fill(template)]],
+        template === null || (template.includes(CA_PLACEHOLDER) && !values.REDIS_CA_FILE)
+          ? []
+          : [[name, fill(template)]],
       ),
     ),
     ...(first && { CONCLAVE_NODES: lists.CONCLAVE_NODES }),

@@ -4,6 +4,7 @@ import type { ClientsReport } from '../../contracts/report/client-report.js';
 import type { LongScript } from '../../contracts/report/long-script.js';
 import type { Unsupported } from '../../contracts/report/unsupported.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
+import type { TlsMistake } from '../../contracts/tls/mistakes.js';
 import type { NodePresence } from '../../contracts/trace/command/command-trace.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { MissedCommands, SeenCommand } from '../../contracts/trace/seen-commands.js';
@@ -163,8 +164,11 @@ export interface Observer {
    * errors of the file system. Call the result once: it reports the rest and stops, even if the cluster is gone.
    */
   followUnsupported(report: (unsupported: Unsupported) => void): () => void;
-  /** Reports the first incident from now on, if there is one. Otherwise it works like `followUnsupported`. */
-  followIncidents(report: (incident: Incident) => void): Promise<() => void>;
+  /** Reports the first incident from now on, if there is one, and every mistake of a client with TLS. Otherwise it works like `followUnsupported`. */
+  followIncidents(
+    report: (incident: Incident) => void,
+    note?: (mistake: TlsMistake) => void,
+  ): Promise<() => void>;
   /** All log lines so far, oldest first, including those of nodes that are down. `nodes`: see `RecentEvents`. */
   readLogs(nodes: readonly string[] | null, filter: LogFilter): Promise<readonly NodeLogLine[]>;
   /** Like `readLogs`, then reports every new line until `signal` is aborted. `nodes`: see `FollowedEvents`. */
@@ -203,7 +207,7 @@ export interface Observer {
 
 /** A failure of the cluster that the user has not asked for. */
 export interface Incident {
-  readonly cause: 'outage' | 'limit' | 'script' | 'tls' | 'ended' | 'paused';
+  readonly cause: 'outage' | 'limit' | 'script' | 'ended' | 'paused';
   /** The processes that have ended or are paused, named as in a sentence. */
   readonly processes: readonly string[];
   /** What a client has seen, as a sentence without its period; null if that is not known. */

@@ -115,14 +115,17 @@ export interface Mode {
   readonly adaptiveHeartbeat?: true;
   /** Present if a node without a vote holds the connections of the endpoint. */
   readonly keepConnections?: true;
+  /** Present if applications must speak TLS. */
+  readonly tls?: true;
 }
 
-export function modeOf({ adaptiveHeartbeat, keepsConnections, leaseReads, sync }: StoredSettings): Mode {
+export function modeOf({ adaptiveHeartbeat, keepsConnections, leaseReads, sync, tls }: StoredSettings): Mode {
   return {
     ...(sync === false && { backgroundSync: true }),
     ...(leaseReads && { leaseReads }),
     ...(adaptiveHeartbeat && { adaptiveHeartbeat }),
     ...(keepsConnections && { keepConnections: true }),
+    ...(tls && { tls }),
   };
 }
 
@@ -172,6 +175,8 @@ export interface ClusterStatus extends Mode {
   readonly electionTimeoutMs: number;
   /** Present if clients need a password. */
   readonly password?: true;
+  /** Present if applications must show a certificate. */
+  readonly clientCertificates?: true;
   /** Present if the nodes never sync: acknowledged writes survive killed nodes, but not a power failure. */
   readonly skipsSync?: true;
   /** Present if the cluster has an endpoint. */

@@ -13,12 +13,13 @@ export interface Additions {
   readonly shards?: number;
   readonly redirects?: true;
   readonly [EVENTS]?: string;
+  readonly tls?: true;
   readonly env?: VariableTemplates;
 }
 
 /** The keys that a project's file needs, beyond those that it has. */
 export function additionsOf(
-  { cluster, findings, keyspaceEvents }: Survey,
+  { cluster, findings, keyspaceEvents, tls }: Survey,
   present?: { readonly env: VariableTemplates; readonly settings: ClusterSettings },
 ): Additions {
   const wanted = findings.flatMap(({ name, template }) =>
@@ -47,6 +48,7 @@ export function additionsOf(
   return {
     ...(cluster && present?.settings.shards === undefined && CLUSTER_LAYOUT),
     ...(keyspaceEvents && present?.settings[EVENTS] === undefined && { [EVENTS]: keyspaceEvents.value }),
+    ...(tls?.isKept && present?.settings.tls === undefined && { tls: true }),
     ...(entries.length > 0 && { env: Object.fromEntries(entries) }),
   };
 }

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { attempt } from '../../base/errors/user-error.js';
-import { PLACEHOLDERS } from '../api/environment.js';
+import { PLACEHOLDERS, TRUST_VARIABLES } from '../api/environment.js';
 import { programOf, type Step, stepsOf } from './command-steps.js';
 import { DEV_REACH } from './limits.js';
 import { isSetByDev } from './redis-variables.js';
@@ -107,7 +107,8 @@ function turboLoss(step: Step, { names, root }: Occasion): Loss | null {
   if (lacksAddress) {
     const { findings } = surveyProject(root, DEV_REACH);
     const used = dropped.filter((name) => isSetByDev(name) && findings.some((one) => one.name === name));
-    lost.unshift(...(used.length === 0 && names.every(isSetByDev) ? ['REDIS_URL'] : used));
+    const hasOwnNames = names.some((name) => !isSetByDev(name) && !TRUST_VARIABLES.includes(name));
+    lost.unshift(...(used.length === 0 && !hasOwnNames ? ['REDIS_URL'] : used));
   }
   if (lost.length === 0) return null;
   const words = step.words

@@ -2,7 +2,9 @@
  * Decides which variables of a project get an entry in `env` of its config file, and why the others are left alone. It goes by the
  * definitions from `project-settings.ts`, and never reads the project's source code.
  */
+
 import { dirname } from 'node:path';
+import { CA_PLACEHOLDER } from '../api/environment.js';
 import { type ClientPackage, findClientPackages } from './client-packages.js';
 import { ENTRIES_MAX, INIT_REACH, type Reach } from './limits.js';
 import { type Obstacle, obstaclesOf } from './obstacles.js';
@@ -23,6 +25,7 @@ import {
   siblingNames,
 } from './redis-variables.js';
 import { areApart, type ServerUse, serverUses } from './servers.js';
+import { authorityVariables, type TlsUse, tlsUseOf } from './tls-use.js';
 import { withoutDatabase } from './url-path.js';
 import { opacityOf, type Variable } from './variables.js';
 
@@ -75,6 +78,8 @@ export interface Survey {
   readonly cluster: ClusterEvidence | null;
   /** What a Redis service has on its command line. */
   readonly keyspaceEvents: { readonly value: string; readonly file: string } | null;
+  /** Null if nothing in the project speaks of TLS for the Redis that the cluster replaces. */
+  readonly tls: TlsUse | null;
   readonly obstacles: readonly Obstacle[];
   /** Its packages have a client for Upstash's HTTP API, and none that could use the cluster. */
   readonly speaksOnlyHttp: boolean;
@@ -110,7 +115,14 @@ export function surveyOf(settings: ProjectSettings, clients: readonly ClientPack
     return isUnused ? { ...one, template: null, remarks: [{ kind: 'unused-cluster' }] } : one;
   });
   const uses = serverUses(mappedIn(decisions), settings, (one) => cluster !== null && isOfCluster(one));
-  const findings = withPorts(withOneServer(decisions, uses), settings).map(findingOf);
+  const decided = withPorts(withOneServer(decisions, uses), settings);
+  const replaced = decided
+    .filter((one) => (isSetByDev(one.definition.name) ? !isOfOtherServer(one) : one.template !== null))
+    .map(({ definition }) => definition);
+  const tls = tlsUseOf(replaced, settings);
+  const findings = (tls?.isKept ? withTls(decided, authorityVariables(replaced, settings)) : decided).map(
+    findingOf,
+  );
   const isCut = Math.max(found.length, findings.length) > ENTRIES_MAX;
   return {
     findings: findings.slice(0, ENTRIES_MAX),
@@ -122,6 +134,7 @@ export function surveyOf(settings: ProjectSettings, clients: readonly ClientPack
     uses,
     cluster,
     keyspaceEvents: keyspaceEventsOf(settings),
+    tls,
     obstacles: obstaclesOf(
       settings,
       new Set(findings.flatMap(({ name, template }) => (template === null ? [] : name))),
@@ -301,6 +314,17 @@ function withPorts(decisions: readonly Decision[], { definitions }: ProjectSetti
     const remarks: Remark[] = [{ kind: 'guessed-port', hostVariable: definition.name }];
     return [decision, { definition: { ...definition, name: port }, template: `\${REDIS_PORT}`, remarks }];
   });
+}
+
+/** A scheme that is written out must ask for TLS too. */
+function withTls(decisions: readonly Decision[], authorities: readonly Definition[]): readonly Decision[] {
+  return [
+    ...decisions.map((one) => ({
+      ...one,
+      template: one.template?.replace(/(?<=redis|valkey)(?=:\/\/)/, 's') ?? null,
+    })),
+    ...authorities.map((definition) => ({ definition, template: CA_PLACEHOLDER, remarks: [] })),
+  ];
 }
 
 function keyspaceEventsOf({ servers }: ProjectSettings): Survey['keyspaceEvents'] {

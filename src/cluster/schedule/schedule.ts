@@ -88,7 +88,7 @@ export function formatSeconds(ms: number): string {
 
 /** Checks names now. Who leads is only known when the step begins, but not every engine has a leader. */
 function withPlaceholders(
-  { members, resolve, sharding, shards }: FaultCluster,
+  { members, resolve, sharding, shards, tls }: FaultCluster,
   hasLeader: boolean,
 ): FaultCluster {
   const isFound = (selector: string): boolean =>
@@ -96,6 +96,7 @@ function withPlaceholders(
   return {
     members,
     sharding,
+    tls,
     ...(shards !== undefined && { shards }),
     resolve: async (selector) => {
       if (!isFound(selector.toLowerCase())) return resolve(selector);

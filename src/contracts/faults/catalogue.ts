@@ -5,6 +5,7 @@ import { usageError } from '../../base/errors/user-error.js';
 import { quoted } from '../../base/errors/wrong-value.js';
 import type { FaultKind, Rules } from './fault-kind.js';
 import { ACTION_KINDS } from './kinds/actions.js';
+import { certificate } from './kinds/certificate.js';
 import { command } from './kinds/command.js';
 import { delay, drop, duplicate, reorder, throttle } from './kinds/links.js';
 import { migrate } from './kinds/migrate.js';
@@ -34,6 +35,7 @@ export const RULE_KINDS: readonly FaultKind<Rules>[] = [
   evict,
   like,
   migrate,
+  certificate,
 ];
 
 /** What a seed draws depends on this order. */

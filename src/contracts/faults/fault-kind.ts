@@ -95,6 +95,8 @@ export interface FaultCluster {
   readonly shards?: number;
   /** Null if the cluster has no shards, and left out if that is not known. */
   readonly sharding?: Sharding | null | undefined;
+  /** Null if the cluster has no TLS, and left out if that is not known. It has no `caFile` if the certificate is the user's own. */
+  readonly tls?: { readonly caFile?: string | undefined } | null | undefined;
   /** Null stands for any shard or node. Throws if there is no such choice. Left out while a schedule is only checked. */
   chooseMigration?(shard: ShardId | null, selector: string | null): Promise<MigrationChoice>;
   /** The nodes that match a selector, such as `n1,n2` or `leader`. Throws if none does. */

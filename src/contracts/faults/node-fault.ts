@@ -1,5 +1,6 @@
 /** A fault as one node carries it out. A fault of the cluster may have parts at several nodes. */
 
+import type { CertificateFault } from '../tls/mistakes.js';
 import { type ClientRule, describeClientRule } from './client-rule.js';
 import { type ClockRule, describeClockRule } from './clock-rule.js';
 import { type CommandRule, describeCommandRule } from './command-rule.js';
@@ -35,7 +36,8 @@ export type NodeFault =
   | { readonly of: 'clients'; readonly rule: ClientRule }
   | { readonly of: 'commands'; readonly rule: CommandRule }
   | { readonly of: 'redis'; readonly rule: RedisRule }
-  | { readonly of: 'slots'; readonly rule: MigrationRule };
+  | { readonly of: 'slots'; readonly rule: MigrationRule }
+  | { readonly of: 'certificate'; readonly rule: CertificateFault };
 
 /** Whether conclave injects the fault where a node talks to its peers, its disk or its clock. Gateways to etcd do not. */
 export function needsOwnData({ of }: NodeFault): boolean {
@@ -66,6 +68,7 @@ export function isEffective(fault: NodeFault): boolean {
       return fault.rule.probability > 0;
     case 'redis':
     case 'slots':
+    case 'certificate':
       return true;
   }
 }
@@ -87,6 +90,8 @@ export function describeNodeFault(fault: NodeFault): string {
       return describeRedisRule(fault.rule);
     case 'slots':
       return describeMigrationRule(fault.rule);
+    case 'certificate':
+      return `certificate ${fault.rule}`;
   }
 }
 

@@ -4,6 +4,7 @@
  * starts, and at a signal (see `FAULTS_FOLDER` in `contracts/configuration/configuration.ts`).
  */
 
+import type { CertificateFault } from '../tls/mistakes.js';
 import { FORMATS } from '../versions/formats.js';
 import { refuseNewer, versionOfJson } from '../versions/newer-format.js';
 import type { FaultNames } from './fault-ids.js';
@@ -31,7 +32,11 @@ export type FaultInForce = NodeFault & Pick<SavedFault, 'id' | 'sinceMs'>;
 /** Letters, digits, dots, dashes and underscores: also a file name. */
 const ID = /^[a-z0-9][a-z0-9._-]*$/i;
 const SUFFIX = '.json';
-const VERSION_WITHOUT_SLOTS = 5;
+const PREVIOUS_VERSION = 5;
+
+export function certificateFaultIn(faults: readonly SavedFault[]): CertificateFault | undefined {
+  return faults.flatMap(({ parts }) => parts).findLast((part) => part.of === 'certificate')?.rule;
+}
 
 function isFaultId(text: string): boolean {
   return ID.test(text);
@@ -49,9 +54,9 @@ export function faultIdOf(fileName: string): string | null {
 
 /** Nodes of the previous release must still read the faults that they know. */
 export function encodeFault(fault: SavedFault): string {
-  const version = fault.parts.some(({ of }) => of === 'slots')
+  const version = fault.parts.some(({ of }) => of === 'slots' || of === 'certificate')
     ? FORMATS.fault.version
-    : VERSION_WITHOUT_SLOTS;
+    : PREVIOUS_VERSION;
   return `${JSON.stringify({ version, ...fault })}\n`;
 }
 

@@ -36,7 +36,7 @@ export interface IncidentLine {
 /** It never throws: a full disk must not stop the work that it reports on. */
 export class IncidentFile {
   private readonly file: string;
-  private readonly reportedMs = new Map<FailureKind, number>();
+  private readonly reportedMs = new Map<string, number>();
 
   /** `nowMs` counts from the epoch. */
   constructor(
@@ -49,8 +49,9 @@ export class IncidentFile {
   /** Call it before the client can notice the failure, because the application may then end at once. */
   report(kind: FailureKind, text: string): void {
     const nowMs = this.nowMs();
-    if (Math.abs(nowMs - (this.reportedMs.get(kind) ?? 0)) < REPEAT_MS) return;
-    this.reportedMs.set(kind, nowMs);
+    const key = kind === 'tls' ? text : kind;
+    if (Math.abs(nowMs - (this.reportedMs.get(key) ?? 0)) < REPEAT_MS) return;
+    this.reportedMs.set(key, nowMs);
     this.append(kind, text.slice(0, TEXT_LENGTH_MAX).replace(/\s/g, ' '));
   }
 
@@ -71,16 +72,18 @@ export class IncidentFile {
   /** A process that dies cannot say so. Whoever loses a connection to it calls this, and the reader then looks at the processes. */
   wakeReader(): void {
     const seconds = this.nowMs() / 1000;
-    attempt(() => this.isOpen && utimesSync(this.file, seconds, seconds));
+    attempt(() => this.isBelow(INCIDENTS_BYTES_MAX) && utimesSync(this.file, seconds, seconds));
   }
 
-  private get isOpen(): boolean {
+  private isBelow(bytes: number): boolean {
     const status = statSync(this.file, { throwIfNoEntry: false });
-    return status !== undefined && status.size < INCIDENTS_BYTES_MAX;
+    return status !== undefined && status.size < bytes;
   }
 
   private append(kind: IncidentLine['kind'], text: string): void {
-    attempt(() => this.isOpen && appendFileSync(this.file, `${this.nowMs()}\t${kind}\t${text}\n`));
+    // A client that repeats its mistake for days must leave room for the failures of the cluster.
+    const bytesMax = INCIDENTS_BYTES_MAX * (kind === 'tls' ? 0.75 : 1);
+    attempt(() => this.isBelow(bytesMax) && appendFileSync(this.file, `${this.nowMs()}\t${kind}\t${text}\n`));
   }
 }
 

@@ -2,6 +2,7 @@
  * The authority of a cluster and the certificate that it signs. A start issues them, and whichever process finds the certificate past half
  * of its life renews it. The authority stays for as long as it covers the names, so that applications go on trusting it.
  */
+
 import { createRequire } from 'node:module';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
@@ -9,6 +10,7 @@ import { attempt } from '../../base/errors/user-error.js';
 import { builtFile } from '../../base/system/built-file.js';
 import { parseCertificate, parsePrivateKey } from '../../base/system/late-crypto.js';
 import { tryParseJson } from '../../base/text/json.js';
+import type { CertificateFault } from './mistakes.js';
 import type * as Signing from './signing.js';
 
 /** In the folder of the cluster. No node can have this name. */
@@ -25,9 +27,6 @@ const DAY_MS = 86_400_000;
 /** The most that all clients accept. */
 const SERVER_MS = 397 * DAY_MS;
 const AUTHORITY_MS = 20 * 365 * DAY_MS;
-
-export const CERTIFICATE_FAULTS = ['expired', 'wrong-name', 'unknown-authority'] as const;
-export type CertificateFault = (typeof CERTIFICATE_FAULTS)[number];
 
 /** The manager's machine is one, and a server has the real files. */
 export interface CertificateFiles {

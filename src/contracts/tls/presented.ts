@@ -1,4 +1,5 @@
 /** The certificate that a server presents now. It follows the files, so a renewal needs no restart. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SecureContextOptions } from 'node:tls';
@@ -6,13 +7,8 @@ import { errorMessage } from '../../base/errors/user-error.js';
 import { FileChanges } from '../../base/system/file-changes.js';
 import { replaceFile } from '../../base/system/replace-file.js';
 import { readGivenCertificates, type TlsSettings } from './given-certificates.js';
-import {
-  type CertificateFault,
-  type CertificateFiles,
-  OwnCertificates,
-  SERVER_FILE,
-  TLS_FOLDER,
-} from './own-certificates.js';
+import type { CertificateFault } from './mistakes.js';
+import { type CertificateFiles, OwnCertificates, SERVER_FILE, TLS_FOLDER } from './own-certificates.js';
 
 /** Files that have not changed are read again this often, since a certificate may have become due or valid. */
 const READ_MS = 60_000;

@@ -9,8 +9,13 @@ import { beginsTls } from '../../base/resp/protocol-error.js';
 import { timeouts } from '../../base/system/process-timeouts.js';
 import { KEY_IDENTITY, sharedKeyOf } from '../../base/system/secure-link.js';
 import type { TlsSettings } from './given-certificates.js';
-import { HANDSHAKE_MS_MAX, mistakeBehind, type TlsMistake } from './mistakes.js';
-import type { CertificateFault } from './own-certificates.js';
+import {
+  beginsRedisRequest,
+  type CertificateFault,
+  HANDSHAKE_MS_MAX,
+  mistakeBehind,
+  type TlsMistake,
+} from './mistakes.js';
 import { PresentedCertificate } from './presented.js';
 
 /** Beyond this, the oldest is closed, so that stalled handshakes cannot keep others out. Each holds about 50 kB. */
@@ -78,7 +83,7 @@ export class TlsAcceptor {
 
   private begin(socket: Socket, first: Buffer): void {
     if (!beginsTls(first)) {
-      this.options.report('plain text');
+      if (beginsRedisRequest(first)) this.options.report('plain text');
       // Closing a socket that has unread input resets it, which can discard the error. So what still arrives is dropped.
       socket.end(PLAIN_TEXT);
       setTimeout(() => socket.destroy(), REFUSAL_MS).unref();
@@ -112,11 +117,12 @@ export class TlsAcceptor {
 
   private currentServer(): Server {
     const { fault, report, settings } = this.options;
-    const options = this.certificate.now(fault());
+    const injected = fault();
+    const options = this.certificate.now(injected);
     if (this.server?.options === options) return this.server.made;
     const made = this.newServer({ ...options, requestCert: settings.tlsCaCertFile !== undefined });
     made.prependListener('tlsClientError', (error: Error, link: TLSSocket) => {
-      const mistake = mistakeBehind(error, link);
+      const mistake = mistakeBehind(error, link, injected);
       if (mistake !== null) report(mistake);
     });
     this.server = { made, options };

@@ -43,7 +43,7 @@ export const FORMATS = {
   node: { version: 6, title: 'node configuration', code: 'HOME_TOO_NEW' },
   /** Version 2 adds `standalone`, and version 3 `bind`. */
   endpoint: { version: 3, title: 'endpoint', code: 'HOME_TOO_NEW' },
-  /** Each version up to 5 adds effects on commands. Only a migration of slots has version 6. */
+  /** Each version up to 5 adds effects on commands. Only a migration of slots and a faulty certificate have version 6. */
   fault: { version: 6, title: 'fault', code: 'HOME_TOO_NEW' },
   /** Version 1 is one file. Version 2 adds further segments, which have the version in their names. A newer one needs a newer `fault`. */
   faultJournal: { version: 2, title: 'fault journal', code: 'HOME_TOO_NEW' },

@@ -14,6 +14,7 @@ import {
   type NodeConfiguration,
 } from '../../contracts/configuration/configuration.js';
 import type { LinkFault } from '../../contracts/faults/node-fault.js';
+import { certificateFaultIn } from '../../contracts/faults/saved-fault.js';
 import { IncidentFile } from '../../contracts/journal/incident-file.js';
 import { ClusterWitness } from '../../contracts/liveness/cluster-witness.js';
 import { removeScriptFiles } from '../../contracts/liveness/script-files.js';
@@ -177,14 +178,14 @@ export class ClusterNode {
   }
 }
 
-function tlsOf({ clusterFolder, configuration, log }: Runtime): TlsAcceptor | null {
+function tlsOf({ clusterFolder, configuration, faults, log }: Runtime): TlsAcceptor | null {
   if (!configuration.tls) return null;
   const incidents = new IncidentFile(clusterFolder, Date.now);
   return new TlsAcceptor({
     settings: configuration,
     clusterFolder,
     secret: configuration.clusterSecret,
-    fault: () => undefined,
+    fault: () => certificateFaultIn(faults.inForce),
     report: (mistake) => incidents.report('tls', mistake),
     log: (message) => log.warn({}, message),
   });

@@ -39,7 +39,7 @@ export interface IncidentSink {
   wakeReader(): void;
 }
 
-export type FailureKind = 'outage' | 'limit' | 'script';
+export type FailureKind = 'outage' | 'limit' | 'script' | 'tls';
 
 /** What INFO and the reports say of the process and its machine. */
 export interface SystemFacts {

@@ -6,7 +6,7 @@ import { ENGINE_NAMES, hasOwnLog, hasPast } from '../../contracts/report/engines
 import type { CommandEntry } from './command-entry.js';
 
 /** Null if there is no cluster yet, and then everything fits. */
-export type ClusterKind = Pick<Backend, 'engine' | 'sharding' | 'traits' | 'zones'> | null;
+export type ClusterKind = Pick<Backend, 'engine' | 'sharding' | 'tls' | 'traits' | 'zones'> | null;
 
 type Need = (cluster: NonNullable<ClusterKind>) => boolean;
 
@@ -29,6 +29,7 @@ const FAULTS_OF_OWN_NODES = [
 const NEEDS: readonly (readonly [Need, readonly string[]])[] = [
   [hasPast, ['revisions', 'diff', 'rewind', '--as-of']],
   [({ sharding }) => sharding !== null, ['--shard', 'leader:key=', 'followers:key=', 'replicas:key=']],
+  [({ tls }) => tls !== undefined, ['fault certificate']],
   [({ traits }) => traits.hasLeader, ['leader', 'followers', 'minority-leader']],
   [({ traits }) => traits.hasSharedLog, ['watch', 'node rebuild', 'converged', 'commit>=']],
   [({ traits }) => hasOwnLog(traits), ['node demote', '--learner']],

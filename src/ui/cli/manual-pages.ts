@@ -15,6 +15,7 @@ export const COMMANDS_BY_PAGE: Readonly<Record<string, readonly string[]>> = {
   'docs/developing/replace-redis.md': ['init', 'dev'],
   'docs/developing/config-file.md': ['init', 'trust'],
   'docs/developing/redis-clients.md': ['env'],
+  'docs/developing/tls.md': ['fault certificate'],
   'docs/developing/launchers.md': ['env'],
   'docs/developing/seed-data.md': ['import', 'export', 'reset'],
   'docs/developing/inspect.md': ['monitor'],

@@ -75,7 +75,7 @@ test('a client that leaves in its handshake is closed at once', async () => {
 test('a client that rejects the certificate is reported at once', async () => {
   const { mistakes, port } = await securePort(greet, PATIENT);
   expect(await received(application(port, { ca: [] }))).toBe('');
-  await vi.waitFor(() => expect(mistakes).toEqual(['rejected certificate']), WAIT);
+  await vi.waitFor(() => expect(mistakes).toEqual(['closed handshake']), WAIT);
 });
 
 test('beyond their number, the oldest handshakes are closed, so that a new client still gets in', async () => {

@@ -16,6 +16,7 @@ export function faultCluster(backend: Backend, timeoutMs: number, atOnce = false
     proxy: backend.proxy,
     shards: backend.sharding?.shards ?? 1,
     sharding: backend.sharding,
+    tls: backend.tls ?? null,
     resolve,
     chooseMigration: (shard, selector) => chooseMigration(backend, resolve, shard, selector),
   };

@@ -14,6 +14,7 @@ import { isExposed } from '../../../base/system/bind-address.js';
 import { FileChanges } from '../../../base/system/file-changes.js';
 import { isLoopback } from '../../../base/system/loopback.js';
 import { processHost } from '../../../base/system/process-host.js';
+import { certificateFaultIn } from '../../../contracts/faults/saved-fault.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import { progressedAtMs, witnessCluster } from '../../../contracts/liveness/cluster-witness.js';
 import { beginGeneration } from '../../../contracts/liveness/generations.js';
@@ -153,7 +154,9 @@ function acceptor(): TlsAcceptor {
     settings: cluster,
     clusterFolder,
     secret: cluster.clusterSecret,
-    fault: () => undefined,
+    // Every node has this fault.
+    fault: () =>
+      attempt(() => certificateFaultIn(readFaults(home, name, cluster.nodes[0]?.id ?? ''))) ?? undefined,
     report,
     log,
   };

@@ -4,6 +4,7 @@ import { explainReadError } from '../../../base/errors/user-error.js';
 import { PsRefusedError } from '../../../base/process/table/system-programs.js';
 import type { Finding } from '../../api/clusters.js';
 import type { Home } from '../registry/home.js';
+import { findBadCertificates } from './find-certificates.js';
 import { findFailedNodes } from './find-failed-nodes.js';
 import {
   findDamage,
@@ -37,6 +38,7 @@ const SEARCHES: readonly Search[] = [
   findFailedNodes,
   findStaleLocks,
   findDamage,
+  findBadCertificates,
   findOrphans,
   findLostProcesses,
   findForeignPids,

@@ -30,6 +30,7 @@ const KINDS_BY_CODE: Readonly<Record<string, FindingKind>> = {
   NO_PROCESS_TABLE: 'no permission',
   HOME_TOO_NEW: 'newer data',
   DATA_TOO_NEW: 'newer data',
+  BAD_CERTIFICATE: 'bad certificate',
   DISK_READ_ONLY: 'read-only disk',
 };
 

@@ -1,5 +1,6 @@
 /** Carries out the plan of a start, and takes it back after a failure. It decides nothing that the plan could. */
 
+import { isBeyondLoopback } from '../../../base/system/bind-address.js';
 import type { UpOptions, UpRequest, UpResult } from '../../api/clusters.js';
 import { NodesFailedError } from '../../api/control.js';
 import { operationOf } from '../../api/operation.js';
@@ -13,7 +14,7 @@ import { NodeEndedError } from '../launch/node-exit.js';
 import { noteSkippedPorts } from '../ports/port-notices.js';
 import { reclaimPorts } from '../ports/reclaim-ports.js';
 import { ROLLBACK_GRACE_MS, stopNodes } from '../processes/stop-nodes.js';
-import { arrangeCertificates } from '../registry/certificates.js';
+import { arrangeCertificates, tlsAddressOf } from '../registry/certificates.js';
 import {
   type ClusterRecord,
   connectionKeyOf,
@@ -58,11 +59,14 @@ export async function applyPlan(
   const waiting = { ...options, wait: plan.waits, endpointPort: plan.endpoint.port };
   const start = { home, request, plan, options: waiting };
   if (plan.stopping.length > 0) await stopNodes(home, request.name, plan.stopping, ROLLBACK_GRACE_MS);
-  return withInitialData(context, request, plan, options, async (load) => {
+  const wasExposed = !existing?.tls && isBeyondLoopback(knownEndpoint(home, request.name)?.bind);
+  const started = await withInitialData(context, request, plan, options, async (load) => {
     if (existing === null) return create(start, load);
     const record = changed(await reclaimPorts(home, existing, plan.endpoint.port), plan.changes);
     return finish(start, await startExisting(start, record), load);
   });
+  const isExposed = !started.record.tls && isBeyondLoopback(started.status.endpoint?.bind);
+  return isExposed && !wasExposed ? { ...started, exposesPassword: true } : started;
 }
 
 async function create(start: Start, load: Load | null): Promise<StartedCluster> {
@@ -149,6 +153,7 @@ async function finish(start: Start, running: RunningNodes, load: Load | null): P
     outcome: plan.outcome,
     status: withUnfinished(home, record, withEndpoint(record, nodes.status, endpoint?.status ?? null)),
     endpointChange: endpoint?.change,
+    caFile: tlsAddressOf(home, record, 'localhost')?.caFile,
     loaded: plan.data ?? undefined,
     changedData: await changedFiles(record, request.project?.summary.data ?? record.data ?? []),
     unapplied: plan.unapplied,

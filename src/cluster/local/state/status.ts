@@ -270,6 +270,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
     ...(record.password === undefined ? {} : { password: true as const }),
     ...(record.skipsSync ? { skipsSync: true as const } : {}),
     ...modeOf(record),
+    ...(record.tlsCaCertFile !== undefined && { clientCertificates: true as const }),
     ...(otherVersions.length === 0 ? {} : { otherVersions }),
     ...(gateways.length > 0 && gatewaysAmong(gateways)),
     nodes: described,

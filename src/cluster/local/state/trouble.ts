@@ -277,6 +277,9 @@ function attachCommand(record: ClusterRecord): string | null {
     ['--key', keyFile],
     ['--prefix', prefix === PREFIX && prefixOrigin !== 'given' ? null : prefix],
     ['--user', user ?? 'USER'],
+    ['--tls-cert-file', record.tlsCertFile ?? null],
+    ['--tls-key-file', record.tlsKeyFile ?? null],
+    ['--tls-ca-cert-file', record.tlsCaCertFile ?? null],
   ];
   return [
     'conclave attach',
@@ -285,6 +288,7 @@ function attachCommand(record: ClusterRecord): string | null {
     ...(record.password === undefined ? [] : ['--client-password-file CLIENT_FILE']),
     ...(attached.isGatewayKept ? ['--gateway'] : []),
     ...(attached.isStandalone ? ['--standalone'] : []),
+    ...(record.tls ? ['--tls'] : []),
   ]
     .join(' ')
     .concat(clusterOption(record));

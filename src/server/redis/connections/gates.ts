@@ -11,7 +11,7 @@
  * Only the gates of step 5 come and go. The others apply to every request, so they are plain conditions, which cost no further call.
  */
 
-import { ProtocolError } from '../../../base/resp/protocol-error.js';
+import { ProtocolError, UNWANTED_TLS } from '../../../base/resp/protocol-error.js';
 import type { BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { ID_WORDS } from '../../../contracts/versions/write-ids.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
@@ -182,6 +182,7 @@ export class Gates {
     const { configuration, log } = client.server;
     if (error instanceof ProtocolError && error.isTooLarge)
       client.reportClosing(`sent a request of more than ${configuration.limits.requestBytesMax} bytes`);
+    if (error instanceof ProtocolError && error.detail === UNWANTED_TLS) client.server.incidents.refusedTls();
     client.endWith(
       error instanceof ProtocolError ? error.reply : requestFailed(log, client.lastCommand, error),
     );

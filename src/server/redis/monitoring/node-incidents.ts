@@ -6,6 +6,7 @@ import { REDIS_ERRORS } from '../../../contracts/faults/command-rule.js';
 import { isForEveryNode } from '../../../contracts/faults/node-fault.js';
 import type { SavedFault } from '../../../contracts/faults/saved-fault.js';
 import { TOOL_COMMANDS } from '../../../contracts/faults/tool-commands.js';
+import type { TlsMistake } from '../../../contracts/tls/mistakes.js';
 import type { FailureKind, IncidentSink } from '../host.js';
 import type { ObservedRequest } from './request-observer.js';
 
@@ -38,6 +39,10 @@ export class NodeIncidents {
   /** `action` continues a sentence that begins with this node. `client` is null if it has not been accepted. */
   limitReached(client: { readonly isTool: boolean; readonly isProbe: boolean } | null, action: string): void {
     if (!client?.isTool && !client?.isProbe) this.file.report('limit', `${this.node} ${action}`);
+  }
+
+  refusedTls(): void {
+    this.file.report('tls', 'unwanted TLS' satisfies TlsMistake);
   }
 
   /** Faults that only imitate the failures of Redis leave the cluster healthy, so they explain no outage. */

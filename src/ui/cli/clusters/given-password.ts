@@ -35,3 +35,6 @@ export function warnOfReaders(file: string | undefined): string {
   if ((mode & ACCESS_OF_OTHERS) === 0) return '';
   return `Warning: other users can read the password in ${file}. Run: chmod 600 ${shellWord(file)}\n`;
 }
+
+export const READABLE_PASSWORD =
+  'Without TLS, the password is readable on the network. To encrypt it, start with --tls.';

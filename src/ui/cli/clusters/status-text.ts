@@ -258,6 +258,7 @@ function formatHeadline(status: ClusterStatus, paint: Paint, option: string): st
   const options = [
     ...(sharding?.redirects ? ['redirects'] : []),
     ...(password ? ['password'] : []),
+    ...(status.tls ? ['TLS'] : []),
     ...(status.skipsSync ? ['no disk sync'] : []),
   ];
   if (status.outOfSight && status.nodes.every(({ reachable }) => !reachable))

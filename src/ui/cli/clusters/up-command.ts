@@ -6,14 +6,16 @@ import { isBeyondLoopback } from '../../../base/system/bind-address.js';
 import { formatCount, listed } from '../../../base/text/count.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { toPrintableText } from '../../../base/text/printable.js';
+import { shellWord } from '../../../base/text/shell-word.js';
 import { clusterOption, type UpPlan, type UpRequest, type UpResult } from '../../../cluster/api/clusters.js';
-import { settledNodesOf } from '../../../cluster/api/status.js';
+import { type ClusterStatus, settledNodesOf } from '../../../cluster/api/status.js';
+import { schemeOf } from '../../../cluster/api/tls.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { ClusterSettings } from '../../../contracts/settings/cluster-settings.js';
 import { BaseCommand, type GlobalFlags } from '../base-command.js';
 import { givenFlags, type Tokens } from '../flags/given-flags.js';
 import { formatFailures } from './failures-text.js';
-import { warnOfReaders } from './given-password.js';
+import { READABLE_PASSWORD, warnOfReaders } from './given-password.js';
 import { START_PROGRESS_LINE_MS, showStart } from './start-progress.js';
 import { formatStatus } from './status-text.js';
 import { describeUnapplied, wantedCluster } from './wanted-cluster.js';
@@ -74,6 +76,7 @@ export abstract class StartCommand extends BaseCommand {
       this.warning(
         'The machine went down while the cluster ran with "sync" off. The writes of its last moments may be missing; all earlier ones are intact.',
       );
+    if (result.exposesPassword) this.warning(READABLE_PASSWORD);
     if (result.hasOtherAddress)
       this.warning(
         'The cluster did not get the port that "conclave env" has printed. Run that command again.',
@@ -116,7 +119,17 @@ const PROXY_CHANGES = {
 
 /** The outcome, the status and commands to try next. `option` selects the cluster in those. */
 export function formatUpResult(
-  { outcome, endpointChange, started, ephemeral, gatewayPort, loaded = [], proxyChange, status }: UpResult,
+  {
+    outcome,
+    caFile,
+    endpointChange,
+    started,
+    ephemeral,
+    gatewayPort,
+    loaded = [],
+    proxyChange,
+    status,
+  }: UpResult,
   paint: Paint,
   option: string = clusterOption({ name: status.cluster }),
   width?: number,
@@ -124,7 +137,7 @@ export function formatUpResult(
   const { cluster, engine } = status;
   if (gatewayPort !== undefined) {
     const state = outcome === 'already running' ? outcome : 'up again';
-    return `The gateway to "${cluster}" is ${state} at redis://127.0.0.1:${gatewayPort}\n\n${formatStatus(status, paint, option, width)}`;
+    return `The gateway to "${cluster}" is ${state} at ${schemeOf(status.tls)}://127.0.0.1:${gatewayPort}\n\n${formatStatus(status, paint, option, width)}`;
   }
   const { hasLeader } = ENGINES[engine];
   const nodes = settledNodesOf(status);
@@ -137,7 +150,7 @@ export function formatUpResult(
   const victim = zone === undefined ? single : `zone:${zone.name}`;
   const hints = [
     `conclave put greeting hello${option}`,
-    `redis-cli${status.endpoint === undefined ? ' -c' : ''} -p ${port}${status.password ? ' --askpass' : ''} get greeting`,
+    `redis-cli${status.endpoint === undefined ? ' -c' : ''} -p ${port}${tlsFlags(status, caFile)}${status.password ? ' --askpass' : ''} get greeting`,
     ...(status.sharding === undefined ? [] : [`conclave ring lookup greeting${option}`]),
     `conclave dash${option}`,
     // The kill comes last, since it may end the node that redis-cli connects to. With a node down already, it could end the quorum.
@@ -162,6 +175,11 @@ export function formatUpResult(
       ? ''
       : `\nTry: ${hints.map((one) => paint('cyan', one)).join('\n     ')}\n`;
   return `${sentences[outcome]}\n${ofProxy}${files}${data}\n${formatStatus(status, paint, option, width)}${hint}`;
+}
+
+function tlsFlags({ clientCertificates, tls }: ClusterStatus, caFile: string | undefined): string {
+  if (!tls) return '';
+  return ` --tls${caFile ? ` --cacert ${shellWord(caFile)}` : ''}${clientCertificates ? ' --cert FILE --key FILE' : ''}`;
 }
 
 export function formatLoaded(files: readonly string[]): string {

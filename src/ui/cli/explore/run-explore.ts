@@ -35,7 +35,7 @@ import { ReusedCluster } from '../../../verify/explore/suite/reused-cluster.js';
 import { type RunOrder, SuiteRun } from '../../../verify/explore/suite/suite-run.js';
 import { runUndisturbed, type WatchedRun } from '../../../verify/explore/suite/undisturbed-run.js';
 import type { CommandContext } from '../command-context.js';
-import { formatIncident } from '../notes/incident-note.js';
+import { formatIncident, formatMistake } from '../notes/incident-note.js';
 import type { ChooseOutput, Replaced } from '../output-file.js';
 import {
   eventText,
@@ -178,6 +178,11 @@ function explore(setup: Setup, options: Options): Promise<Exploration> {
         (incident) => {
           if (!noted.has(incident.cause)) writeNote(formatIncident(incident, REPEATED));
           noted.add(incident.cause);
+        },
+        (mistake) => {
+          // Exploring kills programs, also within a handshake.
+          if (mistake !== 'closed handshake' && !noted.has(mistake)) writeNote(formatMistake(mistake));
+          noted.add(mistake);
         },
       );
     };

@@ -86,7 +86,15 @@ export function formatSurvey(survey: Survey): string {
     cluster &&
     `${toPrintableText(`${cluster.name} in ${cluster.file}`)} shows that the project uses Redis Cluster.\nSo its cluster needs shards, and redirects clients to them.\n`;
   const hasSeveral = findings.some(isOfOtherServer);
-  return `${variables}${hasSeveral ? SEVERAL_SERVERS : ''}${layout ?? ''}${events ?? ''}\n`;
+  return `${variables}${hasSeveral ? SEVERAL_SERVERS : ''}${layout ?? ''}${events ?? ''}${formatTls(survey.tls)}\n`;
+}
+
+function formatTls(tls: Survey['tls']): string {
+  if (tls === null) return '';
+  const sign = toPrintableText(`${tls.name} in ${tls.file}`);
+  return tls.isKept
+    ? `${sign} shows that the project's Redis has TLS.\nSo its cluster has TLS too, with a certificate that conclave makes.\n`
+    : `${sign} has TLS, but the cluster will speak plain text.\nFor TLS, add to ${PROJECT_FILE}: "tls": true\n`;
 }
 
 function formatSuggestions(suggestions: Survey['suggestions']): string {

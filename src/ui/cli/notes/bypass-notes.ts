@@ -63,7 +63,7 @@ export class BypassNotes {
     });
     this.launchers = launcherProblems(root, command, Object.keys(variables)).map(
       (one) =>
-        `${describeLauncher(one)} The command may then use another Redis. Use: ${launchLine(one, use)}`,
+        `${describeLauncher(one)} The command may then use another Redis${backend.tls ? ', or reject the certificate' : ''}. Use: ${launchLine(one, use)}`,
     );
   }
 

@@ -5,6 +5,8 @@
  * `eval "$(conclave env)"`. It also cannot protect a program that runs the value of `REDIS_URL` or `REDIS` as a command.
  */
 
+import { CA_PLACEHOLDER } from '../../../cluster/api/environment.js';
+import { namesAuthority } from '../../../cluster/discovery/tls-use.js';
 import { PLACE_OPTIONS } from '../../../cluster/discovery/url-path.js';
 import { namesInClone } from './clone-files.js';
 import type { ProjectContent } from './project-keys.js';
@@ -33,7 +35,7 @@ function endingIn(words: string): RegExp {
  */
 const OWN_ADDRESS: readonly (readonly [value: RegExp, name: RegExp])[] = [
   [
-    /^(\$\{REDIS_URL\}|((redis|valkey|tcp):\/\/)?\$\{REDIS_HOST\}:\$\{REDIS_PORT\})(\/\d*)?$/,
+    /^(\$\{REDIS_URL\}|((rediss?|valkeys?|tcp):\/\/)?\$\{REDIS_HOST\}:\$\{REDIS_PORT\})(\/\d*)?$/,
     endingIn(`${URL_WORDS}|${HOST_WORDS}`),
   ],
   [/^\$\{REDIS_HOST\}$/, endingIn(HOST_WORDS)],
@@ -49,9 +51,9 @@ const NAMES_FILE =
 /** It cannot be `..`, which would lead from a URL to any file. */
 const SEGMENT = String.raw`\w[\w.-]*`;
 const WHOLE_URL = new RegExp(
-  String.raw`^(\$\{REDIS_URL\}|(redis|valkey|tcp)://\$\{REDIS_HOST\}:\$\{REDIS_PORT\})(/${SEGMENT})*/?(\?(&?(${PLACE_OPTIONS})=${SEGMENT}(?=&|$))+)?$`,
+  String.raw`^(\$\{REDIS_URL\}|(rediss?|valkeys?|tcp)://\$\{REDIS_HOST\}:\$\{REDIS_PORT\})(/${SEGMENT})*/?(\?(&?(${PLACE_OPTIONS})=${SEGMENT}(?=&|$))+)?$`,
 );
-const SCHEME_FOLDER = /^(redis|valkey|tcp):$/iu;
+const SCHEME_FOLDER = /^(rediss?|valkeys?|tcp):$/iu;
 /** The lists with one node that `init` writes for a variable that holds JSON. */
 const JSON_SEED =
   /^\[("\$\{REDIS_URL\}"|"\$\{REDIS_HOST\}:\$\{REDIS_PORT\}"|\{"host":"\$\{REDIS_HOST\}","port":\$\{REDIS_PORT\}\})\]$/;
@@ -101,6 +103,8 @@ export function variablesNeedingTrust(
     const words = name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_');
     const fits = ([value, names]: readonly [RegExp, RegExp, ...unknown[]]): boolean =>
       value.test(template) && names.test(words);
+    // This file is conclave's own, and a program that takes it for the authority of its Redis only reads it.
+    if (template === CA_PLACEHOLDER && namesAuthority(words)) return [];
     if (!SAYS_REDIS.test(name) || NAMES_FILE.test(words)) return { name, template };
     if (OWN_ADDRESS.some(fits)) return [];
     // Without a password file, the clone does not choose this value.

@@ -2,7 +2,7 @@
 import { suggest } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
-import { NODE_LISTS, PLACEHOLDERS } from '../../../cluster/api/environment.js';
+import { CA_PLACEHOLDER, NODE_LISTS, PLACEHOLDERS } from '../../../cluster/api/environment.js';
 
 /** Only such names are safe without quotes in every shell, and dash drops all others. */
 export const VARIABLE_NAME = '^[A-Za-z_][A-Za-z0-9_]*$';
@@ -27,7 +27,7 @@ export function checkVariableName(name: string): void {
 export function checkTemplate(template: string): void {
   if (template.includes('\0')) throw usageError('USAGE', 'A variable cannot contain a zero byte.');
   for (const [found, braced, bare] of template.matchAll(/\$\{([^}]*)\}?|\$((?:REDIS|CONCLAVE_NODE)\w*)/g)) {
-    const written = [...PLACEHOLDERS, ...NODE_LISTS].map((name) => `\${${name}}`);
+    const written = [...PLACEHOLDERS, ...NODE_LISTS].map((name) => `\${${name}}`).concat(CA_PLACEHOLDER);
     if (written.includes(found)) continue;
     throw usageError(
       'USAGE',

@@ -54,7 +54,7 @@ export function projectSchema(): object {
       ...Object.fromEntries(properties),
       env: {
         description:
-          'The variables in which your application expects its Redis. A value may contain the placeholders REDIS_URL, REDIS_HOST, REDIS_PORT and REDIS_PASSWORD, each in braces after a dollar sign. One of these four variables is not set if its value is null. For a cluster client, the placeholders CONCLAVE_NODES and CONCLAVE_NODE_URLS list all nodes.',
+          'The variables in which your application expects its Redis. A value may contain the placeholders REDIS_URL, REDIS_HOST, REDIS_PORT and REDIS_PASSWORD, each in braces after a dollar sign. One of these four variables is not set if its value is null. For a cluster client, the placeholders CONCLAVE_NODES and CONCLAVE_NODE_URLS list all nodes. With TLS, REDIS_CA_FILE names the authority.',
         type: 'object',
         propertyNames: { pattern: VARIABLE_NAME },
         properties: Object.fromEntries(

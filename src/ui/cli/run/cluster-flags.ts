@@ -2,7 +2,7 @@
 
 import { boolean, custom } from '@oclif/core/flags';
 import { attempt, usageError } from '../../../base/errors/user-error.js';
-import { checkProtected } from '../../../base/system/bind-address.js';
+import { checkProtected, isBeyondLoopback } from '../../../base/system/bind-address.js';
 import { asksForEndpoint } from '../../../cluster/api/endpoint.js';
 import {
   describeUnusable,
@@ -11,13 +11,14 @@ import {
   readSwitch,
   type Settings,
 } from '../../../cluster/api/settings.js';
+import { tlsAfter } from '../../../cluster/api/tls.js';
 import { checkSettings } from '../../../cluster/settings/read-settings.js';
 import { faultWordsOf } from '../../../contracts/faults/fault-words.js';
 import { readFault } from '../../../contracts/faults/plan-fault.js';
 import { type ClusterSettings, settingsFor } from '../../../contracts/settings/cluster-settings.js';
 import type { TrialNotes, TrialSetup } from '../../../verify/chaos/trial.js';
 import { BaseCommand } from '../base-command.js';
-import { readGivenPassword, warnOfReaders } from '../clusters/given-password.js';
+import { READABLE_PASSWORD, readGivenPassword, warnOfReaders } from '../clusters/given-password.js';
 import { settingFlags } from '../clusters/setting-flags.js';
 import { notOverridden } from '../clusters/wanted-cluster.js';
 import { plannedZoneWarning } from '../clusters/zones-text.js';
@@ -85,6 +86,7 @@ export abstract class TemporaryCommand extends BaseCommand {
     const { bind, endpoint, 'password-file': passwordFile, shards } = given;
     checkSettings({ ...given, engine, nodes });
     checkProtected(bind, flags['password-file'] !== undefined);
+    if (isBeyondLoopback(bind) && !tlsAfter({}, given).tls) this.warning(READABLE_PASSWORD);
     const ofZones = plannedZoneWarning({ ...given, nodes });
     if (ofZones !== null) this.warning(ofZones);
     const password =

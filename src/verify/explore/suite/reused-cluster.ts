@@ -11,6 +11,7 @@ import type { Incident } from '../../../cluster/api/observer.js';
 import type { Recorder } from '../../../cluster/api/recorder.js';
 import { withCheckedData } from '../../../cluster/transfer/data/data-files.js';
 import type { Pipeline, Recording } from '../../../contracts/recording/recording.js';
+import type { TlsMistake } from '../../../contracts/tls/mistakes.js';
 import { copyKeys, type KeyCopy, keysInWindows, type Lifetimes, readLifetimes } from './lifetimes.js';
 import { readData, type StoredData } from './stored-data.js';
 
@@ -100,12 +101,13 @@ export class ReusedCluster {
   async watch<Run>(
     work: () => Promise<Run>,
     report: (incident: Incident) => void,
+    note?: (mistake: TlsMistake) => void,
   ): Promise<{ readonly run: Run; readonly incident: Incident | null }> {
     let incident: Incident | null = null;
     const stop = await this.held?.backend.observer.followIncidents((found) => {
       incident = found;
       report(found);
-    });
+    }, note);
     const run = await work().finally(stop);
     if (incident !== null) await this.close();
     return { run, incident };

@@ -20,6 +20,7 @@ const DEFAULTS = { keepsConnections: true, leaseReads: true, adaptiveHeartbeat: 
 /** The record of the release that had these off by default. */
 const UNDECIDED = { keepsConnections: undefined, leaseReads: undefined, adaptiveHeartbeat: undefined };
 const CLASSIC = { leaseReads: false, adaptiveHeartbeat: false };
+const OWN_PAIR = { 'tls-cert-file': '/crt', 'tls-key-file': '/key' };
 const SUMMARY = { folder: '/shop', keys: [], data: [] };
 
 function planOf(
@@ -88,6 +89,31 @@ const CHANGES: Record<string, Change> = {
       return [name, { settings: { [name]: value }, says, changes: { [field]: value } }];
     }),
   ),
+  tls: { settings: { tls: true }, says: 'plain text, and not TLS', changes: { tls: true } },
+  'tls-cert-file': {
+    settings: OWN_PAIR,
+    record: { tls: true, tlsCertFile: '/old.crt', tlsKeyFile: '/key' },
+    says: 'other settings for TLS',
+    changes: { tlsCertFile: '/crt' },
+  },
+  'tls-key-file': {
+    settings: OWN_PAIR,
+    record: { tls: true, tlsCertFile: '/crt', tlsKeyFile: '/old.key' },
+    says: 'other settings for TLS',
+    changes: { tlsKeyFile: '/key' },
+  },
+  'tls-ca-cert-file': {
+    settings: { 'tls-ca-cert-file': '/ca' },
+    record: { tls: true },
+    says: 'other settings for TLS',
+    changes: { tlsCaCertFile: '/ca' },
+  },
+  'tls-ip-addresses': {
+    settings: { 'tls-ip-addresses': false },
+    record: { tls: true },
+    says: 'other settings for TLS',
+    changes: { tlsIpAddresses: false },
+  },
   zones: { settings: { zones: 'a,b' }, says: 'it has no zones' },
   'zone-delay': {
     settings: { 'zone-delay': '70ms' },

@@ -155,6 +155,9 @@ test.each([
   ['"data": ["~/secret"]', 'not a relative path'],
   ['"data": ["up/secret"]', 'through a symbolic link'],
   ['"password-file": "up/secret"', 'through a symbolic link'],
+  ['"tls-cert-file": "../secret"', 'is outside the project'],
+  ['"tls-key-file": "up/secret"', 'through a symbolic link'],
+  ['"tls-ca-cert-file": "/secret"', 'not a relative path'],
   ['"password-file": "-"', 'does not exist'],
   ['"data": "pipe"', 'not a regular file'],
 ])('%s is refused with its line', async (line, problem) => {

@@ -43,7 +43,7 @@ it('every variant belongs to a kind of the catalogue', () => {
   expect(VARIANT_NAMES.filter((name) => findKind(name) === undefined)).toEqual([]);
 });
 
-const OF_REAL_NODES = ['command', 'failover', 'loading', 'evict', 'like', 'migrate'];
+const OF_REAL_NODES = ['command', 'failover', 'loading', 'evict', 'like', 'migrate', 'certificate'];
 
 it('refuses a rolling restart instead of restarting all nodes together', async () => {
   await expect(fitSchedule('1s restart all --rolling', {})).rejects.toThrow('only real nodes');

@@ -1,4 +1,5 @@
 /** Follows `INCIDENTS_FILE`, and finds the first failure that nothing explains which the user has asked for. */
+
 import { closeSync, fstatSync, ftruncateSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt } from '../../../../base/errors/user-error.js';
@@ -8,6 +9,7 @@ import {
   type IncidentLine,
   parseIncidents,
 } from '../../../../contracts/journal/incident-file.js';
+import { TLS_MISTAKES, type TlsMistake } from '../../../../contracts/tls/mistakes.js';
 import type { Incident } from '../../../api/observer.js';
 import { ENDPOINT } from '../../registry/endpoint-file.js';
 import { bytesFrom, watchFile } from './watch-file.js';
@@ -26,19 +28,23 @@ export interface FollowedCluster {
 }
 
 /** See `Observer.followIncidents`. */
-export function followIncidents(cluster: FollowedCluster, report: (incident: Incident) => void): () => void {
+export function followIncidents(
+  cluster: FollowedCluster,
+  report: (incident: Incident) => void,
+  note: (mistake: TlsMistake) => void = () => {},
+): () => void {
   const file = join(cluster.folder, INCIDENTS_FILE);
   // It stays open, since the cluster may be deleted before the last read.
   const descriptor = openSync(file, 'a+', 0o600);
   if (fstatSync(descriptor).size > INCIDENTS_BYTES_MAX / 2) ftruncateSync(descriptor);
-  const finder = new IncidentFinder(cluster, descriptor);
+  const finder = new IncidentFinder(cluster, descriptor, note);
   let isFound = false;
   let timer: NodeJS.Timeout | undefined;
   const look = (): void => {
     clearTimeout(timer);
     timer = undefined;
-    const incident = isFound ? null : attempt(() => finder.find());
-    if (!incident) return;
+    const incident = attempt(() => finder.find());
+    if (!incident || isFound) return;
     isFound = true;
     report(incident);
   };
@@ -62,6 +68,7 @@ class IncidentFinder {
   constructor(
     private readonly cluster: FollowedCluster,
     private readonly descriptor: number,
+    private readonly note: (mistake: TlsMistake) => void,
   ) {
     this.offset = fstatSync(descriptor).size;
     for (const [id, state] of cluster.processes()) {
@@ -100,6 +107,10 @@ class IncidentFinder {
       if (kind === 'begin') asked.add(text);
       else if (kind === 'end') {
         if (asked.delete(text)) this.explainedUntilMs = atMs + cluster.recoveryMs;
+      } else if (kind === 'tls') {
+        const mistake = TLS_MISTAKES.find((each) => each === text);
+        // A client may also have given up on a node that was paused.
+        if (mistake && !(mistake === 'closed handshake' && this.explains(atMs, members))) this.note(mistake);
       } else if (kind !== 'outage' || !this.explains(atMs, members))
         first ??= { cause: kind, processes: [], effect: text };
     }

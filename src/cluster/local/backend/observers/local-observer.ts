@@ -6,6 +6,7 @@ import { longScriptsIn } from '../../../../contracts/liveness/script-files.js';
 import type { LongScript } from '../../../../contracts/report/long-script.js';
 import { UNSUPPORTED_FILE, type Unsupported } from '../../../../contracts/report/unsupported.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
+import type { TlsMistake } from '../../../../contracts/tls/mistakes.js';
 import type { ClusterEvent } from '../../../../contracts/trace/events.js';
 import type {
   EntryPosition,
@@ -81,10 +82,13 @@ export class LocalObserver implements Observer {
     return followUnsupported(join(this.home.clusterFolder(this.opened.name), UNSUPPORTED_FILE), report);
   }
 
-  async followIncidents(report: (incident: Incident) => void): Promise<() => void> {
+  async followIncidents(
+    report: (incident: Incident) => void,
+    note?: (mistake: TlsMistake) => void,
+  ): Promise<() => void> {
     const { followIncidents } = await import('./follow-incidents.js');
     const { followedCluster } = await import('./followed-cluster.js');
-    return followIncidents(followedCluster(this.home, this.opened), report);
+    return followIncidents(followedCluster(this.home, this.opened), report, note);
   }
 
   async readLogs(nodes: readonly string[] | null, filter: LogFilter): Promise<readonly NodeLogLine[]> {

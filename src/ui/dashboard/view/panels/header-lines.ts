@@ -68,7 +68,10 @@ export function headerLines(
   const showsDecisions = !showsGroup && (!showsApplication || state.shard !== null);
   const line = showsDecisions ? withDecisions(summary, state, glyphs, width) : summary;
   // The lines above are full at 80 columns.
-  const lines = cluster.mode.backgroundSync ? [line, [{ text: BACKGROUND_SYNC, dim: true }]] : [line];
+  const text = [cluster.mode.tls && 'TLS', cluster.mode.backgroundSync && BACKGROUND_SYNC]
+    .filter(Boolean)
+    .join(', ');
+  const lines = text ? [line, [{ text, dim: true }]] : [line];
   return showsApplication ? [[...mark, ...applicationLine(cluster, glyphs, rest)], ...lines] : lines;
 }
 
