@@ -1,4 +1,5 @@
 /** `conclave dev`. */
+
 import { randomUUID } from 'node:crypto';
 import { string } from '@oclif/core/args';
 import { InterruptedError } from '../src/base/errors/interrupted.js';
@@ -11,6 +12,7 @@ import { formatJson } from '../src/base/text/printable.js';
 import type { Backend } from '../src/cluster/api/backend.js';
 import { clusterOption, DAEMON_CONNECT_MS, type Daemons } from '../src/cluster/api/clusters.js';
 import { bracketed, environmentOf, programEnvironmentOf } from '../src/cluster/api/environment.js';
+import { awaitMistakes } from '../src/cluster/api/tls.js';
 import { type ClusterEvent, isSample } from '../src/contracts/trace/events.js';
 import { settingFlags } from '../src/ui/cli/clusters/setting-flags.js';
 import { formatLoaded, StartCommand } from '../src/ui/cli/clusters/up-command.js';
@@ -84,6 +86,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       const mark = randomUUID();
       const environment = withMark({ ...process.env, ...variables }, mark);
       const { interruption } = await this.runCommand({ command, stdio, environment });
+      if (interruption === null) await awaitMistakes(backend);
       await notes.end();
       // After Ctrl-C, a detached process is no daemon that is still starting.
       const daemons = await use.handOver(mark, interruption === null);

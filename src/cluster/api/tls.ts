@@ -54,3 +54,15 @@ export function tlsAfter(before: TlsSettings, chosen: ClusterSettings): TlsSetti
 export function schemeOf(hasTls: unknown): 'redis' | 'rediss' {
   return hasTls ? 'rediss' : 'redis';
 }
+
+/**
+ * A client that rejects the certificate may end before a busy node has seen its connection close. Once the nodes have answered a later
+ * request, they have reported that.
+ */
+export async function awaitMistakes(cluster: {
+  readonly tls?: TlsAddress | undefined;
+  describe(): Promise<unknown>;
+}): Promise<void> {
+  // A note is not worth an error.
+  if (cluster.tls !== undefined) await cluster.describe().catch(() => undefined);
+}

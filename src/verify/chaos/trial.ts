@@ -16,6 +16,7 @@ import { programEnvironmentOf, type VariableTemplates } from '../../cluster/api/
 import { beginFault } from '../../cluster/api/faults/begin-fault.js';
 import type { ClusterFault } from '../../cluster/api/faults/fault-control.js';
 import type { NodeLogLine } from '../../cluster/api/observer.js';
+import { awaitMistakes } from '../../cluster/api/tls.js';
 import { formatStep, narrateSchedule } from '../../cluster/schedule/run-schedule.js';
 import type { ScheduledStep } from '../../cluster/schedule/schedule.js';
 import { settingWords } from '../../cluster/settings/read-settings.js';
@@ -139,6 +140,7 @@ async function runSupervised(setup: TrialSetup, supervisor: Supervisor, plan?: P
     const environment = { ...inherited, ...variablesOf(backend) };
     const counts = (): TrafficCounts => recorder?.counts() ?? { commands: 0, connections: 0 };
     const trial = await runUnder(backend, steps, { command, environment, stdio }, supervisor, losses, counts);
+    if (trial.interruption === null && trial.exitCode !== 0) await awaitMistakes(backend);
     if (trial.interruption === null) await setup.notes?.endRun();
     const needsLogs = plan !== undefined && trial.exitCode !== 0;
     const aimed = plan === undefined ? begun.filter(({ text }) => /^command /i.test(text)) : [];

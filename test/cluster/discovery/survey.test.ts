@@ -31,7 +31,7 @@ test.each([
   ['A=redis://localhost./1', { A: `${URL}/1` }],
   ['REDIS_AUTH=word:1234', { REDIS_AUTH: PASSWORD }],
   ['A=redis://:6379/2', { A: `${URL}/2` }],
-  ['A=valkeys://cache/2', { A: `valkey://${HOST}:${PORT}/2` }],
+  ['A=valkeys://cache/2', { A: `valkeys://${HOST}:${PORT}/2` }],
   ['A=tcp://cache:6379', { A: `tcp://${HOST}:${PORT}` }],
   ['REDIS_URL=redis://redis:6379/2', { REDIS_URL: `${URL}/2` }],
   ['REDIS_ADDR=localhost:6390', { REDIS_ADDR: `${HOST}:${PORT}` }],

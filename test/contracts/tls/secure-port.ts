@@ -1,8 +1,11 @@
 /** A port in this process that accepts TLS as a node does, with a certificate of its own. */
+
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
-import type { TlsMistake } from '../../../src/contracts/tls/mistakes.js';
+import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
+import { arrangeCertificates } from '../../../src/cluster/local/registry/certificates.js';
+import type { CertificateFault, TlsMistake } from '../../../src/contracts/tls/mistakes.js';
 import { TlsAcceptor } from '../../../src/contracts/tls/tls-acceptor.js';
 import { type Certified, certify, saveCertified } from '../../certificates.js';
 import { temporaryFolder } from '../../temporary-folder.js';
@@ -12,17 +15,23 @@ export const SERVER = certify('server');
 
 interface PortOptions {
   readonly clientAuthority?: Certified;
+  readonly fault?: CertificateFault;
   readonly limits?: ConstructorParameters<typeof TlsAcceptor>[1];
 }
 
-export function newAcceptor({ clientAuthority, limits }: PortOptions = {}, mistakes: TlsMistake[] = []) {
-  const clusterFolder = temporaryFolder();
+export function newAcceptor(
+  { clientAuthority, fault, limits }: PortOptions = {},
+  mistakes: TlsMistake[] = [],
+) {
+  const home = realHome(temporaryFolder());
+  const clusterFolder = home.clusterFolder('default');
+  arrangeCertificates(home, { name: 'default', tls: true });
   const [tlsCertFile, tlsKeyFile] = saveCertified(clusterFolder, SERVER);
   const tlsCaCertFile = clientAuthority && saveCertified(clusterFolder, clientAuthority)[0];
   const settings = { tls: true, tlsCertFile, tlsKeyFile, tlsCaCertFile };
   const report = (mistake: TlsMistake) => void mistakes.push(mistake);
   return new TlsAcceptor(
-    { settings, clusterFolder, secret: SECRET, fault: () => undefined, report, log() {} },
+    { settings, clusterFolder, secret: SECRET, fault: () => fault, report, log() {} },
     limits,
   );
 }

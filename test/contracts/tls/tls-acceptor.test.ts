@@ -78,6 +78,19 @@ test('a client that rejects the certificate is reported at once', async () => {
   await vi.waitFor(() => expect(mistakes).toEqual(['closed handshake']), WAIT);
 });
 
+test('a client that rejects an injected certificate has made no mistake', async () => {
+  const { mistakes, outcomes, port } = await securePort(greet, { ...PATIENT, fault: 'unknown-authority' });
+  expect(await received(application(port))).toBe('');
+  await vi.waitUntil(() => outcomes.length === 1, WAIT);
+  expect([await received(withKey(port)), mistakes]).toEqual(['welcome', []]);
+});
+
+test('a probe by HTTP is not taken for an application', async () => {
+  const { mistakes, port } = await securePort(greet, PATIENT);
+  await sending(port, 'GET / HTTP/1.1\r\n\r\n');
+  expect(mistakes).toEqual([]);
+});
+
 test('beyond their number, the oldest handshakes are closed, so that a new client still gets in', async () => {
   const { mistakes, port, sockets } = await securePort(greet, {
     limits: { ...PATIENT.limits, handshakes: 3 },

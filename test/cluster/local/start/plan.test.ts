@@ -46,6 +46,8 @@ interface Change {
   /** A part of the step that applies it, or of the reason against it. */
   readonly says: string;
   readonly changes?: Partial<ClusterRecord>;
+  /** The settings that can only change together. */
+  readonly together?: readonly string[];
 }
 
 /** A setting with a `field` needs no row: its row is made from the table. */
@@ -92,12 +94,14 @@ const CHANGES: Record<string, Change> = {
   tls: { settings: { tls: true }, says: 'plain text, and not TLS', changes: { tls: true } },
   'tls-cert-file': {
     settings: OWN_PAIR,
+    together: Object.keys(OWN_PAIR),
     record: { tls: true, tlsCertFile: '/old.crt', tlsKeyFile: '/key' },
     says: 'other settings for TLS',
     changes: { tlsCertFile: '/crt' },
   },
   'tls-key-file': {
     settings: OWN_PAIR,
+    together: Object.keys(OWN_PAIR),
     record: { tls: true, tlsCertFile: '/crt', tlsKeyFile: '/old.key' },
     says: 'other settings for TLS',
     changes: { tlsKeyFile: '/key' },
@@ -147,7 +151,7 @@ describe.each(['running', 'stopped'] as const)('on a %s cluster', (state) => {
 
   test.each(Object.entries(CHANGES))(
     '%s changes when the table says',
-    (name, { changes, record, says, settings }) => {
+    (name, { changes, record, says, settings, together = [name] }) => {
       const when = CLUSTER_SETTINGS[name as keyof ClusterSettings].changes;
       const request = { settings, password: settings['password-file'] && 'sesame' };
       const byFlag = planOf(state, request, record);
@@ -158,7 +162,7 @@ describe.each(['running', 'stopped'] as const)('on a %s cluster', (state) => {
       );
       if (when === 'at once' || (when === 'restart' && state === 'stopped')) {
         expect(byFlag).toMatchObject({ refused: [], unapplied: [], changes: changes ?? {} });
-        expect(byFlag.texts).toContain(when === 'at once' ? says : `Change ${name}.`);
+        expect(byFlag.texts).toContain(when === 'at once' ? says : `Change ${together.join(' and ')}.`);
         expect(byFile).toMatchObject({ ...byFlag, finalChanges: { project: SUMMARY } });
         return;
       }
@@ -167,7 +171,7 @@ describe.each(['running', 'stopped'] as const)('on a %s cluster', (state) => {
         hint: expect.stringContaining('conclave '),
       };
       expect(byFlag).toMatchObject({ refused: [difference], texts: [] });
-      expect(byFile).toMatchObject({ refused: [], unapplied: [difference], texts: usual });
+      expect(byFile).toMatchObject({ refused: [], unapplied: together.map(() => difference), texts: usual });
       expect(byFile.changes).toEqual({});
     },
   );

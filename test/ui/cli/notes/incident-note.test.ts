@@ -1,11 +1,18 @@
 /** The way of a failure from a node's client port to its note. */
-import { existsSync } from 'node:fs';
+import { appendFileSync, existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { connect } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
 import { ErrorReply } from '../../../../src/base/resp/reply.js';
 import { followIncidents } from '../../../../src/cluster/local/backend/observers/follow-incidents.js';
 import { REDIS_ERRORS } from '../../../../src/contracts/faults/command-rule.js';
 import { TOOL_NAME } from '../../../../src/contracts/faults/tool-commands.js';
-import { IncidentFile } from '../../../../src/contracts/journal/incident-file.js';
+import {
+  INCIDENTS_BYTES_MAX,
+  INCIDENTS_FILE,
+  IncidentFile,
+} from '../../../../src/contracts/journal/incident-file.js';
+import { TLS_MISTAKES } from '../../../../src/contracts/tls/mistakes.js';
 import {
   leaderLost,
   noLeaderFound,
@@ -33,7 +40,7 @@ async function follow(options: HostOptions = {}) {
   const note = new IncidentNote();
   const texts: string[] = [];
   const begin = () =>
-    note.begin({ followIncidents: async (report) => followIncidents(cluster, report) }, (text) =>
+    note.begin({ followIncidents: async (...given) => followIncidents(cluster, ...given) }, (text) =>
       texts.push(text),
     );
   await begin();
@@ -47,7 +54,7 @@ async function follow(options: HostOptions = {}) {
     return client.call(request);
   };
   const file = (agoMs = 0) => new IncidentFile(folder, () => Date.now() - agoMs);
-  return { begin, client, end, fail, file, host, states, texts };
+  return { begin, client, end, fail, file, folder, host, states, texts };
 }
 
 test.each([
@@ -137,4 +144,49 @@ test.each([
   file(agoMs).mark('begin', 'process removed');
   await fail();
   expect(end() !== '').toBe(isNoted);
+});
+
+test('each mistake with TLS gets one note, which neither hides a failure of the cluster nor is hidden by one', async () => {
+  const { begin, end, fail, file, texts } = await follow();
+  file().report('tls', 'plain text');
+  await begin();
+  await fail();
+  await begin();
+  const writer = file();
+  for (const mistake of TLS_MISTAKES) writer.report('tls', mistake);
+  expect(end()).toMatch(/spoke plain text.*could not serve.*spoke TLS/s);
+  expect(texts).toHaveLength(TLS_MISTAKES.length + 1);
+  expect(texts.join('')).not.toMatch(/^(?! {2}See).{81}/m);
+  expect(existsSync(/See (.*)/.exec(end())![1]!)).toBe(true);
+});
+
+test('a mistake with TLS is no incident', () => {
+  const folder = temporaryFolder();
+  const found: unknown[] = [];
+  const cluster = { folder, recoveryMs: 0, processes: () => new Map(), hasFaults: () => false };
+  const stop = followIncidents(cluster, (incident) => found.push(incident));
+  new IncidentFile(folder, Date.now).report('tls', 'plain text');
+  stop();
+  expect(found).toEqual([]);
+});
+
+test('mistakes with TLS leave room in the file for a failure', async () => {
+  const { end, fail, file, folder } = await follow();
+  appendFileSync(join(folder, INCIDENTS_FILE), `${' '.repeat(INCIDENTS_BYTES_MAX - 10)}\n`);
+  file().report('tls', 'plain text');
+  await fail();
+  expect(end()).toContain('could not serve');
+});
+
+test('a client that gives up its handshake with a paused node gets no note', async () => {
+  const { end, file } = await follow();
+  file().mark('begin', 'process n1');
+  file().report('tls', 'closed handshake');
+  expect(end()).toBe('');
+});
+
+test('a handshake on a port without TLS fails, and gets a note', async () => {
+  const { end, host } = await follow();
+  await new Promise((resolve) => connect({ host: '127.0.0.1', port: host.port }).on('error', resolve));
+  expect(end()).toContain('Start the cluster with --tls');
 });

@@ -1,0 +1,197 @@
+/** What a server presents, as a client that verifies it sees it. */
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { connect, createServer, type SecureContextOptions } from 'node:tls';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
+import { arrangeCertificates, trustFileOf } from '../../../src/cluster/local/registry/certificates.js';
+import { readGivenCertificates } from '../../../src/contracts/tls/given-certificates.js';
+import { TLS_FOLDER } from '../../../src/contracts/tls/own-certificates.js';
+import { PresentedCertificate } from '../../../src/contracts/tls/presented.js';
+import { signServer } from '../../../src/contracts/tls/signing.js';
+import { certify, saveCertified } from '../../certificates.js';
+import { temporaryFolder } from '../../temporary-folder.js';
+
+const DAY_MS = 86_400_000;
+
+/** `ok`, or why the client rejects the server. */
+async function verdict(presented: SecureContextOptions, ca: string, servername?: string): Promise<string> {
+  const server = createServer(presented, (link) => link.on('error', () => {}));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  const client = connect({ host: '127.0.0.1', port, ca, ...(servername && { servername }) });
+  const result = await once(client, 'secureConnect').then(
+    () => 'ok',
+    (error) => `${error.code}: ${error.message}`,
+  );
+  client.destroy();
+  server.close();
+  return result;
+}
+
+function setClock(ms: number): void {
+  vi.useFakeTimers({ toFake: ['Date'], now: ms });
+  onTestFinished(() => void vi.useRealTimers());
+}
+
+function ownCluster() {
+  const home = realHome(temporaryFolder());
+  const folder = home.clusterFolder('default');
+  const path = (name: string) => join(folder, TLS_FOLDER, name);
+  const read = (name: string) => readFileSync(path(name), 'utf8');
+  const start = (bind?: string, tlsIpAddresses = true) =>
+    arrangeCertificates(home, { name: 'default', tls: true, tlsIpAddresses }, bind);
+  const server = () => new PresentedCertificate({ tls: true }, folder, () => {});
+  start();
+  return { home, path, read, server, start };
+}
+
+describe("conclave's certificate", () => {
+  test('is trusted by name and by address, has private keys, and stays at the next start', async () => {
+    const { path, read, server, start } = ownCluster();
+    const before = read('server.pem');
+    start();
+    expect(read('server.pem')).toBe(before);
+    for (const name of [undefined, 'localhost'])
+      expect(await verdict(server().now(undefined), read('ca.pem'), name)).toBe('ok');
+    for (const name of ['server.pem', 'authority.pem']) expect(statSync(path(name)).mode & 0o77).toBe(0);
+    expect(read('ca.pem')).not.toContain('KEY');
+  });
+
+  test.for(['start', 'running server'])('is renewed in time by a %s, with the same authority', async (by) => {
+    const nowMs = Date.now();
+    setClock(nowMs - 390 * DAY_MS);
+    const { read, server, start } = ownCluster();
+    const [authority, running] = [read('ca.pem'), server()];
+    running.now(undefined);
+    setClock(nowMs);
+    if (by === 'start') start();
+    else expect(running.now(undefined).cert).toBe(read('server.pem'));
+    expect(+new X509Certificate(read('server.pem')).validToDate).toBeGreaterThan(nowMs + 300 * DAY_MS);
+    expect(await verdict(running.now(undefined), authority)).toBe('ok');
+  });
+
+  test.for(['server.pem', 'ca.pem', 'authority.pem', 'names.json'])(
+    'is whole again after a start if %s is lost or damaged',
+    async (name) => {
+      const { path, read, server, start } = ownCluster();
+      const authority = read('ca.pem');
+      for (const harm of [
+        () => rmSync(path(name)),
+        () => writeFileSync(path(name), read(name).slice(0, -9).slice(0, 400)),
+      ]) {
+        harm();
+        start();
+        expect(await verdict(server().now(undefined), read('ca.pem'))).toBe('ok');
+      }
+      expect(read('ca.pem') === authority).toBe(['server.pem', 'ca.pem'].includes(name));
+    },
+  );
+
+  test('follows --bind', async () => {
+    const { read, server, start } = ownCluster();
+    const hasAddress = () => new X509Certificate(read('server.pem')).checkIP('192.0.2.1') !== undefined;
+    start('192.0.2.1');
+    const authority = read('ca.pem');
+    expect(hasAddress()).toBe(true);
+    expect(await verdict(server().now(undefined), authority, 'host.docker.internal')).toBe('ok');
+    start();
+    expect([hasAddress(), await verdict(server().now(undefined), authority)]).toEqual([false, 'ok']);
+  });
+
+  test('without IP addresses is trusted only by name', async () => {
+    const { read, server, start } = ownCluster();
+    start(undefined, false);
+    expect(await verdict(server().now(undefined), read('ca.pem'))).toContain('ALTNAME_INVALID');
+    expect(await verdict(server().now(undefined), read('ca.pem'), 'localhost')).toBe('ok');
+  });
+
+  test.for(['bank.example', '192.0.2.1'])('has an authority that cannot sign for %s', async (name) => {
+    const { read } = ownCluster();
+    const times = { fromMs: Date.now() - DAY_MS, untilMs: Date.now() + DAY_MS };
+    const pair = signServer({ commonName: 'x', names: [name, '127.0.0.1'], ...times }, read('authority.pem'));
+    expect(await verdict({ cert: pair, key: pair }, read('ca.pem'))).toContain('permitted subtree violation');
+  });
+
+  test.for([
+    ['expired', 'CERT_HAS_EXPIRED'],
+    ['wrong-name', 'ALTNAME_INVALID'],
+    ['unknown-authority', 'UNABLE_TO_VERIFY_LEAF_SIGNATURE'],
+  ] as const)('with the fault %s gets %s until that is healed', async ([fault, code]) => {
+    const { read, server } = ownCluster();
+    const running = server();
+    expect(await verdict(running.now(fault), read('ca.pem'))).toContain(code);
+    expect(await verdict(running.now(undefined), read('ca.pem'))).toBe('ok');
+  });
+
+  test('is trusted by Node.js beside what it has trusted before', () => {
+    const { home, path, read } = ownCluster();
+    const company = certify('company');
+    const [file] = saveCertified(home.folder, company);
+    const both = trustFileOf(home, 'default', file);
+    expect(readFileSync(both, 'utf8')).toBe(read('ca.pem') + company.certificate);
+    expect(trustFileOf(home, 'default', both)).toBe(both);
+    for (const none of [undefined, `${file}.lost`])
+      expect(trustFileOf(home, 'default', none)).toBe(path('ca.pem'));
+  });
+});
+
+describe("the user's certificate", () => {
+  const authority = certify('authority');
+  const good = certify('server', { issuer: authority });
+  const given = (changes: object = {}) => {
+    const folder = temporaryFolder();
+    const [tlsCertFile, tlsKeyFile] = saveCertified(folder, { ...good, ...changes });
+    return { folder, tls: true, tlsCertFile, tlsKeyFile };
+  };
+  const refusal = (text: string) =>
+    expect.objectContaining({ code: 'BAD_CERTIFICATE', message: expect.stringContaining(text) });
+
+  test.for([
+    ['does not belong to', { key: authority.key }],
+    ['does not belong to', { certificate: authority.certificate + good.certificate }],
+    ['expired at', certify('old', { days: -1 })],
+    ['has no certificate', { certificate: good.key }],
+    ['has no certificate', { certificate: '' }],
+    ['has no private key', { key: good.certificate }],
+    ['has a passphrase', { key: good.key.replaceAll('PRIVATE', 'ENCRYPTED PRIVATE') }],
+  ] as const)('is refused with "%s" (%#)', ([text, changes]) => {
+    expect(() => readGivenCertificates(given(changes), Date.now())).toThrow(refusal(text));
+  });
+
+  test('is refused if its file is missing or is a folder', () => {
+    const settings = given();
+    rmSync(settings.tlsKeyFile);
+    expect(() => readGivenCertificates(settings, Date.now())).toThrow(refusal(settings.tlsKeyFile));
+    mkdirSync(settings.tlsKeyFile);
+    expect(() => readGivenCertificates(settings, Date.now())).toThrow(refusal(settings.tlsKeyFile));
+  });
+
+  test('may have CRLF and a byte-order mark, and its chain is presented', async () => {
+    const saved = (text: string) => `\ufeff${text.replaceAll('\n', '\r\n')}`;
+    const settings = given({
+      certificate: saved(good.certificate + authority.certificate),
+      key: saved(good.key),
+    });
+    const options = readGivenCertificates(settings, Date.now());
+    expect(options.cert?.match(/BEGIN CERTIFICATE/g)).toHaveLength(2);
+    expect(await verdict(options, authority.certificate)).toBe('ok');
+  });
+
+  test('is renewed without a restart, but only once both files are', () => {
+    const settings = given();
+    const logged: string[] = [];
+    const running = new PresentedCertificate(settings, settings.folder, (line) => logged.push(line));
+    const renewed = certify('server', { issuer: authority });
+    running.now(undefined);
+    writeFileSync(settings.tlsCertFile, renewed.certificate);
+    setClock(Date.now() + 1000);
+    expect(running.now(undefined)).toMatchObject({ cert: good.certificate, key: good.key });
+    expect(logged).toEqual([expect.stringContaining('does not belong to')]);
+    writeFileSync(settings.tlsKeyFile, renewed.key);
+    expect(running.now(undefined)).toMatchObject({ cert: renewed.certificate, key: renewed.key });
+  });
+});
