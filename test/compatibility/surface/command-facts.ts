@@ -90,7 +90,7 @@ const CODE =
 
 /** Words of the same form: environment variables, errors of Node.js, Redis commands, tokens of cjson, and a symbol of Jest. */
 const NOT_A_CODE =
-  /^(CONCLAVE|REDIS|COMPOSE|ERR|T)_|_RO$|^(NODE_OPTIONS|SPEC_OPTS|RETRY_TIMES|MAINT_NOTIFICATIONS|PORT_NUMBER|USER_NAME|ACL_USER(NAME)?|DB_(INDEX|NUMBER|NUM))$/;
+  /^(CONCLAVE|REDIS|COMPOSE|ERR|T)_|_RO$|^(NODE_OPTIONS|NODE_EXTRA_CA_CERTS|SPEC_OPTS|RETRY_TIMES|MAINT_NOTIFICATIONS|PORT_NUMBER|USER_NAME|ACL_USER(NAME)?|DB_(INDEX|NUMBER|NUM))$/;
 
 /** Most errors are hard to cause, so their codes are read from the source: words such as NO_QUORUM, and all that an error is made with. */
 export function errorCodes(root: string): readonly string[] {
