@@ -1,5 +1,6 @@
 /** Clients of Redis Cluster work on shards, and stay connected through a failover and a new node. */
 import { expect, test } from 'vitest';
+import { schemeOf } from '../../src/cluster/api/tls.js';
 import { shardOfKey } from '../../src/contracts/shards/slots.js';
 import { Cluster, hasProgram } from '../process/cluster.js';
 import { IS_CAMPAIGN } from '../seed.js';
@@ -15,8 +16,14 @@ const TAGS = [0, 1].map((shard) => NAMES.find((name) => shardOfKey(name, SHARDS)
 
 test.skipIf(!HAS_CLIENTS).each([
   // A client of Redis Cluster finds the right node by itself, and only a redirection shows if it does not.
-  ...(IS_CAMPAIGN ? [{ mode: 'forward', flags: [] }] : []),
-  { mode: 'redirect', flags: ['--redirects'] },
+  ...(IS_CAMPAIGN
+    ? [
+        { mode: 'forward', flags: [] },
+        { mode: 'redirect', flags: ['--redirects'] },
+      ]
+    : []),
+  // Each redirection and each new node must be an address that the certificate names.
+  { mode: 'redirect, with TLS', flags: ['--redirects', '--tls'] },
 ])(
   `cluster clients work on nodes that $mode (needs ${NPM_INSTALL}, python3-rq, redis-tools)`,
   async ({ flags }) => {
@@ -40,9 +47,16 @@ test.skipIf(!HAS_CLIENTS).each([
     await awaitPlannedLeaders();
     const victim = (await shards())[0].leader;
     const { clientPort } = cluster.member(cluster.others(victim)[0]!);
+    const caFile = cluster.backend.tls?.caFile;
+    const secure = caFile ? ['--tls', '--cacert', caFile] : [];
     const cli = async (...words: string[]) =>
-      (await runToEnd('redis-cli', ['-p', String(clientPort), ...words])).stdout;
-    const variables = { REDIS_URL: `redis://127.0.0.1:${clientPort}`, HASH_TAGS: JSON.stringify(TAGS) };
+      (await runToEnd('redis-cli', [...secure, '-p', String(clientPort), ...words])).stdout;
+    const variables = {
+      REDIS_URL: `${schemeOf(caFile)}://127.0.0.1:${clientPort}`,
+      REDIS_CA_FILE: caFile,
+      NODE_EXTRA_CA_CERTS: caFile,
+      HASH_TAGS: JSON.stringify(TAGS),
+    };
     const unsupported = cluster.followUnsupported();
     const clients = ['ioredis.js', 'node-redis.js', 'redis_py.py', 'bullmq.js'].map((file) =>
       startRounds(`cluster/${file}`, variables),

@@ -318,7 +318,9 @@ function unreachable(address: NodeAddress, reason: string, cause?: Error): Clien
   return new ClientError(
     'UNREACHABLE',
     `${describeAddress(address)} cannot be reached: ${reason}`,
-    'see `conclave status`; start a stopped node with `conclave node start`',
+    reason.includes('certificate')
+      ? "connect by the cluster's name, or start Node.js with the file of the authority in NODE_EXTRA_CA_CERTS"
+      : 'see `conclave status`; start a stopped node with `conclave node start`',
     cause,
   );
 }

@@ -4,6 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const url = new URL(process.env.REDIS_URL);
 export const address = { host: url.hostname, port: Number(url.port) };
 
+/** The options of ioredis for the scheme of the URL. */
+export const security = url.protocol === 'rediss:' ? { tls: {} } : {};
+
 export const numbers = (count) => Array.from({ length: count }, (_, number) => number);
 export const sum = (values) => values.reduce((total, value) => total + value, 0);
 

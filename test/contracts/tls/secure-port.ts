@@ -16,11 +16,13 @@ export const SERVER = certify('server');
 interface PortOptions {
   readonly clientAuthority?: Certified;
   readonly fault?: CertificateFault;
+  /** Called at the start of each handshake with a certificate. */
+  readonly onHandshake?: () => void;
   readonly limits?: ConstructorParameters<typeof TlsAcceptor>[1];
 }
 
 export function newAcceptor(
-  { clientAuthority, fault, limits }: PortOptions = {},
+  { clientAuthority, fault, limits, onHandshake }: PortOptions = {},
   mistakes: TlsMistake[] = [],
 ) {
   const home = realHome(temporaryFolder());
@@ -30,8 +32,12 @@ export function newAcceptor(
   const tlsCaCertFile = clientAuthority && saveCertified(clusterFolder, clientAuthority)[0];
   const settings = { tls: true, tlsCertFile, tlsKeyFile, tlsCaCertFile };
   const report = (mistake: TlsMistake) => void mistakes.push(mistake);
+  const faultNow = () => {
+    onHandshake?.();
+    return fault;
+  };
   return new TlsAcceptor(
-    { settings, clusterFolder, secret: SECRET, fault: () => fault, report, log() {} },
+    { settings, clusterFolder, secret: SECRET, fault: faultNow, report, log() {} },
     limits,
   );
 }

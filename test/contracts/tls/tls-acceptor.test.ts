@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, type Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type ConnectionOptions, connect as connectSecurely, createServer } from 'node:tls';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { connectSocket } from '../../../src/base/system/secure-link.js';
@@ -102,6 +103,26 @@ test('beyond their number, the oldest handshakes are closed, so that a new clien
   expect(await received(application(port))).toBe('welcome');
   expect(sockets.slice(0, 5).map(({ destroyed }) => destroyed)).toEqual([true, true, true, false, false]);
   expect(mistakes).toEqual([]);
+});
+
+test('handshakes that arrive together leave turns to the other work of the process', async () => {
+  let turn = 0;
+  const turns: number[] = [];
+  const { port, sockets } = await securePort(greet, { ...PATIENT, onHandshake: () => turns.push(turn) });
+  const clients = Array.from({ length: 40 }, () => connect({ host, port }));
+  await vi.waitUntil(() => sockets.length === clients.length, WAIT);
+  const answers = Promise.all(clients.map((socket) => received(application(port, { socket }))));
+  for (; turns.length < clients.length; turn += 1) await nextTurn();
+  expect(new Set(turns).size).toBeGreaterThanOrEqual(10);
+  expect(new Set(await answers)).toEqual(new Set(['welcome']));
+});
+
+test('a reset reaches the accepted link as an error', async () => {
+  const { outcomes, port } = await securePort((link) => link.write('welcome'));
+  const socket = connect({ host, port });
+  await once(application(port, { socket }), 'data');
+  socket.resetAndDestroy();
+  expect(await once(outcomes[0]!, 'error')).toMatchObject([{ code: 'ECONNRESET' }]);
 });
 
 describe.each(['TLSv1.2', 'TLSv1.3'] as const)('with an authority for clients, and %s', (maxVersion) => {

@@ -1,9 +1,12 @@
 import { Queue, Worker } from 'bullmq';
 import { Cluster } from 'ioredis';
 import { runRounds } from '../rounds.js';
-import { address, until } from '../support.js';
+import { address, security, until } from '../support.js';
 
-const connection = new Cluster([address], { slotsRefreshTimeout: 10_000 }).on('error', () => {});
+const connection = new Cluster([address], { slotsRefreshTimeout: 10_000, redisOptions: security }).on(
+  'error',
+  () => {},
+);
 const added = [];
 const done = new Set();
 

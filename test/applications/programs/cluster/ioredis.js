@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import { Cluster } from 'ioredis';
 import { keysOf, runRounds } from '../rounds.js';
-import { address } from '../support.js';
+import { address, security } from '../support.js';
 
 const scripts = { read: { numberOfKeys: 1, lua: "return redis.call('get', KEYS[1])" } };
-const connect = () => new Cluster([address], { scripts, slotsRefreshTimeout: 10_000 }).on('error', () => {});
+const connect = () =>
+  new Cluster([address], { scripts, slotsRefreshTimeout: 10_000, redisOptions: security }).on(
+    'error',
+    () => {},
+  );
 const cluster = connect();
 
 async function round(value) {

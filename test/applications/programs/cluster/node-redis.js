@@ -5,7 +5,7 @@ import { keysOf, runRounds } from '../rounds.js';
 const options = {
   rootNodes: [{ url: process.env.REDIS_URL }],
   // By default, commands wait for a failed node, and the client looks for another one only after 5 s.
-  defaults: { disableOfflineQueue: true },
+  defaults: { disableOfflineQueue: true, socket: { tls: process.env.REDIS_URL.startsWith('rediss:') } },
   topologyRefreshOnReconnectionAttemptStrategy: 100,
 };
 const connect = () =>

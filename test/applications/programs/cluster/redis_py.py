@@ -9,7 +9,10 @@ from redis.cluster import RedisCluster
 from redis.exceptions import ClusterError, ConnectionError, ResponseError
 
 logging.disable()
-cluster = RedisCluster.from_url(os.environ["REDIS_URL"], decode_responses=True)
+options = {"decode_responses": True}
+if "REDIS_CA_FILE" in os.environ:
+    options["ssl_ca_certs"] = os.environ["REDIS_CA_FILE"]
+cluster = RedisCluster.from_url(os.environ["REDIS_URL"], **options)
 read = cluster.script_load("return redis.call('get', KEYS[1])")
 number = 0
 
@@ -26,5 +29,5 @@ while not select.select([sys.stdin], [], [], 0.1)[0]:
         if not str(error).startswith("UNKNOWNOUTCOME"):
             raise
 
-fresh = RedisCluster.from_url(os.environ["REDIS_URL"], decode_responses=True)
+fresh = RedisCluster.from_url(os.environ["REDIS_URL"], **options)
 print(json.dumps({"masters": len(fresh.get_primaries()), "keys": sorted(fresh.scan_iter("redis-py:*"))}))
