@@ -93,7 +93,9 @@ export class Endpoint {
     const input = new FirstBytes(client);
     // A client that ends without a byte has only checked the port.
     if (tls) client.once('end', () => input.bytes === undefined && client.destroy());
-    const first = await input.within(this.host, tls ? HANDSHAKE_MS_MAX : FIRST_BYTES_MS);
+    const first = await (tls
+      ? input.awaited(this.host, HANDSHAKE_MS_MAX)
+      : input.within(this.host, FIRST_BYTES_MS));
     if (client.destroyed) return;
     if (first?.toString('latin1') === HEALTH_CHECK) {
       // A command that has started the proxy ends with this check, and its user expects the clients to be there.
@@ -151,7 +153,7 @@ export class Endpoint {
       if (link === null) return;
       if (mayKill) {
         const requests = new FirstBytes(link);
-        await this.hasKilledScripts(link, requests, await requests.within(this.host, KILL_MS));
+        await this.hasKilledScripts(link, requests, await requests.awaited(this.host, KILL_MS));
       }
       if (!link.destroyed) await relay.serve(link, greeting);
     };

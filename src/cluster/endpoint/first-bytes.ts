@@ -7,6 +7,7 @@
 
 import type { Link } from '../../base/host/link.js';
 import type { Scheduler } from '../../base/host/scheduler.js';
+import { SLOW_MACHINE } from '../../base/progress/timeouts.js';
 
 export const HELD_BYTES_MAX = 1;
 
@@ -29,6 +30,17 @@ export class FirstBytes {
       const cancel = scheduler.after(timeoutMs, () => resolve(undefined));
       this.onArrival = () => {
         cancel();
+        resolve(this.bytes);
+      };
+    });
+  }
+
+  /** The same for a client that loses something if they come late, so a busy machine gives it more time. */
+  awaited({ timeouts }: Scheduler, timeoutMs: number): Promise<Buffer | undefined> {
+    return new Promise((resolve) => {
+      const timeout = timeouts.start(timeoutMs, () => resolve(undefined), { excuses: SLOW_MACHINE });
+      this.onArrival = () => {
+        timeout.cancel();
         resolve(this.bytes);
       };
     });

@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import type { SecureContextOptions, Server, TLSSocket, TlsOptions } from 'node:tls';
-import { OWN_STALLS } from '../../base/progress/timeouts.js';
+import { SLOW_MACHINE } from '../../base/progress/timeouts.js';
 import { beginsTls } from '../../base/resp/protocol-error.js';
 import { timeouts } from '../../base/system/process-timeouts.js';
 import { KEY_IDENTITY, sharedKeyOf } from '../../base/system/secure-link.js';
@@ -66,7 +66,8 @@ export class TlsAcceptor {
     const ends = endsOf(socket);
     return new Promise((resolve) => {
       const fail = (): void => finish(null);
-      const timeout = timeouts.start(limits.handshakeMs, fail, { excuses: OWN_STALLS });
+      // Half of the work is the client's, which a busy machine slows down too.
+      const timeout = timeouts.start(limits.handshakeMs, fail, { excuses: SLOW_MACHINE });
       const finish = (link: TLSSocket | null): void => {
         timeout.cancel();
         if (pending.get(ends)?.socket === socket) pending.delete(ends);
