@@ -33,6 +33,7 @@ const LAYERS = {
     draining: PURE,
     handover: PURE,
     partners: NODE,
+    tls: nodeWith('@peculiar/asn1-schema', '@peculiar/asn1-x509'),
     recording: PURE,
     report: PURE,
     trace: PURE,

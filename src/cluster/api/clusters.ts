@@ -2,9 +2,8 @@
 
 import { UserError, usageError } from '../../base/errors/user-error.js';
 import { reasonAgainstName } from '../../contracts/report/node-names.js';
-import type { ClusterSettings } from '../../contracts/settings/cluster-settings.js';
+import type { ClusterSettings, TlsSettings } from '../../contracts/settings/cluster-settings.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
-import type { TlsSettings } from '../../contracts/tls/given-certificates.js';
 import type { Backend, NamedCluster } from './backend.js';
 import type { NodeFailure, Patience, StartPatience } from './control.js';
 import type { ClusterAddress } from './environment.js';

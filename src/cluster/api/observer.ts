@@ -2,9 +2,9 @@
 
 import type { ClientsReport } from '../../contracts/report/client-report.js';
 import type { LongScript } from '../../contracts/report/long-script.js';
+import type { TlsMistake } from '../../contracts/report/tls-mistakes.js';
 import type { Unsupported } from '../../contracts/report/unsupported.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
-import type { TlsMistake } from '../../contracts/tls/mistakes.js';
 import type { NodePresence } from '../../contracts/trace/command/command-trace.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { MissedCommands, SeenCommand } from '../../contracts/trace/seen-commands.js';

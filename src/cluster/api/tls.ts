@@ -1,7 +1,7 @@
 /** The settings for TLS, which depend on each other. */
 import { usageError } from '../../base/errors/user-error.js';
+import type { TlsSettings } from '../../contracts/settings/cluster-settings.js';
 import { CLUSTER_SETTINGS, type ClusterSettings } from '../../contracts/settings/cluster-settings.js';
-import type { TlsSettings } from '../../contracts/tls/given-certificates.js';
 
 export const TLS_KEYS = [
   'tls',

@@ -7,7 +7,7 @@ import { beginsTls } from '../../base/resp/protocol-error.js';
 import { DRAIN_TIMES } from '../../contracts/draining/draining.js';
 import { awaitReaders } from '../../contracts/draining/unread-replies.js';
 import type { Channel } from '../../contracts/handover/handover.js';
-import { HANDSHAKE_MS_MAX } from '../../contracts/tls/mistakes.js';
+import { HANDSHAKE_MS_MAX } from '../../contracts/report/tls-mistakes.js';
 import { FirstBytes } from './first-bytes.js';
 import { type GreetingSettings, greetingOf } from './greeting.js';
 import { HEALTH_CHECK, healthReply } from './health-check.js';

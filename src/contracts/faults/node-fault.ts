@@ -1,6 +1,6 @@
 /** A fault as one node carries it out. A fault of the cluster may have parts at several nodes. */
 
-import type { CertificateFault } from '../tls/mistakes.js';
+import type { CertificateFault } from './certificate-rule.js';
 import { type ClientRule, describeClientRule } from './client-rule.js';
 import { type ClockRule, describeClockRule } from './clock-rule.js';
 import { type CommandRule, describeCommandRule } from './command-rule.js';

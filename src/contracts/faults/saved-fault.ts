@@ -4,9 +4,9 @@
  * starts, and at a signal (see `FAULTS_FOLDER` in `contracts/configuration/configuration.ts`).
  */
 
-import type { CertificateFault } from '../tls/mistakes.js';
 import { FORMATS } from '../versions/formats.js';
 import { refuseNewer, versionOfJson } from '../versions/newer-format.js';
+import type { CertificateFault } from './certificate-rule.js';
 import type { FaultNames } from './fault-ids.js';
 import type { NodeFault } from './node-fault.js';
 

@@ -425,3 +425,8 @@ export function storedSettingsOf(source: StoredSettings): StoredSettings {
     STORED_SETTINGS.flatMap(({ field }) => (source[field] === undefined ? [] : [[field, source[field]]])),
   );
 }
+
+export type TlsSettings = Pick<
+  StoredSettings,
+  'tls' | 'tlsCertFile' | 'tlsKeyFile' | 'tlsCaCertFile' | 'tlsIpAddresses'
+>;

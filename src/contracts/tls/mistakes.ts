@@ -1,23 +1,8 @@
-/** What applications get wrong about TLS, as far as a server can see it. `run` and `dev` tell their user. */
+/** Recognizes the mistakes of applications, as far as a server can see them. */
+
 import type { TLSSocket } from 'node:tls';
-
-/** A client that has not finished its handshake by then is closed. */
-export const HANDSHAKE_MS_MAX = 10_000;
-
-/** What `fault certificate` can get wrong on purpose. */
-export const CERTIFICATE_FAULTS = ['expired', 'wrong-name', 'unknown-authority'] as const;
-export type CertificateFault = (typeof CERTIFICATE_FAULTS)[number];
-
-/** `closed handshake` is how Node.js rejects a certificate, but any client that gives up looks the same. */
-export const TLS_MISTAKES = [
-  'plain text',
-  'unwanted TLS',
-  'rejected certificate',
-  'closed handshake',
-  'client certificate',
-  'old protocol',
-] as const;
-export type TlsMistake = (typeof TLS_MISTAKES)[number];
+import type { CertificateFault } from '../faults/certificate-rule.js';
+import type { TlsMistake } from '../report/tls-mistakes.js';
 
 /** Null if the failed handshake says nothing about an application, as with garbage, or if a client was right to reject the `fault`. */
 export function mistakeBehind(error: Error, link: TLSSocket, fault?: CertificateFault): TlsMistake | null {

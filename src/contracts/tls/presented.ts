@@ -6,8 +6,9 @@ import type { SecureContextOptions } from 'node:tls';
 import { errorMessage } from '../../base/errors/user-error.js';
 import { FileChanges } from '../../base/system/file-changes.js';
 import { replaceFile } from '../../base/system/replace-file.js';
-import { readGivenCertificates, type TlsSettings } from './given-certificates.js';
-import type { CertificateFault } from './mistakes.js';
+import type { CertificateFault } from '../faults/certificate-rule.js';
+import type { TlsSettings } from '../settings/cluster-settings.js';
+import { readGivenCertificates } from './given-certificates.js';
 import { type CertificateFiles, OwnCertificates, SERVER_FILE, TLS_FOLDER } from './own-certificates.js';
 
 /** Files that have not changed are read again this often, since a certificate may have become due or valid. */

@@ -2,20 +2,17 @@
  * Turns an accepted socket into a link that speaks TLS, for a node and for the endpoint. Nothing above the link knows of it. Handshakes have
  * a bound in time and in number, and take turns with the other work of the process, so that a burst of them delays no heartbeat.
  */
+
 import type { Socket } from 'node:net';
 import type { SecureContextOptions, Server, TLSSocket, TlsOptions } from 'node:tls';
 import { SLOW_MACHINE } from '../../base/progress/timeouts.js';
 import { beginsTls } from '../../base/resp/protocol-error.js';
 import { timeouts } from '../../base/system/process-timeouts.js';
 import { KEY_IDENTITY, sharedKeyOf } from '../../base/system/secure-link.js';
-import type { TlsSettings } from './given-certificates.js';
-import {
-  beginsRedisRequest,
-  type CertificateFault,
-  HANDSHAKE_MS_MAX,
-  mistakeBehind,
-  type TlsMistake,
-} from './mistakes.js';
+import type { CertificateFault } from '../faults/certificate-rule.js';
+import { HANDSHAKE_MS_MAX, type TlsMistake } from '../report/tls-mistakes.js';
+import type { TlsSettings } from '../settings/cluster-settings.js';
+import { beginsRedisRequest, mistakeBehind } from './mistakes.js';
 import { PresentedCertificate } from './presented.js';
 
 /** Beyond this, the oldest is closed, so that stalled handshakes cannot keep others out. Each holds about 50 kB. */

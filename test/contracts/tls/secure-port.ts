@@ -5,7 +5,8 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
 import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
 import { arrangeCertificates } from '../../../src/cluster/local/registry/certificates.js';
-import type { CertificateFault, TlsMistake } from '../../../src/contracts/tls/mistakes.js';
+import type { CertificateFault } from '../../../src/contracts/faults/certificate-rule.js';
+import type { TlsMistake } from '../../../src/contracts/report/tls-mistakes.js';
 import { TlsAcceptor } from '../../../src/contracts/tls/tls-acceptor.js';
 import { type Certified, certify, saveCertified } from '../../certificates.js';
 import { temporaryFolder } from '../../temporary-folder.js';
@@ -21,7 +22,7 @@ interface PortOptions {
   readonly limits?: ConstructorParameters<typeof TlsAcceptor>[1];
 }
 
-export function newAcceptor(
+function newAcceptor(
   { clientAuthority, fault, limits, onHandshake }: PortOptions = {},
   mistakes: TlsMistake[] = [],
 ) {

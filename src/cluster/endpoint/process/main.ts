@@ -21,7 +21,7 @@ import { beginGeneration } from '../../../contracts/liveness/generations.js';
 import { killScripts, longScriptsIn } from '../../../contracts/liveness/script-files.js';
 import { startPartners } from '../../../contracts/partners/partner.js';
 import { nodeCommand, type ServerCommand } from '../../../contracts/partners/server-commands.js';
-import type { TlsSettings } from '../../../contracts/tls/given-certificates.js';
+import type { TlsSettings } from '../../../contracts/settings/cluster-settings.js';
 import { TlsAcceptor } from '../../../contracts/tls/tls-acceptor.js';
 import { TLS_FIELDS } from '../../api/tls.js';
 import {

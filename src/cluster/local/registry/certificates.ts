@@ -5,7 +5,7 @@ import { attempt, withFileErrors } from '../../../base/errors/user-error.js';
 import { readUserFile } from '../../../base/input/user-file.js';
 import { ALL_ADDRESSES, ALL_IPV4_ADDRESSES, isBeyondLoopback } from '../../../base/system/bind-address.js';
 import { createHash } from '../../../base/system/late-crypto.js';
-import type { TlsSettings } from '../../../contracts/tls/given-certificates.js';
+import type { TlsSettings } from '../../../contracts/settings/cluster-settings.js';
 import { CA_FILE, covers, OwnCertificates, TLS_FOLDER } from '../../../contracts/tls/own-certificates.js';
 import type { TlsAddress } from '../../api/tls.js';
 import type { Home } from './home.js';

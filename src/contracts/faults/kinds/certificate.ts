@@ -2,7 +2,7 @@
 
 import { parseChoice } from '../../../base/errors/did-you-mean.js';
 import { UserError } from '../../../base/errors/user-error.js';
-import { CERTIFICATE_FAULTS } from '../../tls/mistakes.js';
+import { CERTIFICATE_FAULTS } from '../certificate-rule.js';
 import type { FaultKind, Rules } from '../fault-kind.js';
 
 export const certificate: FaultKind<Rules> = {

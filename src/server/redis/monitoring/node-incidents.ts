@@ -6,7 +6,7 @@ import { REDIS_ERRORS } from '../../../contracts/faults/command-rule.js';
 import { isForEveryNode } from '../../../contracts/faults/node-fault.js';
 import type { SavedFault } from '../../../contracts/faults/saved-fault.js';
 import { TOOL_COMMANDS } from '../../../contracts/faults/tool-commands.js';
-import type { TlsMistake } from '../../../contracts/tls/mistakes.js';
+import type { TlsMistake } from '../../../contracts/report/tls-mistakes.js';
 import type { FailureKind, IncidentSink } from '../host.js';
 import type { ObservedRequest } from './request-observer.js';
 

@@ -4,7 +4,7 @@ import { pagePath } from '../../../base/system/page-path.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import { wrapWords } from '../../../base/text/text-width.js';
 import type { Incident, Observer } from '../../../cluster/api/observer.js';
-import type { TlsMistake } from '../../../contracts/tls/mistakes.js';
+import type { TlsMistake } from '../../../contracts/report/tls-mistakes.js';
 
 const PAGE = 'docs/troubleshooting.md';
 /** With its indent, a line has at most 80 columns. */

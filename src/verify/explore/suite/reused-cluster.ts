@@ -11,7 +11,7 @@ import type { Incident } from '../../../cluster/api/observer.js';
 import type { Recorder } from '../../../cluster/api/recorder.js';
 import { withCheckedData } from '../../../cluster/transfer/data/data-files.js';
 import type { Pipeline, Recording } from '../../../contracts/recording/recording.js';
-import type { TlsMistake } from '../../../contracts/tls/mistakes.js';
+import type { TlsMistake } from '../../../contracts/report/tls-mistakes.js';
 import { copyKeys, type KeyCopy, keysInWindows, type Lifetimes, readLifetimes } from './lifetimes.js';
 import { readData, type StoredData } from './stored-data.js';
 

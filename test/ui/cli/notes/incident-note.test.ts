@@ -12,7 +12,7 @@ import {
   INCIDENTS_FILE,
   IncidentFile,
 } from '../../../../src/contracts/journal/incident-file.js';
-import { TLS_MISTAKES } from '../../../../src/contracts/tls/mistakes.js';
+import { TLS_MISTAKES } from '../../../../src/contracts/report/tls-mistakes.js';
 import {
   leaderLost,
   noLeaderFound,

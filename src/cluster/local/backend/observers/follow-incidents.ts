@@ -9,7 +9,7 @@ import {
   type IncidentLine,
   parseIncidents,
 } from '../../../../contracts/journal/incident-file.js';
-import { TLS_MISTAKES, type TlsMistake } from '../../../../contracts/tls/mistakes.js';
+import { TLS_MISTAKES, type TlsMistake } from '../../../../contracts/report/tls-mistakes.js';
 import type { Incident } from '../../../api/observer.js';
 import { ENDPOINT } from '../../registry/endpoint-file.js';
 import { bytesFrom, watchFile } from './watch-file.js';

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { processHost } from '../../../../base/system/process-host.js';
 import { longScriptsIn } from '../../../../contracts/liveness/script-files.js';
 import type { LongScript } from '../../../../contracts/report/long-script.js';
+import type { TlsMistake } from '../../../../contracts/report/tls-mistakes.js';
 import { UNSUPPORTED_FILE, type Unsupported } from '../../../../contracts/report/unsupported.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
-import type { TlsMistake } from '../../../../contracts/tls/mistakes.js';
 import type { ClusterEvent } from '../../../../contracts/trace/events.js';
 import type {
   EntryPosition,
