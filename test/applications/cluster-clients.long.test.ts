@@ -1,52 +1,94 @@
-/** Clients of Redis Cluster work on shards, and stay connected through a failover and a new node. */
-import { expect, test } from 'vitest';
+/** Clients of Redis Cluster work on shards, and stay connected through a failover, a new node, a migration and the loss of a zone. */
+import { connect } from 'node:net';
+import { expect, onTestFinished, test } from 'vitest';
 import { shardOfKey } from '../../src/contracts/shards/slots.js';
+import { senderTo } from '../cluster/transfer/redis/redis-servers.js';
 import { Cluster, hasProgram } from '../process/cluster.js';
 import { IS_CAMPAIGN } from '../seed.js';
-import { NPM_INSTALL, PROGRAMS, runToEnd, startRounds } from './programs.js';
+import { CURRENT_PYTHON, NPM_INSTALL, PROGRAMS, runToEnd, startRounds } from './programs.js';
 
 const SHARDS = 8;
 const PATIENCE = { timeout: 60_000, interval: 50 };
-const HAS_CLIENTS = PROGRAMS.bullmq.isInstalled && PROGRAMS.RQ.isInstalled && hasProgram('redis-cli');
+const HAS_CLIENTS =
+  PROGRAMS.bullmq.isInstalled && CURRENT_PYTHON.interpreter !== undefined && hasProgram('redis-cli');
+const NEEDS = `${NPM_INSTALL}, ${CURRENT_PYTHON.needs}, redis-tools`;
 
 const keysOf = (prefix: string): string[] => Array.from({ length: 24 }, (_, at) => `${prefix}:${at}`).sort();
 const NAMES = Array.from({ length: 1000 }, (_, at) => `tag${at}`);
-const TAGS = [0, 1].map((shard) => NAMES.find((name) => shardOfKey(name, SHARDS) === shard));
+const tagOf = (shard: number, shards: number) => NAMES.find((name) => shardOfKey(name, shards) === shard);
+const TAGS = [0, 1].map((shard) => tagOf(shard, SHARDS));
+/** The libraries whose programs report the acknowledged writes that are lost. */
+const LIBRARIES = ['ioredis', 'node-redis', 'redis-py'];
+const ZONES = ['a', 'b', 'c'];
+
+type Client = ReturnType<typeof startRounds>;
+
+const startLibraries = (variables: NodeJS.ProcessEnv): Client[] => [
+  startRounds('cluster/ioredis.js', variables),
+  startRounds('cluster/node-redis.js', variables),
+  startRounds('cluster/redis_py.py', variables, CURRENT_PYTHON.interpreter),
+];
+
+async function shardsOf(
+  cluster: Cluster,
+): Promise<{ isSettled: boolean; leader: string; planned: string[] }[]> {
+  return JSON.parse(await cluster.command('status', '--json')).shards;
+}
+
+async function awaitPlannedLeaders(cluster: Cluster): Promise<void> {
+  const areInPlace = async () =>
+    (await shardsOf(cluster)).every(({ isSettled, leader, planned }) => isSettled && leader === planned[0]);
+  await expect.poll(areInPlace, PATIENCE).toBe(true);
+}
+
+/** Migrates shard 0, in which `tag` is. `clients` are those of `LIBRARIES`. */
+async function migrateUnder(
+  cluster: Cluster,
+  clients: readonly Client[],
+  tag: string | undefined,
+): Promise<void> {
+  // This one does not end before the test does, and each new key gets ASK.
+  const [, target = ''] =
+    /--to (\w+)/.exec(await cluster.command('fault', 'migrate', '1h', '--shard', '0')) ?? [];
+  let monitored = '';
+  const monitor = connect(cluster.member(target).clientPort, '127.0.0.1').on('data', (chunk) => {
+    monitored += chunk;
+  });
+  onTestFinished(() => void monitor.destroy());
+  monitor.write('MONITOR\r\n');
+  // The target runs such a write only after ASKING.
+  for (const name of LIBRARIES)
+    await expect.poll(() => monitored, PATIENCE).toContain(`"ledger:${name}:{${tag}}:`);
+  monitor.destroy();
+  await Promise.all(clients.map((client) => client.completeRound()));
+  await cluster.command('fault', 'migrate', '2s', '--shard', '0', '--to', target);
+  await expect.poll(async () => (await shardsOf(cluster))[0]?.leader, PATIENCE).toBe(target);
+}
+
+async function expectedReports(cluster: Cluster): Promise<object[]> {
+  const masters = new Set((await shardsOf(cluster)).map(({ leader }) => leader)).size;
+  return LIBRARIES.map((name) => ({ masters, keys: keysOf(name), lost: [] }));
+}
 
 test.skipIf(!HAS_CLIENTS).each([
   // A client of Redis Cluster finds the right node by itself, and only a redirection shows if it does not.
   ...(IS_CAMPAIGN ? [{ mode: 'forward', flags: [] }] : []),
   { mode: 'redirect', flags: ['--redirects'] },
 ])(
-  `cluster clients work on nodes that $mode (needs ${NPM_INSTALL}, python3-rq, redis-tools)`,
+  `cluster clients work on nodes that $mode (needs ${NEEDS})`,
   async ({ flags }) => {
     // An election that a busy machine causes would move a shard in the middle of a scan.
     const timing = ['--election-timeout', '1500'];
     const cluster = await Cluster.up({ nodes: 3, flags: ['--shards', String(SHARDS), ...timing, ...flags] });
-    const shards = async () => JSON.parse(await cluster.command('status', '--json')).shards;
-    const isInPlace = ({
-      isSettled,
-      leader,
-      planned,
-    }: {
-      isSettled: boolean;
-      leader: string;
-      planned: string[];
-    }) => isSettled && leader === planned[0];
-    const awaitPlannedLeaders = async (): Promise<void> => {
-      await expect.poll(async () => (await shards()).every(isInPlace), PATIENCE).toBe(true);
-    };
     // The first leader of a shard may be another replica, which soon hands over.
-    await awaitPlannedLeaders();
-    const victim = (await shards())[0].leader;
+    await awaitPlannedLeaders(cluster);
+    const victim = (await shardsOf(cluster))[0]!.leader;
     const { clientPort } = cluster.member(cluster.others(victim)[0]!);
     const cli = async (...words: string[]) =>
       (await runToEnd('redis-cli', ['-p', String(clientPort), ...words])).stdout;
     const variables = { REDIS_URL: `redis://127.0.0.1:${clientPort}`, HASH_TAGS: JSON.stringify(TAGS) };
     const unsupported = cluster.followUnsupported();
-    const clients = ['ioredis.js', 'node-redis.js', 'redis_py.py', 'bullmq.js'].map((file) =>
-      startRounds(`cluster/${file}`, variables),
-    );
+    const clients = [...startLibraries(variables), startRounds('cluster/bullmq.js', variables)];
     const allWork = async (value: string): Promise<void> => {
       await Promise.all(clients.map((client) => client.completeRound()));
       await expect.poll(() => cli('-c', 'set', TAGS[0]!, value), PATIENCE).toBe('OK\n');
@@ -59,12 +101,15 @@ test.skipIf(!HAS_CLIENTS).each([
     await allWork('after the failover');
     await cluster.start(victim);
     await cluster.command('node', 'add');
-    await awaitPlannedLeaders();
+    await awaitPlannedLeaders(cluster);
     await allWork('with a new node');
+    if (flags.length > 0) {
+      await migrateUnder(cluster, clients.slice(0, LIBRARIES.length), TAGS[0]);
+      await allWork('after the migration');
+    }
 
-    const masters = new Set((await shards()).map(({ leader }: { leader: string }) => leader)).size;
     expect(await Promise.all(clients.map((client) => client.report()))).toEqual([
-      ...['ioredis', 'node-redis', 'redis-py'].map((name) => ({ masters, keys: keysOf(name) })),
+      ...(await expectedReports(cluster)),
       { states: ['completed'] },
     ]);
     expect(unsupported()).toEqual([]);
@@ -82,4 +127,65 @@ test.skipIf(!PROGRAMS.bullmq.isInstalled)(
     });
     expect(stdout, stderr).toBe('{"found":30}');
   },
+);
+
+test.skipIf(!HAS_CLIENTS)(
+  `cluster clients lose no write when any one zone is lost (needs ${NEEDS})`,
+  async () => {
+    const shards = 16;
+    const flags = [
+      '--shards',
+      String(shards),
+      '--redirects',
+      '--zones',
+      ZONES.join(),
+      '--election-timeout',
+      '1500',
+    ];
+    const cluster = await Cluster.up({ nodes: 6, flags });
+    await awaitPlannedLeaders(cluster);
+    const tags = Array.from({ length: shards }, (_, shard) => tagOf(shard, shards));
+    const variables = {
+      REDIS_URL: `redis://127.0.0.1:${cluster.member('n1').clientPort}`,
+      HASH_TAGS: JSON.stringify(tags),
+    };
+    const clients = startLibraries(variables);
+    const allWork = () => Promise.all(clients.map((client) => client.completeRound()));
+
+    await allWork();
+    for (const zone of ZONES) {
+      await cluster.command('node', 'kill', `zone:${zone}`);
+      await allWork();
+      await cluster.command('node', 'start', `zone:${zone}`);
+    }
+    await awaitPlannedLeaders(cluster);
+    await allWork();
+    expect(await Promise.all(clients.map((client) => client.report()))).toEqual(
+      await expectedReports(cluster),
+    );
+  },
+  300_000,
+);
+
+test.skipIf(!PROGRAMS.bullmq.isInstalled)(
+  `GLIDE with AZAffinity reads in its own zone (needs ${NPM_INSTALL})`,
+  async () => {
+    const flags = ['--shards', '2', '--redirects', '--zones', ZONES.join(), '--election-timeout', '1500'];
+    const cluster = await Cluster.up({ nodes: 6, flags });
+    await awaitPlannedLeaders(cluster);
+    const infoOf = async (id: string) =>
+      String(await senderTo(cluster.member(id).clientPort)(['INFO', 'all']));
+    const zoneOf = (info: string) => /availability_zone:(\w+)/.exec(info)?.[1];
+    // GLIDE prefers replicas to masters, so its zone must have a replica of each shard.
+    const masters = await Promise.all((await shardsOf(cluster)).map(({ leader }) => infoOf(leader)));
+    const zone = ZONES.find((each) => !masters.map(zoneOf).includes(each));
+    const variables = { REDIS_URL: `redis://127.0.0.1:${cluster.member('n1').clientPort}`, ZONE: zone };
+    const { code, stderr } = await runToEnd(process.execPath, ['cluster/valkey-glide.js'], variables);
+    expect(code, stderr).toBe(0);
+    const readers = (await Promise.all(cluster.ids.map(infoOf))).filter((info) =>
+      info.includes('cmdstat_get:'),
+    );
+    expect(readers.map(zoneOf)).toEqual([zone, zone]);
+  },
+  240_000,
 );

@@ -12,10 +12,15 @@ logging.disable()
 cluster = RedisCluster.from_url(os.environ["REDIS_URL"], decode_responses=True)
 read = cluster.script_load("return redis.call('get', KEYS[1])")
 number = 0
+acknowledged = []
 
 while not select.select([sys.stdin], [], [], 0.1)[0]:
     number += 1
     try:
+        for tag in json.loads(os.environ["HASH_TAGS"]):
+            key = f"ledger:redis-py:{{{tag}}}:{number}"
+            cluster.set(key, key)
+            acknowledged.append(key)
         for key in (f"redis-py:{at}" for at in range(24)):
             cluster.set(key, number)
             assert [cluster.get(key), cluster.evalsha(read, 1, key)] == [str(number)] * 2
@@ -27,4 +32,5 @@ while not select.select([sys.stdin], [], [], 0.1)[0]:
             raise
 
 fresh = RedisCluster.from_url(os.environ["REDIS_URL"], decode_responses=True)
-print(json.dumps({"masters": len(fresh.get_primaries()), "keys": sorted(fresh.scan_iter("redis-py:*"))}))
+lost = [key for key in acknowledged if fresh.get(key) != key]
+print(json.dumps({"masters": len(fresh.get_primaries()), "keys": sorted(fresh.scan_iter("redis-py:*")), "lost": lost}))
