@@ -168,12 +168,15 @@ test('doctor does not advise to rebuild nodes once a shard has lost a majority o
   expect(findings).not.toContain('node rebuild');
 });
 
-test('a test cluster with shards survives the loss of the leader of a key', async () => {
+test('a test cluster with shards survives the loss of the leader of a key, and migrates its shard', async () => {
   const cluster = await startCluster({ shards: 4, redirects: true, timeoutMs: 60_000 });
   try {
     await cluster.put(KEY, 'kept');
     const [killed] = await cluster.kill(`leader:key=${KEY}`);
     expect(['n1', 'n2', 'n3'].filter((id) => id !== killed)).toContain(await cluster.leader(KEY));
+    const source = await cluster.leader(KEY);
+    await cluster.fault('migrate', '200ms', '--shard', `key=${KEY}`);
+    await expect.poll(() => cluster.leader(KEY), { timeout: 60_000 }).not.toBe(source);
     expect(await cluster.get(KEY)).toBe('kept');
     await expect(cluster.leader(4)).rejects.toMatchObject({ code: 'UNKNOWN_SHARD' });
   } finally {

@@ -54,6 +54,7 @@ import { answerScript } from '../requests/script-questions.js';
 import { announceFailovers } from '../sentinel/failover-news.js';
 import { resetStatistics } from '../settings/config.js';
 import { redirectBlocked } from '../shards/migrating-requests.js';
+import { Topology } from '../shards/topology.js';
 import { ClientDrains } from './client-drains.js';
 import type { DrainClock } from './connection-drain.js';
 import type { RequestReports } from './lifeline.js';
@@ -137,6 +138,10 @@ export class ClientServer {
       if (keepsClients) for (const session of this.sessions) session.interceptor?.failures.regainMaster();
       else this.forgetApplications();
     });
+    const isReachable = (node: string): boolean => new Topology(this.context).isReachable(node);
+    const migrations = new Migrations({ ...options, isReachable }, (migration) => {
+      for (const session of this.sessions) redirectBlocked(session, session.interpreter.blocking, migration);
+    });
     this.context = {
       ...options,
       ...observersOf(options),
@@ -145,10 +150,7 @@ export class ClientServer {
       redisFaults: new RedisFaults(options, (loss) => {
         for (const session of this.sessions) this.intercept(session)?.failures.loseServer(loss);
       }),
-      migrations: new Migrations(options, (migration) => {
-        for (const session of this.sessions)
-          redirectBlocked(session, session.interpreter.blocking, migration);
-      }),
+      migrations,
       catalog: commandCatalog,
       drains: this.drains,
       pause: new ClientPause(options.scheduler, () => {
@@ -163,7 +165,7 @@ export class ClientServer {
       memory: new ClientMemory(options.configuration.limits, () => this.sessions),
       writeWindow: new WriteWindow(options.engine),
       subscriptions,
-      slotChannels: new SlotChannels({ ...options, subscriptions, clients: () => this.sessions }),
+      slotChannels: new SlotChannels({ ...options, migrations, subscriptions, clients: () => this.sessions }),
       census: new SubscriberCensus(options.engine, subscriptions.counts, options.scheduler),
       tracking: new Tracking(options.engine, options.scheduler, options.configuration.electionTimeoutMs),
       notifications: new KeyspaceNotifications(

@@ -10,10 +10,9 @@ import { journalFileName } from '../../../contracts/faults/journal.js';
 import { type MigrationRule, movesAt } from '../../../contracts/faults/migration-rule.js';
 import type { FaultInForce } from '../../../contracts/faults/saved-fault.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
-import type { MemberAddress } from '../../../protocols/consensus/types.js';
+import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
 import { murmur3 } from '../../../protocols/ring/hashes/murmur3.js';
-import type { Shard } from '../../replica/contract/engine.js';
-import { Topology, type TopologySource } from '../shards/topology.js';
+import type { Engine, Shard } from '../../replica/contract/engine.js';
 
 const POLL_MS = 10;
 /** How long a migration outlasts its fault if the target has not become the leader. */
@@ -22,7 +21,12 @@ const HAND_OVER_MS_MAX = 5000;
 const TRANSFERS_MAX = 3;
 const MISSING_MARKS = 1 << 20;
 
-type MigratingNode = TopologySource & { readonly scheduler: Scheduler };
+interface MigratingNode {
+  readonly engine: Pick<Engine, 'shards'>;
+  readonly information: { readonly address: MemberAddress; members(): readonly MemberAddress[] };
+  readonly scheduler: Scheduler;
+  isReachable(node: NodeId): boolean;
+}
 
 export class Migration {
   /** By the hash of a key. Two keys may share a mark, which only lets the second one move early. */
@@ -74,21 +78,23 @@ export class Migration {
   /** Call it once the time is over, until it returns false. */
   handOver(): boolean {
     // A target that restarts now has no fault any more, and would send back the clients that got ASK.
-    if (this.isComplete || !this.isTargetUp || this.overdueMs > HAND_OVER_MS_MAX) return false;
+    if (!this.isTargetUp || this.overdueMs > HAND_OVER_MS_MAX) return false;
     const { leader, local } = this.shard;
-    if (this.isTransferring || local === null || leader !== this.node.information.address.id) return true;
+    if (this.isTransferring || local === null || leader !== this.node.information.address.id)
+      return !this.isComplete;
     if (this.transfers === TRANSFERS_MAX) return false;
     this.transfers += 1;
     this.isTransferring = true;
+    // A target that has won an election transfers to itself, or it would hand the shard back to the node that the ring prefers.
     local.transferLeadership(this.rule.target, () => {
       this.isTransferring = false;
     });
-    return true;
+    return !this.isComplete;
   }
 
   private get isTargetUp(): boolean {
     const { target } = this.rule;
-    return this.shard.replicas.includes(target) && new Topology(this.node).isReachable(target);
+    return this.shard.replicas.includes(target) && this.node.isReachable(target);
   }
 }
 
@@ -109,6 +115,11 @@ export class Migrations {
 
   get all(): readonly Migration[] {
     return [...this.current.values()];
+  }
+
+  /** In Redis, only a master imports slots. */
+  isTarget(node: NodeId): boolean {
+    return this.isActive && this.all.some(({ rule }) => rule.target === node);
   }
 
   /** A new migration of a shard replaces the earlier one. */

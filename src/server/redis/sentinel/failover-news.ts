@@ -13,6 +13,7 @@ type Server = Pick<
   | 'engine'
   | 'events'
   | 'information'
+  | 'migrations'
   | 'scheduler'
   | 'sentinelClients'
   | 'subscriptions'

@@ -6,7 +6,10 @@ import type { Engine, Shard } from '../../replica/contract/engine.js';
 import type { Uses } from '../context/server-context.js';
 import { Topology } from './topology.js';
 
-export type ScopedClient = Uses<'shardScope', 'configuration' | 'engine' | 'events' | 'information'>;
+export type ScopedClient = Uses<
+  'shardScope',
+  'configuration' | 'engine' | 'events' | 'information' | 'migrations'
+>;
 
 /** Null unless the cluster has shards and the connection has selected one. */
 export function selectedShard({ server, shardScope }: ScopedClient): ShardId | null {

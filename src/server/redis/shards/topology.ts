@@ -25,7 +25,7 @@ export interface SlotGroup {
   readonly isUp: boolean;
 }
 
-export type TopologySource = Pick<ServerContext, 'engine' | 'events' | 'information'>;
+export type TopologySource = Pick<ServerContext, 'engine' | 'events' | 'information' | 'migrations'>;
 
 export class Topology {
   readonly self: MemberAddress;
@@ -184,7 +184,10 @@ export class Topology {
     const led = shards.map((shard) => ({ shard, master: this.masterOf(shard) }));
     const held = this.listsReplicas ? led : [];
     const above = mastersOfReplicas(
-      held.map(({ master, shard }) => ({ master: master.id, holders: shard.replicas })),
+      held.map(({ master, shard }) => ({
+        master: master.id,
+        holders: shard.replicas.filter((id) => !this.server.migrations.isTarget(id)),
+      })),
     );
     return led.map(({ master, shard }) => ({
       slots: slotsOf(shard.id, shards.length),

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { keySlot } from '../../../../src/base/resp/key-slot.js';
 import { movesAt } from '../../../../src/contracts/faults/migration-rule.js';
 import { keyInShard, slotsOf } from '../../../../src/contracts/shards/slots.js';
+import type { RaftEngine } from '../../../../src/server/replica/engines/raft/raft-engine.js';
 import type { Host } from '../harness.js';
 import { portOf, ServedShards } from './served-shards.js';
 
@@ -222,4 +223,26 @@ test('another leader of the shard becomes the source', async () => {
   ]);
   endOfTime();
   await nodes.until(() => nodes.leader(0) === target);
+});
+
+test('a target that has won an election meanwhile keeps the shard when the source is back', async () => {
+  const { endOfTime, nodes, source, target } = await halfway();
+  const engine = nodes.node(source).engine.shards?.replicaOf(0) as RaftEngine;
+  engine.transferLeadership(target, () => {}, false);
+  await nodes.until(() => nodes.leader(0) === target);
+  endOfTime();
+  await nodes.pass(10_000);
+  expect(nodes.leader(0)).toBe(target);
+});
+
+test('a replica is a master without slots while it is the target', async () => {
+  const { atSource, atTarget, heal } = await halfway(7);
+  const [id] = await atTarget('CLUSTER MYID');
+  const [role, count] = await atTarget('ROLE', 'DBSIZE');
+  expect([role, count]).toEqual([expect.arrayContaining(['master']), 0]);
+  expect(String(await atSource('CLUSTER NODES'))).toMatch(
+    new RegExp(`^${id} \\S+ master - .* connected$`, 'm'),
+  );
+  heal();
+  expect(await atTarget('ROLE')).toEqual([expect.arrayContaining(['slave'])]);
 });
