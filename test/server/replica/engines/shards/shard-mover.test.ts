@@ -95,6 +95,8 @@ test.each<[string, (nodes: ShardedNodes, chosen: string, preferred: string) => P
   await end(nodes, chosen!, preferred!);
   await nodes.settle();
   expect(nodes.state(0).leader).not.toBe(chosen);
+  // Otherwise it would keep the shard when a change of the members prefers another node.
+  expect(nodes.node(nodes.state(0).leader!).held.all.get(0)!.core.isChosen).toBe(false);
 });
 
 test.each([
