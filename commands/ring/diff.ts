@@ -85,7 +85,7 @@ On a cluster with shards, --add and --remove list the replicas that "node add" a
     const warn = (sentence: string): void => this.warning(sentence);
     const after = to === undefined ? changedRing(ring, add ?? [], remove ?? []) : readRing(to, ring, warn);
     const added = (add ?? after.nodes.filter(({ name }) => !after.zones?.[name])).map(({ name }) => name);
-    const change = changeBetween(ring, withZonesFor(after, added, known, zone), added);
+    const change = changeBetween(ring, withZonesFor(after, added, known, zone));
     this.print(formatChange(change, this.paint));
     return change;
   }

@@ -186,3 +186,25 @@ describe.each([
     });
   });
 });
+
+describe('with zones', () => {
+  const ZONED = '--nodes 6 --zones a,b,c';
+
+  test('ring lookup --zones lists a node of each zone', async () => {
+    expect(await output(`ring lookup user:23 ${ZONED}`)).toContain('n2 (b), n3 (c), n4 (a)');
+  });
+
+  test('ring show --zones writes them into a file that diff reads', async () => {
+    const file = join(temporaryFolder(), 'ring.json');
+    writeFileSync(file, await output(`ring show ${ZONED} --json`));
+    const change = (ring: string) => conclave.json('ring', 'diff', ...ring.split(' '), '--to', file);
+    expect(await change(ZONED)).toMatchObject({ moved: 0, replicasMoved: 0 });
+    expect(await change('--nodes 6')).toMatchObject({ moved: 0, replicasMoved: expect.closeTo(0.25, 0.7) });
+  });
+
+  test('ring diff --zones --zone gives a new node a share of the replicas of its zone', async () => {
+    const moved = (zone: string) => json(`ring diff --nodes 4 --zones a,b,c --add n5 --zone ${zone}`);
+    expect(await moved('a')).toMatchObject({ replicasMoved: expect.closeTo(1 / 9, 1.4) });
+    expect(await moved('b')).toMatchObject({ replicasMoved: expect.closeTo(1 / 6, 1.4) });
+  });
+});

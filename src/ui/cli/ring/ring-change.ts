@@ -7,8 +7,6 @@ import type { Paint } from '../../../base/text/paint.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import { formatTable } from '../../../base/text/table.js';
 import { DEFAULT_REPLICAS } from '../../../contracts/shards/slots.js';
-import type { Holder } from '../../../contracts/shards/spread.js';
-import type { NodeZones } from '../../../contracts/zones/zones.js';
 import {
   type Balance,
   balanceOf,
@@ -20,7 +18,6 @@ import {
 import { distance } from '../../ring/circle.js';
 import { movedByModulo, numberingOf } from '../../ring/modulo.js';
 import { unusedName } from '../../ring/what-if.js';
-import { holdersOn, zonesOfNodes } from '../../ring/zoned-ring.js';
 import type { NamedNode } from './node-names.js';
 import { withRingErrors } from './ring-errors.js';
 import { formatBalance } from './show-text.js';
@@ -41,8 +38,6 @@ export interface RingChange {
   readonly after: Evenness;
   /** With zones, which change no owner: the fraction of the replicas that move, if the preference list of each key has three nodes. */
   readonly replicasMoved?: number;
-  /** With zones, those of the new nodes. */
-  readonly addedZones?: NodeZones;
 }
 
 /** The ring with the added and without the removed nodes. Throws a usage error. */
@@ -60,8 +55,7 @@ export function changedRing(ring: Ring, added: readonly NamedNode[], removed: re
 }
 
 /** Throws a usage error if the rings cannot be compared, or one of them is empty. */
-export function changeBetween(before: Ring, after: Ring, added: readonly string[] = []): RingChange {
-  const addedZones = zonesOfAdded(holdersOn(after), added);
+export function changeBetween(before: Ring, after: Ring): RingChange {
   return withRingErrors(() => {
     const { moved, minimum, fairMinimum, moves } = movementBetween(before, after);
     return {
@@ -73,7 +67,6 @@ export function changeBetween(before: Ring, after: Ring, added: readonly string[
       before: evenness(before),
       after: evenness(after),
       ...((before.zones ?? after.zones) && { replicasMoved: replicasMovedBetween(before, after) }),
-      ...(addedZones && { addedZones }),
     };
   });
 }
@@ -90,17 +83,6 @@ function replicasMovedBetween(before: Ring, after: Ring): number {
       sum + (places / RING_SIZE) * (present.filter((node) => !former.includes(node)).length / present.length)
     );
   }, 0);
-}
-
-export function zonesOfAdded(holders: readonly Holder[], added: readonly string[]): NodeZones | undefined {
-  return zonesOfNodes(holders.flatMap(({ name, zone }) => (added.includes(name) ? { id: name, zone } : [])));
-}
-
-/** A line for each new node, since its zone may have been chosen for it. */
-export function addedZonesText(zones: NodeZones = {}): string {
-  return Object.entries(zones)
-    .map(([name, zone]) => `${toPrintableText(name)} joins zone ${zone}.\n`)
-    .join('');
 }
 
 function evenness(ring: Ring): Evenness {
@@ -122,7 +104,6 @@ export function formatChange(change: RingChange, paint: Paint): string {
   ]);
   const rest = moves.length > LISTED_MAX ? `and ${moves.length - LISTED_MAX} smaller moves\n` : '';
   return [
-    addedZonesText(change.addedZones),
     `${paint('bold', percent(moved, 3))} of all keys move (minimum: ${percent(minimum, 3)}, or ${percent(fairMinimum, 3)} with fair shares)\n`,
     `${percent(change.movedByModulo, 3)} would move with hash mod N\n`,
     replicasMoved === undefined

@@ -90,11 +90,8 @@ export abstract class RingCommand extends BaseCommand {
     const members = flags.nodes === undefined ? countedNodesOf(this.cluster(flags)) : [];
     const nodes = flags.nodes ?? members.map(({ id }) => ({ name: id }));
     checkZones({ zones: flags.zones }, nodes.length);
-    const zones =
-      zonesOfFounders(
-        nodes.map(({ name }) => name),
-        flags.zones,
-      ) ?? zonesOfNodes(members);
+    const names = nodes.map(({ name }) => name);
+    const zones = zonesOfFounders(names, flags.zones) ?? zonesOfNodes(members);
     if (flags.nodes === undefined && this.cluster(flags).sharding === null) this.remarkNoShards(flags);
     return withRingErrors(() => Ring.of(nodes, { ...ringOptions(flags), zones }));
   }

@@ -11,20 +11,17 @@ import {
   placeShards,
   reasonAgainstWeight,
 } from '../../../contracts/shards/placement.js';
-import type { NodeZones } from '../../../contracts/zones/zones.js';
 import { Ring } from '../../../protocols/ring/index.js';
 import { type MoveFigures, moveFiguresOf, moveFiguresText } from '../../ring/move-figures.js';
 import { holdersOn, withZonesFor, zonesOfNodes } from '../../ring/zoned-ring.js';
 import { movesTable } from '../clusters/moves-text.js';
 import type { NamedNode } from './node-names.js';
-import { addedZonesText, changedRing, zonesOfAdded } from './ring-change.js';
+import { changedRing } from './ring-change.js';
 
 export interface ShardChange extends MoveFigures {
   /** `replicasMoved` as a fraction. */
   readonly moved: number;
   readonly moves: readonly ShardMove[];
-  /** With zones, those of the new nodes. */
-  readonly addedZones?: NodeZones;
 }
 
 /** Moves that are under way already count, too, as they will for the command that makes the change. Throws a `UserError`. */
@@ -63,17 +60,11 @@ export function shardChange(
   const after = placeShards(holders, sharding, algorithm);
   const moves = explainedMoves(before, after, { holders, changed });
   const figures = moveFiguresOf({ before, after, formerNodes: present.map(({ name }) => name), holders });
-  const addedZones = zonesOfAdded(holders, joining);
-  return {
-    ...figures,
-    moved: figures.replicasMoved / figures.replicas,
-    moves,
-    ...(addedZones && { addedZones }),
-  };
+  return { ...figures, moved: figures.replicasMoved / figures.replicas, moves };
 }
 
 export function formatShardChange(change: ShardChange, paint: Paint): string {
   const [first = '', ...others] = moveFiguresText(change, `move (${percent(change.moved, 1)})`);
   const table = change.moves.length === 0 ? '' : `\n${movesTable(change.moves)}`;
-  return `${addedZonesText(change.addedZones)}${[paint('bold', first), ...others].join('\n')}\n${table}`;
+  return `${[paint('bold', first), ...others].join('\n')}\n${table}`;
 }
