@@ -172,7 +172,7 @@ export function parsePlanFlags(flags: PlanFlags): PlanRequest {
   return {
     choices: {
       ...chosen,
-      ...requireZones(flags, [], nodes ?? NODES_MAX),
+      ...requireZones({ ...flags, zones: flags.zones ?? planted?.needs?.zones }, [], nodes ?? NODES_MAX),
       ...(leaseReads !== undefined && { leaseReads }),
       ...(adaptiveHeartbeat !== undefined && { adaptiveHeartbeat }),
       ...(flags.sync !== undefined && { noSync }),

@@ -13,6 +13,8 @@ const LOSING_RUNS = 0.6;
 /** In election timeouts: too short for an election, about as long, and long enough for the others to go on. */
 const LENGTHS: readonly number[] = [0.5, 2, 8];
 const QUIET_MS_MAX = 6_000;
+/** With one entry or a few bytes for each round trip, a distant node would never catch up. */
+const WIDE_MESSAGES = { messageBytesMax: 100_000, snapshotChunkBytesMax: 100_000 } satisfies Partial<Plan>;
 
 export function withZones(drawn: Plan, { faults: allowed, schedule, zoneDelay, zones }: PlanChoices): Plan {
   if (zones === undefined) return drawn;
@@ -36,6 +38,7 @@ function withFittingTimeouts(plan: Plan): Plan {
     electionTimeoutTicks,
     requestTimeoutMs: plan.requestTimeoutMs + (electionTimeoutTicks - plan.electionTimeoutTicks) * tickMs,
     ...(leaseMs !== undefined && { leaseMs: Math.round(growth * leaseMs) }),
+    ...(slowdownOf(plan) > 1 && WIDE_MESSAGES),
     paxos: {
       ...paxos,
       resendTicks: paxos.resendTicks + ticksOf(2),

@@ -21,6 +21,7 @@ it('the flags of zones name the run, survive in a plan file, and are checked', (
   expect(() => parsePlanFlags({ zones, nodes: 2 })).toThrow('The zone c would be empty');
   expect(() => parsePlanFlags({ zones, 'zone-delay': 'a:d=2ms' })).toThrow('There is no zone "d"');
   expect(() => parsePlanFlags({ 'zone-delay': '2ms' })).toThrow('needs two zones');
+  expect(parsePlanFlags({ bug: 'move-ignores-zones', 'zone-delay': '2ms' }).choices.zones).toBe(zones);
 });
 
 it('seeds draw the loss of each zone, by the kinds of faults that are allowed', () => {
@@ -51,6 +52,11 @@ it.each<PlanChoices>([{ engine: 'raft' }, { engine: 'paxos' }, { workload: 'conn
     expect(far).not.toContain('n1,n3: false');
   },
 );
+
+it('zones that are a second apart still get their writes through', async () => {
+  const plan = planOf(505, parsePlanFlags({ zones, 'zone-delay': '1000ms' }));
+  expect((await simulate(plan)).violation).toBeNull();
+});
 
 it('a replacement takes the zone of the former node, and a schedule can name that zone', async () => {
   const choices = {

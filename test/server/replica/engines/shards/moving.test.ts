@@ -78,6 +78,7 @@ describe('the next step with zones', () => {
     ['keeps a leaving leader beside the other zones', 'a1 b1 c1', 'a2 b2 c2', '', '+b2 +c2 -b1 -c1'],
     ['gives no zone a majority that it has at neither end', 'a1 b1 c1', 'a1 a2 b2', 'a2', '+b2 -b1'],
     ['does not grow to four voters, of which a zone has half', 'a1 b1 c1', 'a1 a2 b1 b2 c1', 'b2', null],
+    ['lets no more voters share a zone', 'a1 a2 b1 c1 d1', 'a2 b1 b2 c1 d1', '', null],
     ['grows by two voters at once', 'a1 b1 c1', 'a1 a2 b1 b2 c1', '', '+a2 +b2'],
     ['gives a sole leader no neighbour', 'a1', 'a2 b1 c1', '', '+b1 +c1'],
     ['moves a single replica within its zone', 'a1', 'a2', '', '+a2'],
