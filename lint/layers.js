@@ -41,6 +41,7 @@ const LAYERS = {
     configuration: PURE,
     settings: PURE,
     shards: PURE,
+    zones: PURE,
     etcd: pureWith('protobufjs'),
   },
   server: {

@@ -1,18 +1,17 @@
 /** One cluster, as commands, the REPL and the dashboard use it. */
 
-import { UserError } from '../../base/errors/user-error.js';
+import { UserError, usageError } from '../../base/errors/user-error.js';
 import { PROXY_WORD } from '../../contracts/faults/proxy-faults.js';
 import type { EngineName, EngineTraits } from '../../contracts/report/engines.js';
-import { zoneSelectorOf } from '../../contracts/report/node-names.js';
 import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
 import type { ZoneMembers } from '../../contracts/zones/zones.js';
+import { zoneSelectorOf } from '../../contracts/zones/zones.js';
 import type { Condition } from './condition.js';
 import type { Control, Patience, WaitPatience } from './control.js';
 import type { Keys, KeysOptions } from './keys.js';
 import type { Observer } from './observer.js';
 import type { Operation, OperationEnd, OperationState } from './operation.js';
 import type { Past, PastOptions } from './past.js';
-import { severalNodesError } from './selectors.js';
 import type { ClusterStatus, Mode } from './status.js';
 
 /** Where a node listens for clients. */
@@ -143,4 +142,11 @@ export async function resolveOne(backend: Backend, selector: string, timeoutMs: 
     throw severalNodesError(selector, chosen);
   const { nodes } = await backend.describe(timeoutMs);
   return nodes.find(({ id, reachable }) => reachable && chosen.includes(id))?.id ?? only;
+}
+
+export function severalNodesError(selector: string, nodes: readonly string[]): UserError {
+  return usageError(
+    'ONE_NODE_ONLY',
+    `"${selector}" matches ${nodes.length} nodes (${nodes.join(', ')}), but exactly one is needed.`,
+  );
 }

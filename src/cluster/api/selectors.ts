@@ -15,10 +15,10 @@ import {
   type SelectorWord,
   type ShardSelector,
   shardSelectorOf,
-  zoneSelectorOf,
 } from '../../contracts/report/node-names.js';
 import { chooseShard } from '../../contracts/shards/shard-choice.js';
-import { requireZone, type ZoneMembers } from '../../contracts/zones/zones.js';
+import { requireZone, type ZoneMembers, zoneSelectorOf } from '../../contracts/zones/zones.js';
+import { severalNodesError } from './backend.js';
 import { clusterOption } from './clusters.js';
 import type { ShardStatus } from './status.js';
 
@@ -68,13 +68,6 @@ export function oneName(
   const [only = typed, ...others] = nodesOfZone(typed, zones) ?? [];
   if (others.length > 0) throw severalNodesError(typed, [only, ...others]);
   return actualName(only, members, proxy);
-}
-
-export function severalNodesError(selector: string, nodes: readonly string[]): UserError {
-  return usageError(
-    'ONE_NODE_ONLY',
-    `"${selector}" matches ${nodes.length} nodes (${nodes.join(', ')}), but exactly one is needed.`,
-  );
 }
 
 function meansProxy(name: string, members: readonly string[]): boolean {

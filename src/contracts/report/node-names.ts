@@ -32,16 +32,6 @@ export function shardSelectorOf(selector: string): ShardSelector | null {
   return word === undefined ? null : { word, shard };
 }
 
-/** The zone of a name such as `zone:b`, as typed; null for any other name. */
-export function zoneSelectorOf(name: string): string | null {
-  return /^zone:(.*)$/is.exec(name)?.[1] ?? null;
-}
-
-/** Whether `text` could be a name, a word or a zone. Only the cluster knows whether it is one. */
-export function looksLikeNode(text: string): boolean {
-  return /^[\w-]+$/.test(text) || zoneSelectorOf(text) !== null;
-}
-
 /** Whether the selector can only be resolved if it is known who leads. */
 export function needsLeader(selector: string): boolean {
   const word = shardSelectorOf(selector)?.word ?? selector;

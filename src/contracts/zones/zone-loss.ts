@@ -1,8 +1,6 @@
 /** What the loss of a zone would cost. That is computed from where the votes are, and never promised. */
 import { majorityOf } from '../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
-import type { ShardPlacement } from '../shards/placement.js';
-import type { ShardId } from '../shards/slots.js';
 import type { ZoneMembers } from './zones.js';
 
 export interface ZoneStatus {
@@ -11,14 +9,14 @@ export interface ZoneStatus {
   /** If all other nodes run, the voters of the cluster and those of each shard keep a majority without this zone. */
   readonly survivesLoss: boolean;
   /** With shards, those that would lose their majority. */
-  readonly shardsLost: readonly ShardId[];
+  readonly shardsLost: readonly number[];
 }
 
 /** `shards`: the voters of each; empty for a cluster without shards. */
 export function describeZones(
   zones: ZoneMembers,
   voters: readonly NodeId[],
-  shards: ShardPlacement,
+  shards: readonly (readonly NodeId[])[],
 ): readonly ZoneStatus[] {
   return [...zones].map(([name, nodes]) => {
     const keepsMajority = (group: readonly NodeId[]): boolean =>

@@ -83,3 +83,13 @@ export function byZone<Node extends Located>(
 ): readonly Node[] {
   return nodes.toSorted((one, other) => names.indexOf(one.zone ?? '') - names.indexOf(other.zone ?? ''));
 }
+
+/** The zone of a name such as `zone:b`, as typed; null for any other name. */
+export function zoneSelectorOf(name: string): string | null {
+  return /^zone:(.*)$/is.exec(name)?.[1] ?? null;
+}
+
+/** Whether `text` could be a name, a word or a zone. Only the cluster knows whether it is one. */
+export function looksLikeNode(text: string): boolean {
+  return /^[\w-]+$/.test(text) || zoneSelectorOf(text) !== null;
+}

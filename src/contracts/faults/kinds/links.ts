@@ -5,7 +5,7 @@ import { quoted } from '../../../base/errors/wrong-value.js';
 import { durationOf, parseDuration } from '../../../base/text/duration.js';
 import { splitList } from '../../../base/text/list.js';
 import { fractionOf, sizeOf } from '../../../base/text/numbers.js';
-import { looksLikeNode } from '../../report/node-names.js';
+import { looksLikeNode } from '../../zones/zones.js';
 import type {
   FaultArgument,
   FaultCluster,

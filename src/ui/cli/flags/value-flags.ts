@@ -9,7 +9,7 @@ import { usageError } from '../../../base/errors/user-error.js';
 import { quoted, withSource } from '../../../base/errors/wrong-value.js';
 import { expandHome, parsePath } from '../../../base/input/user-file.js';
 import { parseDuration, parseWhole } from '../../../base/text/duration.js';
-import { looksLikeNode } from '../../../contracts/report/node-names.js';
+import { looksLikeNode } from '../../../contracts/zones/zones.js';
 import { flagSource, type SourceFlag } from './flag-source.js';
 
 /** Throws usage errors. They need not name the flag. */
