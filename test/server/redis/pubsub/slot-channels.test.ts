@@ -1,6 +1,7 @@
 /** With redirects, sharded channels follow their slots. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { eventually } from '../../../eventually.js';
+import { until } from '../harness.js';
 import { ServedShards } from '../shards/served-shards.js';
 
 const MOVED = expect.stringMatching(/^-MOVED/);
@@ -58,4 +59,25 @@ test('the subscriptions of a slot end when it leaves, except for clients that ge
     ['smessage', staying, 'news'],
   ]);
   expect(ofEndpoint.pushes.slice(1)).toEqual([['smessage', leaving, 'late']]);
+});
+
+test('a subscriber gets the messages from before its slot has left, also on a node that lags behind', async () => {
+  const nodes = await start(3, 3);
+  const id = nodes.metadataFollower();
+  const shard = nodes.states().findIndex(({ leader }) => leader === id);
+  const [channel, next = ''] = [nodes.keyOf(shard), nodes.followers(shard)[0]];
+  const client = await (await nodes.startServer(id)).connect();
+  const pushesReach = async (count: number): Promise<void> => {
+    while (client.pushes.length < count) await nodes.pass(1);
+  };
+  client.send('HELLO 3', `SSUBSCRIBE ${channel}`);
+  await pushesReach(1);
+  nodes.delayMetadataFor(id, 150);
+  await nodes.ask(next, `SPUBLISH ${channel} early`);
+  const checks = vi.spyOn(nodes.node(id).engine.messages, 'catchUp');
+  await nodes.handOver(shard, next);
+  // Virtual time stands still until the node has noticed.
+  await until(() => checks.mock.calls.length > 0 || client.pushes.length > 1);
+  await pushesReach(2);
+  expect(client.pushes[1]).toEqual(['smessage', channel, 'early']);
 });

@@ -1,8 +1,9 @@
 /** A scan of all masters misses no key while shards change their leaders. */
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { processScheduler } from '../../../../src/base/system/process-timeouts.js';
 import { shardOfKey } from '../../../../src/contracts/shards/slots.js';
 import type { Host } from '../harness.js';
-import { type Ask, ServedShards } from './served-shards.js';
+import { type Ask, isOfMetadataGroup, ServedShards } from './served-shards.js';
 
 const KEYS = Array.from({ length: 30 }, (_, at) => `key${at}`).sort();
 
@@ -91,6 +92,27 @@ test('a master that has restarted in the middle of a scan covers the shard that 
   await nodes.pass(100);
   found.push(...(await nodes.keysAt(nodes.others(first), SCAN)));
   expect(unique(found)).toEqual(KEYS);
+});
+
+test('a master that lags behind in the metadata group waits for the notes of a scan', async () => {
+  const nodes = await new Scanned(3, 3).fill();
+  const last = nodes.metadataFollower();
+  const shard = nodes.states().findIndex(({ leader }) => leader === last);
+  const [first = '', second = ''] = nodes.others(last);
+  // The limit of the wait is in real time, which a busy machine would reach.
+  const limit = vi.spyOn(processScheduler.timeouts, 'start').mockReturnValue({ cancel: () => {} } as never);
+  onTestFinished(() => limit.mockRestore());
+  nodes.delayMetadataFor(last, 150);
+  const found = await nodes.keysAt([first], SCAN);
+  await nodes.handOver(shard, first);
+  found.push(...(await nodes.keysAt([last, second], SCAN)));
+  expect(unique(found)).toEqual(KEYS);
+});
+
+test('a scan works while the metadata group is silent', async () => {
+  const nodes = await new Scanned(3, 3).fill();
+  nodes.carries = ({ message }) => !isOfMetadataGroup(message);
+  expect(await nodes.keysAt(nodes.ids, SCAN)).toEqual(KEYS);
 });
 
 test('a former master answers for a replica that has taken over since the masters were listed', async () => {

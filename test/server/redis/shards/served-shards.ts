@@ -1,5 +1,7 @@
 /** Real nodes with shards on virtual time, with real client servers in front of them. */
 
+import { GROUP_ID } from '../../../../src/protocols/consensus/types.js';
+import type { ReplicaMessage } from '../../../../src/server/replica/contract/replica-message.js';
 import { ShardedNodes } from '../../replica/engines/shards/sharded-nodes.js';
 import { UNTIMED } from '../../replica/script-cluster.js';
 import { type Host, type HostOptions, startHost } from '../harness.js';
@@ -8,6 +10,9 @@ import { type Host, type HostOptions, startHost } from '../harness.js';
 export type Ask = (...requests: readonly (string | readonly string[])[]) => Promise<unknown[]>;
 
 export const portOf = (id: string | null | undefined): number => 7400 + Number(id?.slice(1));
+
+export const isOfMetadataGroup = (message: ReplicaMessage): boolean =>
+  message.type === 'raft' && message.message.groupId === GROUP_ID;
 
 export class ServedShards extends ShardedNodes {
   override interpreter = UNTIMED;
@@ -23,6 +28,16 @@ export class ServedShards extends ShardedNodes {
 
   followers(shard: number): string[] {
     return this.state(shard).replicas.filter((id) => id !== this.leader(shard));
+  }
+
+  metadataFollower(): string {
+    return this.ids.find((id) => this.node(id).cluster.core.role === 'follower') as string;
+  }
+
+  /** The node gets no entries of the metadata group, and so no Pub/Sub messages, for that long. */
+  delayMetadataFor(id: string, forMs: number): void {
+    const untilMs = this.nowMs + forMs;
+    this.carries = ({ message, to }) => this.nowMs >= untilMs || to !== id || !isOfMetadataGroup(message);
   }
 
   /** Resolves once all nodes know the new leader. */
