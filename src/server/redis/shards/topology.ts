@@ -203,7 +203,7 @@ export class Topology {
 
   /** With enough shards every node is about to lead one, and some clients never forget that they saw it as a replica. */
   get listsReplicas(): boolean {
-    return this.shards.length < this.members.length;
+    return this.shards.length < this.server.engine.configuration.voters.length;
   }
 
   /**

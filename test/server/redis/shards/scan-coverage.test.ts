@@ -116,16 +116,13 @@ test('a scan works while the metadata group is silent', async () => {
 });
 
 test('a former master answers for a replica that has taken over since the masters were listed', async () => {
-  const nodes = await new Scanned(5, 2).fill();
-  const masters = [nodes.leader(0), nodes.leader(1)];
-  await (await nodes.at('n1'))('CLUSTER SLOTS');
+  const nodes = await new Scanned(3, 2).fill();
+  const [master, replica] = [nodes.leader(0), nodes.leader(1)];
+  await nodes.handOver(1, master);
+  await (await nodes.at(replica))('CLUSTER SLOTS');
   await nodes.pass(100);
-  for (const shard of [0, 1])
-    await nodes.handOver(shard, nodes.followers(shard).find((id) => !masters.includes(id))!);
-  for (const shard of [0, 1])
-    expect(await nodes.keysAt([masters[shard]!], SCAN)).toEqual(
-      expect.arrayContaining(KEYS.filter((key) => shardOfKey(key, 2) === shard)),
-    );
+  await nodes.handOver(1, replica);
+  expect(await nodes.keysAt([master], SCAN)).toEqual(KEYS);
 });
 
 test('the epoch of a master changes when it gains a shard with a lower term than its own', async () => {
