@@ -1,6 +1,6 @@
 /** `conclave node add`. */
 import { custom as customArgument } from '@oclif/core/args';
-import { boolean, custom, string } from '@oclif/core/flags';
+import { boolean, custom } from '@oclif/core/flags';
 import { usageError } from '../../src/base/errors/user-error.js';
 import { quoted, readFrom } from '../../src/base/errors/wrong-value.js';
 import { parseWhole } from '../../src/base/text/duration.js';
@@ -9,7 +9,7 @@ import { NODES_MAX } from '../../src/contracts/settings/cluster-settings.js';
 import { reasonAgainstWeight } from '../../src/contracts/shards/placement.js';
 import { MemberCommand } from '../../src/ui/cli/clusters/member-command.js';
 import type { NodeActionOutput } from '../../src/ui/cli/clusters/node-action-command.js';
-import { newNameFlag } from '../../src/ui/cli/clusters/node-name-flag.js';
+import { newNameFlag, newZoneFlag } from '../../src/ui/cli/clusters/node-name-flag.js';
 import { reading } from '../../src/ui/cli/flags/value-flags.js';
 
 const countArgument = customArgument<number>({
@@ -53,9 +53,8 @@ An even number of nodes survives no more failures than one node less.`;
       description: 'With shards: their share of the replicas, compared with other nodes (default: 1).',
       helpValue: 'NUMBER',
     }),
-    zone: string({
+    zone: newZoneFlag({
       description: 'With zones: their zone (default: the one with the fewest nodes).',
-      helpValue: 'NAME',
     }),
   };
 

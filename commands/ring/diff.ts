@@ -1,9 +1,10 @@
 /** `conclave ring diff`. */
 
-import { custom, string } from '@oclif/core/flags';
+import { custom } from '@oclif/core/flags';
 import { usageError } from '../../src/base/errors/user-error.js';
 import { clusterOption } from '../../src/cluster/api/clusters.js';
 import { requireZone } from '../../src/contracts/zones/zones.js';
+import { newZoneFlag } from '../../src/ui/cli/clusters/node-name-flag.js';
 import { fileFlag, reading } from '../../src/ui/cli/flags/value-flags.js';
 import { type NamedNode, parseNames, parseNodes } from '../../src/ui/cli/ring/node-names.js';
 import {
@@ -38,9 +39,8 @@ On a cluster with shards, --add and --remove list the replicas that "node add" a
       description: 'Nodes to add, such as d or d:2,e.',
       helpValue: 'LIST',
     }),
-    zone: string({
+    zone: newZoneFlag({
       description: 'With zones: that of the added nodes (default: the one with the fewest nodes).',
-      helpValue: 'NAME',
       dependsOn: ['add'],
     }),
     remove: custom<readonly string[]>({ parse: reading(parseNames) })({

@@ -57,6 +57,8 @@ const BAD_VALUES: Readonly<Record<string, readonly string[]>> = {
   NODES: ['', ' ', ',', 'n1,', 'n 1'],
   KINDS: ['', ' ', ',', 'kill,', 'all,kill'],
   NAMES: ['', ' ', ',', 'luck', 're-election,'],
+  ZONES: ['', ' ', ',', 'a,,b', 'a,A', 'a b'],
+  DELAYS: ['', ' ', ',', 'soon', '2s', 'a=2ms', 'a:a=2ms', '2ms,3ms'],
   RATE: [...NO_NUMBERS, '0', '11'],
   FOLDER: ['', ' '],
   'PUT:GET': ['', ' ', '80', '0:0', '80:', '1:2:3', '-1:2', '50/50'],

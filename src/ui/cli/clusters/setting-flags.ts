@@ -35,7 +35,7 @@ const PLACEHOLDERS = {
   address: 'ADDRESS',
   file: 'FILE',
   files: 'FILE',
-  zones: 'NAMES',
+  zones: 'ZONES',
   delays: 'DELAYS',
 };
 

@@ -50,7 +50,7 @@ export const ringFlags = {
 export const zonesFlag = custom<string>({ parse: reading(parseZones) })({
   description:
     'Zones that the nodes take in turn, such as a,b,c (default: those of the cluster). A preference list skips nodes whose zone it already has.',
-  helpValue: 'NAMES',
+  helpValue: 'ZONES',
 });
 
 const WITH_OWN_NODES: Rule = ['with --nodes, no cluster is used.', withAny('nodes')];
