@@ -61,7 +61,7 @@ async function openEngine(
   isSoleSurvivor: boolean,
   host: Host,
 ): Promise<NodeReplica> {
-  const { engine, firstPlacementAlgorithm = 1, sharding, zones } = configuration;
+  const { engine, firstPlacementAlgorithm = 1, sharding, zoneDelay, zones } = configuration;
   const survivor = { isSoleSurvivor, intactFolders: isSoleSurvivor ? intactFolders(configuration) : [] };
   if (engine === 'paxos') return PaxosReplica.open({ ...paxosSettings(configuration), ...survivor }, host);
   if (engine === 'raft') {
@@ -72,7 +72,10 @@ async function openEngine(
             ...host,
             fileSystem: await fileSystemWithPast(configuration, host),
           })
-        : await ShardedReplica.open({ ...settings, firstPlacementAlgorithm, sharding, zones }, host);
+        : await ShardedReplica.open(
+            { ...settings, firstPlacementAlgorithm, sharding, zoneDelay, zones },
+            host,
+          );
     await outlastEarlierPromise(configuration.dataFolder, settings.leaseMs ?? 0);
     return replica;
   }

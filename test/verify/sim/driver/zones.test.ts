@@ -8,7 +8,9 @@ import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
 import { flawOf } from '../../../../src/verify/sim/checkers/shards/spread-is-kept.js';
 import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
 import type { RunOptions } from '../../../../src/verify/sim/driver/simulation.js';
+import { withRealTimes } from '../../../../src/verify/sim/faults/slowness.js';
 import type { PlanChoices } from '../../../../src/verify/sim/plan.js';
+import { replicaOf } from '../../../../src/verify/sim/world/replicas.js';
 
 const zones = 'a,b,c';
 
@@ -73,6 +75,32 @@ it('a replacement takes the zone of the former node, and a schedule can name tha
   expect((await simulate(drawPlan(1, { ...choices, schedule }), { onStep })).violation).toBeNull();
   expect(struck).toEqual(['n2', 'n5']);
   await expect(fitSchedule('1s kill zone:d', choices)).rejects.toThrow('there is no zone "d"');
+});
+
+it('a replica moves within a distant zone while the near ones commit without a pause', async () => {
+  const sharding = { shards: 1, replicas: 3 };
+  const choices = {
+    zones,
+    zoneDelay: 'a:c=70ms,b:c=70ms',
+    sharding,
+    workload: 'strings',
+    durationMs: 5_000,
+  } as const;
+  const schedule = await fitSchedule('1s members replace n3', choices);
+  const drawn = { ...withRealTimes(drawPlan(1, { ...choices, schedule })), electionTimeoutTicks: 28 };
+  const workload = {
+    ...drawn.workload,
+    sessions: 4,
+    readers: 0,
+    pauseMsMax: 10,
+    weights: [['write', 1]],
+  } as const;
+  let movedMs = Number.POSITIVE_INFINITY;
+  const onLook: RunOptions['onLook'] = (timeMs, { replica }) => {
+    if (replicaOf(replica, 0)?.core.configuration.voters.includes('n6')) movedMs = Math.min(movedMs, timeMs);
+  };
+  expect((await simulate({ ...drawn, workload }, { onLook })).violation).toBeNull();
+  expect(movedMs).toBeLessThan(drawn.durationMs);
 });
 
 it.each([

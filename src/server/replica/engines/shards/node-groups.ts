@@ -1,6 +1,8 @@
 /** Opens the Raft groups of a node with shards, on one log and with shared turns. */
+
 import type { ShardPlacement } from '../../../../contracts/shards/placement.js';
 import { groupOf, type ShardId } from '../../../../contracts/shards/slots.js';
+import { longestDelayMs } from '../../../../contracts/zones/zone-delay.js';
 import { GROUP_ID } from '../../../../protocols/consensus/types.js';
 import { ReceiptBudget } from '../../../store/receipts/receipt-budget.js';
 import { damageRemedy } from '../../../wal/damage-remedy.js';
@@ -78,7 +80,9 @@ export class NodeGroups {
 
   openShard(shard: ShardId, router: WriteRouter): Promise<RaftReplica> {
     const settings = shardSettings(this.settings, shard, this.founders[shard] ?? []);
-    this.movers.set(shard, new ShardMover(settings.raft.electionTimeoutTicksMax));
+    // An entry may wait one round trip for its turn, and its acknowledgement takes another.
+    const lagTicks = Math.ceil((4 * longestDelayMs(this.settings)) / settings.tickMs);
+    this.movers.set(shard, new ShardMover(settings.raft.electionTimeoutTicksMax, lagTicks));
     return RaftReplica.open(
       settings,
       this.turns.hostOf(shard),

@@ -1,6 +1,8 @@
 /** The settings of a node with shards, and those of its groups that follow from them. */
+
 import { firstNote, placementIn, type ShardPlacement } from '../../../../contracts/shards/placement.js';
 import { groupOf, type ShardId, type Sharding } from '../../../../contracts/shards/slots.js';
+import type { ZoneSettings } from '../../../../contracts/zones/zone-delay.js';
 import { zonesOfFounders } from '../../../../contracts/zones/zones.js';
 import { newConfiguration } from '../../../../protocols/consensus/configuration.js';
 import { HISTORY_BYTES_MAX } from '../../../store/changes/change-ring.js';
@@ -14,12 +16,10 @@ const BUDGET_SHARE_MIN = 1 / 16;
 const FIRST_PLACEMENT = { version: 1 };
 
 /** Limits on memory and on the size of the log are those of the whole node. */
-export interface ShardedSettings extends RaftReplicaSettings {
+export interface ShardedSettings extends RaftReplicaSettings, ZoneSettings {
   readonly sharding: Sharding;
   /** The algorithm by which the founders place the shards. It never changes, unlike the one in the metadata group's configuration. */
   readonly firstPlacementAlgorithm: number;
-  /** The setting `zones`. */
-  readonly zones?: string | undefined;
 }
 
 export function firstPlacement(settings: ShardedSettings): ShardPlacement {

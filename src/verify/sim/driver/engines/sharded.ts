@@ -25,6 +25,7 @@ export function shardedEngine(sharding: PlannedSharding): SimulatedEngine {
         sharding: { ...sharding, redirects: false },
         firstPlacementAlgorithm: PLACEMENT_ALGORITHM,
         zones: plan.zones,
+        zoneDelay: plan.zoneDelay,
       };
       return (host, clock, survivor) =>
         ShardedReplica.open({ ...settings, ...survivor }, host, {

@@ -8,10 +8,17 @@ import { type Leading, nextChange, type Target } from './next-step.js';
 
 export class ShardMover {
   readonly leadership: LeaderMover;
-  private commitIndexBefore: LogIndex = 0;
+  /** Those of the last ticks, the oldest first. A follower keeps up if it has reached that one. */
+  private readonly commitIndexes: LogIndex[] = [];
 
-  /** `settleTicks`: how long the preferred leader must have answered before it takes over. */
-  constructor(settleTicks: number) {
+  /**
+   * `settleTicks`: how long the preferred leader must have answered before it takes over. `lagTicks`: how far distance alone
+   * puts a follower behind while the near ones commit a stream of writes.
+   */
+  constructor(
+    settleTicks: number,
+    private readonly lagTicks = 0,
+  ) {
     this.leadership = new LeaderMover(settleTicks);
   }
 
@@ -25,7 +32,7 @@ export class ShardMover {
     const { core } = replica;
     if (core.role !== 'leader') return false;
     const leading = this.leading(core);
-    this.commitIndexBefore = core.commitIndex;
+    if (this.commitIndexes.push(core.commitIndex) > 1 + this.lagTicks) this.commitIndexes.shift();
     const change = changeToward(leading, target);
     if (change !== null) {
       replica.expectInput();
@@ -41,7 +48,7 @@ export class ShardMover {
       .filter(
         ({ recentlyActive, recovering, state }) => recentlyActive && !recovering && state === 'replicate',
       )
-      .filter(({ matchIndex }) => matchIndex >= this.commitIndexBefore)
+      .filter(({ matchIndex }) => matchIndex >= (this.commitIndexes[0] ?? 0))
       .map(({ id }) => id);
     return { leader: core.id, configuration: core.configuration, ready };
   }
