@@ -3,6 +3,7 @@
 import type { Reply } from '../../../base/resp/reply.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { single } from '../../workload/operation-log.js';
+import { slowdownOf } from '../faults/slowness.js';
 import type { LockPlan, Plan } from '../plan.js';
 import { ViolationError } from '../violation.js';
 import type { SimulatedNode } from '../world/simulated-node.js';
@@ -17,6 +18,7 @@ const RETRY_MS = 50;
 
 export class LockClients {
   private readonly judges: readonly LockJudge[];
+  private readonly lastPatienceMs: number;
   private isStopped = false;
   private isAbandoned = false;
 
@@ -29,6 +31,7 @@ export class LockClients {
     const nowMs = (): number => queue.nowMs;
     const drifts = hasDriftingClocks(plan);
     const prefixes = keyPrefixesOf(plan);
+    this.lastPatienceMs = 2 * LAST_WAIT_MS * slowdownOf(plan);
     this.judges = Array.from(
       { length: locks },
       (_, place) =>
@@ -83,7 +86,7 @@ export class LockClients {
         String(LAST_WAIT_MS),
       ];
       const sentMs = queue.nowMs;
-      this.call('last', 'last', random.pick(members), single(...words), 2 * LAST_WAIT_MS, (reply) => {
+      this.call('last', 'last', random.pick(members), single(...words), this.lastPatienceMs, (reply) => {
         if (typeof reply !== 'number') queue.after(RETRY_MS, () => acquire(judge));
         else {
           missing.delete(judge.name);
