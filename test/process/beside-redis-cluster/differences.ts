@@ -63,6 +63,12 @@ export const DIFFERENCES: readonly Difference[] = [
     without: (reply) => reply.replace(/,avg_ttl=.*/, ''),
   },
   {
+    line: /^CLUSTER (NODES|REPLICAS)/,
+    manual: null,
+    // Redis calls a dead node connected whenever it is trying to reach it again.
+    without: (reply) => reply.replace(/(?<=,fail \S+) (dis)?connected/g, ''),
+  },
+  {
     line: /^CLUSTER NODES$/,
     manual: 'stays a replica, because it keeps its vote',
     without: (reply) => reply.replace(/(master|slave),fail \S+/g, 'fail'),

@@ -2,7 +2,7 @@
 import { expect, test, vi } from 'vitest';
 import { eventually } from '../../../eventually.js';
 import { until } from '../harness.js';
-import { ServedShards } from '../shards/served-shards.js';
+import { ServedShards } from './served-shards.js';
 
 const MOVED = expect.stringMatching(/^-MOVED/);
 const CROSS_SLOT = expect.stringMatching(/^-CROSSSLOT/);

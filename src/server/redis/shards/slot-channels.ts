@@ -4,8 +4,8 @@ import { keySlot } from '../../../base/resp/key-slot.js';
 import { type BinaryString, PushReply } from '../../../base/resp/reply.js';
 import { type ShardId, shardOfSlot } from '../../../contracts/shards/slots.js';
 import type { ServerContext } from '../context/server-context.js';
-import { isRedirected } from '../shards/shard-scope.js';
-import { Topology, type TopologySource } from '../shards/topology.js';
+import { isRedirected } from './shard-scope.js';
+import { Topology, type TopologySource } from './topology.js';
 
 type Server = TopologySource & Pick<ServerContext, 'clients' | 'scheduler' | 'subscriptions'>;
 
