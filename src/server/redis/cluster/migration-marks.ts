@@ -2,13 +2,12 @@
 
 import { slotsOf } from '../../../contracts/shards/slots.js';
 import type { Viewer } from '../context/server-context.js';
-import { isRemote } from '../endpoint/identity.js';
 import { nodeHash } from './node-hash.js';
 
 /** `[slot->-target]` at the source and `[slot-<-source]` at the target. As in Redis, a node has them only in its own line. */
 export function migrationMarks(client: Viewer): readonly string[] {
   const { engine, migrations } = client.server;
-  if (engine.shards === null || isRemote(client)) return [];
+  if (engine.shards === null || client.endpoint?.host !== undefined) return [];
   const { all } = engine.shards;
   return all.flatMap(({ id, leader }) => {
     const migration = migrations.of(id);
