@@ -7,7 +7,12 @@ import { findKind } from '../../contracts/faults/catalogue.js';
 import type { StepPlan } from '../../contracts/faults/plan-fault.js';
 import type { OwnEngineName } from '../../contracts/report/engines.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
-import { delayBetween, type ZoneSettings } from '../../contracts/zones/zone-delay.js';
+import {
+  delayBetween,
+  longestDelayMs,
+  MESSAGES_PER_TIMEOUT,
+  type ZoneSettings,
+} from '../../contracts/zones/zone-delay.js';
 import {
   type NodeZones,
   type ZoneMembers,
@@ -206,6 +211,13 @@ export function zonesOf(plan: ZonedPlan, members: readonly NodeId[]): ZoneMember
 export function distanceMsOf(plan: ZonedPlan, from: NodeId, to: NodeId): number {
   const zones = nodeZonesOf(plan);
   return delayBetween(plan.zoneDelay, zones?.[from], zones?.[to]);
+}
+
+const REAL_ELECTION_TIMEOUT_MS = 300;
+
+/** By which factor the distance between zones slows the failover of real nodes. Bounds that depend on a failover grow by it. */
+export function slowdownOf(plan: ZoneSettings): number {
+  return Math.max(1, (MESSAGES_PER_TIMEOUT * longestDelayMs(plan)) / REAL_ELECTION_TIMEOUT_MS);
 }
 
 export function clientCountOf({ connections, workload }: Plan): number {

@@ -1,7 +1,6 @@
 /** What a cluster promises its clients in a run. That follows from the faults, so it stays right when a plan is shrunk or scheduled. */
 
-import { slowdownOf } from '../faults/slowness.js';
-import type { Plan, PlannedFault } from '../plan.js';
+import { type Plan, type PlannedFault, slowdownOf } from '../plan.js';
 
 /** A node that is slower than this is more than starved: its requests may time out. */
 export const STARVED_MS_MAX = 8;

@@ -4,8 +4,7 @@ import { Random } from '../../../base/random/random.js';
 import { longestDelayMs, MESSAGES_PER_TIMEOUT } from '../../../contracts/zones/zone-delay.js';
 import { inOrder } from '../faults/draw-faults.js';
 import { CALM_AT_START_MS } from '../faults/draw-member-changes.js';
-import { slowdownOf } from '../faults/slowness.js';
-import { type Plan, type PlanChoices, type PlannedFault, zonesOf } from '../plan.js';
+import { type Plan, type PlanChoices, type PlannedFault, slowdownOf, zonesOf } from '../plan.js';
 
 const KINDS: readonly string[] = ['crash', 'pause', 'partition'];
 /** The other runs keep the faults that were drawn for them, under which the cluster may promise more. */

@@ -4,11 +4,6 @@
  */
 
 import { Random } from '../../../base/random/random.js';
-import {
-  longestDelayMs,
-  MESSAGES_PER_TIMEOUT,
-  type ZoneSettings,
-} from '../../../contracts/zones/zone-delay.js';
 import type { PaxosPlan, Plan } from '../plan.js';
 
 /** Without other faults to meet, slowness tests nothing unless it exceeds the timeouts. */
@@ -32,12 +27,6 @@ const PAXOS_SETTINGS = {
   waitingPerKeyMax: 10_000,
   requestsMax: 100_000,
 } satisfies Partial<PaxosPlan>;
-
-/** By which factor the distance between zones slows the failover of real nodes. Bounds that depend on a failover grow by it. */
-export function slowdownOf(plan: ZoneSettings): number {
-  const usualMs = REAL_TIMES.electionTimeoutTicks * REAL_TIMES.tickMs;
-  return Math.max(1, (MESSAGES_PER_TIMEOUT * longestDelayMs(plan)) / usualMs);
-}
 
 /** `chosen`: the kinds of faults that the user chose. Unless all are slowness, the plan stays as it is. */
 export function withSlowness(plan: Plan, chosen: readonly string[] = []): Plan {

@@ -3,8 +3,7 @@
 import type { Reply } from '../../../base/resp/reply.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { single } from '../../workload/operation-log.js';
-import { slowdownOf } from '../faults/slowness.js';
-import type { LockPlan, Plan } from '../plan.js';
+import { type LockPlan, type Plan, slowdownOf } from '../plan.js';
 import { ViolationError } from '../violation.js';
 import type { SimulatedNode } from '../world/simulated-node.js';
 import type { ClientPorts } from './clients.js';

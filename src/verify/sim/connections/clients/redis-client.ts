@@ -6,7 +6,7 @@ import { encodeRequest } from '../../../../base/resp/encode-request.js';
 import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { ReplyDecoder } from '../../../../base/resp/reply-decoder.js';
 import { REPLY_LIMITS } from '../../../../cluster/client/node-connection.js';
-import { slowdownOf } from '../../faults/slowness.js';
+import { slowdownOf } from '../../plan.js';
 import { ViolationError } from '../../violation.js';
 import type { Way } from '../ledger.js';
 import { deployedAddressesOf, ENDPOINT_PORT, Program } from '../machine.js';
