@@ -14,7 +14,7 @@ export const NEEDS_REDIS = 'needs CONCLAVE_CURRENT_REDIS';
 /** Long enough that a busy machine causes no failover on either side. */
 const FAILURE_TIMEOUT_MS = '3000';
 
-export interface Server {
+interface Server {
   readonly port: number;
   readonly busPort: number;
   /** The reply to CLUSTER MYID. */
