@@ -130,7 +130,7 @@ it('keeps the text without the duration, which it understands', async () => {
 
 const WRONG: readonly (readonly [string, string])[] = [
   ['partitoin n1', 'Unknown fault "partitoin".'],
-  ['partition', 'partition needs groups: Nodes that stay connected, such as n1,n2.'],
+  ['partition', 'partition needs groups: Nodes that stay connected, such as n1,n2 or zone:b.'],
   ['partition n1,n2 n2,n3', 'n2 is in two groups.'],
   ['partition n1,n2,n3,n4,n5', 'All nodes are in one group, so nothing would be cut.'],
   ['partition n1 --oneway', 'partition has no option --oneway.'],

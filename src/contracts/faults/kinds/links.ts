@@ -142,7 +142,7 @@ export function parseProbability(text: string): number {
 }
 
 /** Checks only the syntax; the cluster checks whether the nodes exist. */
-function checkNodes(text: string): void {
+export function checkNodes(text: string): void {
   if (splitList(text).every(looksLikeNode)) return;
   throw usageError('UNKNOWN_NODE', `${quoted(text)} does not name nodes.`, 'Examples: n1,n3, leader.');
 }

@@ -5,6 +5,7 @@ import { parseDuration } from '../../../base/text/duration.js';
 import { checkShardChoice, chooseShard } from '../../shards/shard-choice.js';
 import { SHARDS_MAX } from '../../shards/slots.js';
 import type { FaultCluster, FaultKind, Rules } from '../fault-kind.js';
+import { checkNodes } from './links.js';
 
 export const migrate: FaultKind<Rules> = {
   name: 'migrate',
@@ -20,7 +21,7 @@ export const migrate: FaultKind<Rules> = {
     },
     to: {
       description: 'A follower of the shard (default: the master that leads the fewest shards).',
-      value: { name: 'NODE', parse: String },
+      value: { name: 'NODE', parse: checkNodes },
     },
   },
   hasOwnTime: true,
