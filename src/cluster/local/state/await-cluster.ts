@@ -33,6 +33,8 @@ import { diagnoseShards } from './trouble.js';
 
 /** A node that cannot write its log, as on a full disk, is asked after this time. */
 const LOADING_MS_MAX = 500;
+/** How long a new cluster that can serve is given to bring its leaders into place. */
+const PLACING_MS_MAX = 3000;
 
 /** Throws if too many nodes have failed. `isSettled`: all the others have answered, so no more will fail. */
 export type Judge = (failed: readonly FailedNode[], isSettled: boolean) => void;
@@ -54,6 +56,7 @@ export async function awaitUsable(
   const waitingAmong = shardCheck();
   let silent = launched.map(({ id }) => id);
   let wasReady = false;
+  let placing: Deadline | undefined;
   const progress = new NodeProgress();
   const deadline = new Deadline(options.timeoutMs, home.machine.timeouts);
   // Asking nodes that are still loading their program would only take processor time from them.
@@ -77,7 +80,10 @@ export async function awaitUsable(
     const stopped = usable && silent.length === 0 ? waiting.filter(lacksNodes) : [];
     if (stopped.length > 0) throw shardsError(home, record, stopped, allFailed);
     // Check twice: a node may exit right after it has started, as on a full disk.
-    if (isReady && wasReady) return { status, failed: allFailed };
+    if (isReady && wasReady) {
+      placing ??= new Deadline(PLACING_MS_MAX, home.machine.timeouts);
+      if (!willRedirectAnew(record, status) || placing.isOver) return { status, failed: allFailed };
+    }
     wasReady = isReady;
     options.onProgress?.(status);
     if (deadline.isOver) {
@@ -98,6 +104,12 @@ export async function awaitUsable(
 export function silentNode(record: ClusterRecord, id: string, waitedMs: number): FailedNode {
   const message = `Node ${id} was started, but did not answer within ${durationText(waitedMs)}.`;
   return { id, error: new UserError('TIMEOUT', message, `See: conclave logs ${id}${clusterOption(record)}`) };
+}
+
+/** If a node is slow to start, another wins its shard and soon hands it over. The first client would then get MOVED from a master. */
+function willRedirectAnew({ formed, sharding }: ClusterRecord, { shards }: ClusterStatus): boolean {
+  if (formed || sharding?.redirects !== true) return false;
+  return shards.some(({ leader, planned }) => leader !== planned[0]);
 }
 
 function usabilityOf(record: ClusterRecord): (nodes: readonly ObservedNode[]) => boolean {
