@@ -232,3 +232,8 @@ test('node remove asks only at a prompt, and not with --yes', async () => {
 test('node replace --yes replaces the node', async () => {
   expect((await deskAfter('up', 'node replace n3 --yes')).members()).toEqual(['n1', 'n2', 'n4']);
 });
+
+test('node add --zone chooses the zone, which is otherwise the smallest', async () => {
+  const desk = await deskAfter('up --zones a,b,c', 'node add --zone a', 'node add');
+  expect(await desk.column('zone')).toEqual(['a', 'b', 'c', 'a', 'b']);
+});

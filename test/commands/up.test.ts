@@ -267,3 +267,14 @@ test('up --keep-connections adds the endpoint and a proxy, until it or the endpo
   }
   expect((await desk.fails('up --keep-connections --no-endpoint', 'USAGE', 2)).message).toContain('needs');
 });
+
+test('up --zones gives the nodes their zones in turn, and --zone-delay an election timeout that fits', async () => {
+  const { electionTimeoutMs, nodes, zoneDelay } = await (
+    await deskAfter('up --nodes 4 --zones a,b,c --zone-delay 70ms')
+  ).json('status');
+  expect([nodes.map(({ zone }) => zone).join(), zoneDelay, electionTimeoutMs]).toEqual([
+    'a,b,c,a',
+    '70ms',
+    700,
+  ]);
+});

@@ -57,7 +57,7 @@ const WRONG: readonly (readonly [string, string])[] = [
   ['soon kill n1', 'Line 1: "soon" is not a duration.'],
   ['5s', 'Line 1: the fault is missing.'],
   ['5s kil n1', 'Line 1: unknown fault "kil".'],
-  ['5s kill', 'Line 1: kill needs nodes: Nodes such as n1 or leader.'],
+  ['5s kill', 'Line 1: kill needs nodes: Nodes such as n1, zone:b or leader.'],
   ['5s kill n1 2s', 'Line 1: kill does not take "2s".'],
   ['5s start n1 --for 2s', 'Line 1: start has no duration.'],
   ['5s heal n1', 'Line 1: heal does not take "n1".'],

@@ -103,7 +103,7 @@ it('the placement with zones never changes between versions', () => {
   );
   expect(
     createHash('sha256').update(JSON.stringify(pinned)).digest('hex').slice(0, 16),
-  ).toMatchInlineSnapshot();
+  ).toMatchInlineSnapshot(`"08302f75dead7107"`);
 });
 
 it.each([

@@ -237,7 +237,8 @@ export function flagWords({ choices, bug, scheduleFile }: PlanRequest): string {
   if (sharding !== undefined) words.push(`--shards ${sharding.shards}`);
   if (sharding !== undefined && sharding.replicas !== DEFAULT_REPLICAS)
     words.push(`--replicas ${sharding.replicas}`);
-  if (choices.zones !== undefined) words.push(`--zones ${choices.zones}`);
+  const zonesOfBug = bug === null ? undefined : findBug(bug).needs?.zones;
+  if (choices.zones !== undefined && choices.zones !== zonesOfBug) words.push(`--zones ${choices.zones}`);
   if (choices.zoneDelay !== undefined) words.push(`--zone-delay ${choices.zoneDelay}`);
   const switches = {
     'lease-reads': leaseReads,
