@@ -42,6 +42,7 @@ const LAYERS = {
     configuration: PURE,
     settings: PURE,
     shards: PURE,
+    zones: PURE,
     etcd: pureWith('protobufjs'),
   },
   server: {
@@ -346,9 +347,9 @@ export const FOUNDATIONS = {
     'pubsub',
     'monitoring',
     'context',
-    'cluster',
     'shards',
     'endpoint',
+    'cluster',
     'sentinel',
     'descriptions',
     'settings',

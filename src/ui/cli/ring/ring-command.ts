@@ -50,7 +50,7 @@ export const ringFlags = {
 export const zonesFlag = custom<string>({ parse: reading(parseZones) })({
   description:
     'Zones that the nodes take in turn, such as a,b,c (default: those of the cluster). A preference list skips nodes whose zone it already has.',
-  helpValue: 'NAMES',
+  helpValue: 'ZONES',
 });
 
 const WITH_OWN_NODES: Rule = ['with --nodes, no cluster is used.', withAny('nodes')];
@@ -90,11 +90,8 @@ export abstract class RingCommand extends BaseCommand {
     const members = flags.nodes === undefined ? countedNodesOf(this.cluster(flags)) : [];
     const nodes = flags.nodes ?? members.map(({ id }) => ({ name: id }));
     checkZones({ zones: flags.zones }, nodes.length);
-    const zones =
-      zonesOfFounders(
-        nodes.map(({ name }) => name),
-        flags.zones,
-      ) ?? zonesOfNodes(members);
+    const names = nodes.map(({ name }) => name);
+    const zones = zonesOfFounders(names, flags.zones) ?? zonesOfNodes(members);
     if (flags.nodes === undefined && this.cluster(flags).sharding === null) this.remarkNoShards(flags);
     return withRingErrors(() => Ring.of(nodes, { ...ringOptions(flags), zones }));
   }

@@ -4,8 +4,7 @@ import { Random } from '../../../base/random/random.js';
 import { longestDelayMs, MESSAGES_PER_TIMEOUT } from '../../../contracts/zones/zone-delay.js';
 import { inOrder } from '../faults/draw-faults.js';
 import { CALM_AT_START_MS } from '../faults/draw-member-changes.js';
-import { slowdownOf } from '../faults/slowness.js';
-import { type Plan, type PlanChoices, type PlannedFault, zonesOf } from '../plan.js';
+import { type Plan, type PlanChoices, type PlannedFault, slowdownOf, zonesOf } from '../plan.js';
 
 const KINDS: readonly string[] = ['crash', 'pause', 'partition'];
 /** The other runs keep the faults that were drawn for them, under which the cluster may promise more. */
@@ -13,6 +12,8 @@ const LOSING_RUNS = 0.6;
 /** In election timeouts: too short for an election, about as long, and long enough for the others to go on. */
 const LENGTHS: readonly number[] = [0.5, 2, 8];
 const QUIET_MS_MAX = 6_000;
+/** With one entry or a few bytes for each round trip, a distant node would never catch up. */
+const WIDE_MESSAGES = { messageBytesMax: 100_000, snapshotChunkBytesMax: 100_000 } satisfies Partial<Plan>;
 
 export function withZones(drawn: Plan, { faults: allowed, schedule, zoneDelay, zones }: PlanChoices): Plan {
   if (zones === undefined) return drawn;
@@ -36,6 +37,7 @@ function withFittingTimeouts(plan: Plan): Plan {
     electionTimeoutTicks,
     requestTimeoutMs: plan.requestTimeoutMs + (electionTimeoutTicks - plan.electionTimeoutTicks) * tickMs,
     ...(leaseMs !== undefined && { leaseMs: Math.round(growth * leaseMs) }),
+    ...(slowdownOf(plan) > 1 && WIDE_MESSAGES),
     paxos: {
       ...paxos,
       resendTicks: paxos.resendTicks + ticksOf(2),

@@ -8,7 +8,9 @@ import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
 import { flawOf } from '../../../../src/verify/sim/checkers/shards/spread-is-kept.js';
 import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
 import type { RunOptions } from '../../../../src/verify/sim/driver/simulation.js';
+import { withRealTimes } from '../../../../src/verify/sim/faults/slowness.js';
 import type { PlanChoices } from '../../../../src/verify/sim/plan.js';
+import { replicaOf } from '../../../../src/verify/sim/world/replicas.js';
 
 const zones = 'a,b,c';
 
@@ -21,6 +23,7 @@ it('the flags of zones name the run, survive in a plan file, and are checked', (
   expect(() => parsePlanFlags({ zones, nodes: 2 })).toThrow('The zone c would be empty');
   expect(() => parsePlanFlags({ zones, 'zone-delay': 'a:d=2ms' })).toThrow('There is no zone "d"');
   expect(() => parsePlanFlags({ 'zone-delay': '2ms' })).toThrow('needs two zones');
+  expect(parsePlanFlags({ bug: 'move-ignores-zones', 'zone-delay': '2ms' }).choices.zones).toBe(zones);
 });
 
 it('seeds draw the loss of each zone, by the kinds of faults that are allowed', () => {
@@ -52,6 +55,11 @@ it.each<PlanChoices>([{ engine: 'raft' }, { engine: 'paxos' }, { workload: 'conn
   },
 );
 
+it('zones that are a second apart still get their writes through', async () => {
+  const plan = planOf(505, parsePlanFlags({ zones, 'zone-delay': '1000ms' }));
+  expect((await simulate(plan)).violation).toBeNull();
+});
+
 it('a replacement takes the zone of the former node, and a schedule can name that zone', async () => {
   const choices = {
     zones,
@@ -67,6 +75,32 @@ it('a replacement takes the zone of the former node, and a schedule can name tha
   expect((await simulate(drawPlan(1, { ...choices, schedule }), { onStep })).violation).toBeNull();
   expect(struck).toEqual(['n2', 'n5']);
   await expect(fitSchedule('1s kill zone:d', choices)).rejects.toThrow('there is no zone "d"');
+});
+
+it('a replica moves within a distant zone while the near ones commit without a pause', async () => {
+  const sharding = { shards: 1, replicas: 3 };
+  const choices = {
+    zones,
+    zoneDelay: 'a:c=70ms,b:c=70ms',
+    sharding,
+    workload: 'strings',
+    durationMs: 5_000,
+  } as const;
+  const schedule = await fitSchedule('1s members replace n3', choices);
+  const drawn = { ...withRealTimes(drawPlan(1, { ...choices, schedule })), electionTimeoutTicks: 28 };
+  const workload = {
+    ...drawn.workload,
+    sessions: 4,
+    readers: 0,
+    pauseMsMax: 10,
+    weights: [['write', 1]],
+  } as const;
+  let movedMs = Number.POSITIVE_INFINITY;
+  const onLook: RunOptions['onLook'] = (timeMs, { replica }) => {
+    if (replicaOf(replica, 0)?.core.configuration.voters.includes('n6')) movedMs = Math.min(movedMs, timeMs);
+  };
+  expect((await simulate({ ...drawn, workload }, { onLook })).violation).toBeNull();
+  expect(movedMs).toBeLessThan(drawn.durationMs);
 });
 
 it.each([
