@@ -179,6 +179,9 @@ const FEWER_FILES = {
   },
 };
 
+/** In a file of its own, the large client for etcd can do without its layout. */
+const GRPC_APART = { codeSplitting: { groups: [{ name: 'grpc', test: /node_modules\/@grpc\// }] } };
+
 /** A plugin that puts files of a source folder next to a bundle, as they are. */
 const copying = (folder, names) => ({
   name: 'copying',
@@ -282,7 +285,10 @@ const formatByExtension = (input) => ({
 });
 
 const libraries = Object.entries(LIBRARIES).map(([name, source]) => ({ [name]: source }));
-const BOTH_FORMATS = [{ format: 'esm' }, { format: 'cjs', entryFileNames: '[name].cjs', strict: true }];
+const BOTH_FORMATS = [{ format: 'esm' }, { format: 'cjs', entryFileNames: '[name].cjs', strict: true }].map(
+  // Editors take the comments from the types.
+  (format) => ({ ...format, comments: { jsdoc: false } }),
+);
 const modules = [
   LUA,
   ...(await bundle(
@@ -303,8 +309,8 @@ const modules = [
         [name]: source,
       }),
     ),
-    { ...SMALLER, ...COMMON_JS },
-    (input) => ('signing' in input ? [withoutLayout] : [launchers, copying(dirname(LUA), [basename(LUA)])]),
+    (input) => ({ ...SMALLER, ...COMMON_JS, ...('main' in input && GRPC_APART) }),
+    [withoutLayout, launchers, copying(dirname(LUA), [basename(LUA)])],
   )),
   ...(await bundle('library', libraries, BOTH_FORMATS)),
   // `#string-width` is loaded on demand with `require`, which in some test runners takes only CommonJS.

@@ -3,13 +3,8 @@ import { usageError } from '../../base/errors/user-error.js';
 import type { TlsSettings } from '../../contracts/settings/cluster-settings.js';
 import { CLUSTER_SETTINGS, type ClusterSettings } from '../../contracts/settings/cluster-settings.js';
 
-export const TLS_KEYS = [
-  'tls',
-  'tls-cert-file',
-  'tls-key-file',
-  'tls-ca-cert-file',
-  'tls-ip-addresses',
-] as const;
+const FILE_KEYS = ['tls-cert-file', 'tls-key-file', 'tls-ca-cert-file'] as const;
+export const TLS_KEYS = ['tls', ...FILE_KEYS, 'tls-ip-addresses'] as const;
 export const TLS_FIELDS = TLS_KEYS.map((key) => CLUSTER_SETTINGS[key].field);
 
 /** How applications reach a cluster with TLS. */

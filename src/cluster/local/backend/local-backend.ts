@@ -3,8 +3,7 @@
  * demand, since every command pays for the imports of this file.
  */
 
-import type { LinkTarget } from '../../../base/host/link.js';
-import { linkTlsOf } from '../../../base/host/link.js';
+import { type LinkTarget, linkTlsOf } from '../../../base/host/link.js';
 import { processHost } from '../../../base/system/process-host.js';
 import { witnessCluster } from '../../../contracts/liveness/cluster-witness.js';
 import { killScripts } from '../../../contracts/liveness/script-files.js';

@@ -89,12 +89,7 @@ export async function attachRequest(
     },
     password,
     clientPassword,
-    isGatewayKept:
-      gateway ||
-      flags.foreground === true ||
-      flags.standalone === true ||
-      flags.port !== undefined ||
-      tls.tls === true,
+    isGatewayKept: Boolean(gateway || flags.foreground || flags.standalone || flags.port || tls.tls),
     tls,
     isStandalone: flags.standalone,
     port: flags.port,

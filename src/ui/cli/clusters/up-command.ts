@@ -119,21 +119,12 @@ const PROXY_CHANGES = {
 
 /** The outcome, the status and commands to try next. `option` selects the cluster in those. */
 export function formatUpResult(
-  {
-    outcome,
-    caFile,
-    endpointChange,
-    started,
-    ephemeral,
-    gatewayPort,
-    loaded = [],
-    proxyChange,
-    status,
-  }: UpResult,
+  { caFile, endpointChange, ephemeral, gatewayPort, loaded = [], outcome, status, ...changes }: UpResult,
   paint: Paint,
   option: string = clusterOption({ name: status.cluster }),
   width?: number,
 ): string {
+  const { proxyChange, started } = changes;
   const { cluster, engine } = status;
   if (gatewayPort !== undefined) {
     const state = outcome === 'already running' ? outcome : 'up again';

@@ -6,8 +6,7 @@ import { wrapWords } from '../../../base/text/text-width.js';
 import { ENGINES, type OwnEngineName } from '../../../contracts/report/engines.js';
 import type { RunOutcome } from '../../../verify/sim/campaigns/worker-protocol.js';
 import { lastingText } from '../../../verify/sim/checkers/final/lasting-faults.js';
-import type { Plan, PlannedFault } from '../../../verify/sim/plan.js';
-import { clientCountOf, zonesOf } from '../../../verify/sim/plan.js';
+import { clientCountOf, type Plan, type PlannedFault, zonesOf } from '../../../verify/sim/plan.js';
 import { countText, nodesText } from './figures.js';
 
 const WIDTH = 80;

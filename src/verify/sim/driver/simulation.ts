@@ -3,8 +3,7 @@
  * plan gives the same run, step by step, on every machine.
  */
 
-import type { Witness } from '../../../base/progress/timeouts.js';
-import { SELF } from '../../../base/progress/timeouts.js';
+import { SELF, type Witness } from '../../../base/progress/timeouts.js';
 import { newConfiguration } from '../../../protocols/consensus/configuration.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Engine } from '../../../server/replica/contract/engine.js';
