@@ -97,6 +97,13 @@ export function normalSelector(
   const ofShard = shardSelectorOf(typed);
   if (ofShard !== null) return `${ofShard.word}:${ofShard.shard}`;
   const known = [...members, ...SELECTOR_WORDS];
+  const zone = findChoice(typed.replace(/^zone=/i, ''), [...zones.keys()]);
+  if (zone !== undefined && findChoice(typed, [...known, PROXY_WORD]) === undefined)
+    throw usageError(
+      'UNKNOWN_NODE',
+      `There is no node "${typed}".`,
+      `For the nodes of that zone, write: zone:${zone}`,
+    );
   return splitList(typed)
     .flatMap(
       (name) => nodesOfZone(name, zones) ?? findChoice(name, known) ?? actualName(name, members, proxy),

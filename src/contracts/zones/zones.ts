@@ -21,6 +21,7 @@ interface Located {
 
 /** Returns the form in which the setting `zones` is stored. Throws `BAD_ZONES`. */
 export function parseZones(text: string): string {
+  if (/^\s*\d+\s*$/.test(text)) throw usageError('BAD_ZONES', 'Zones need names, not their number.', EXAMPLE);
   const names = splitList(text);
   for (const [at, name] of names.entries()) {
     const problem =

@@ -11,7 +11,7 @@ export const migrate: FaultKind<Rules> = {
   name: 'migrate',
   summary: 'Move the slots of a shard to another master, as a resharding of Redis Cluster does.',
   details:
-    'More and more keys get ASK, and a command with keys on both sides gets TRYAGAIN. At the end, the target leads the shard, and clients get MOVED. If you heal it earlier, the shard keeps its leader. The cluster needs --shards and --redirects.',
+    'More and more keys get ASK, and a command with keys on both sides gets TRYAGAIN, for longer than most clients retry. At the end, the target leads the shard, and clients get MOVED. If you heal it earlier, the shard keeps its leader. The cluster needs --shards and --redirects.',
   examples: ['migrate 10s', 'migrate 30s --shard key=user:1001 --to n2'],
   arguments: [{ name: 'time', description: 'How long it takes, such as 10s.', isRequired: true }],
   options: {

@@ -20,11 +20,13 @@ export function formatZones(status: ClusterStatus, paint: Paint, gap: string, wi
   if (zones === undefined) return '';
   const isServing = sharding === undefined ? quorum : shards.every((shard) => shard.quorum);
   const { facts, reasons } = describeOutlook(zones, { isServing, shards: sharding?.shards ?? null });
-  const line = [
+  const parts = [
     `zones ${zones.map(({ name }) => name).join(', ')}`,
     ...(zoneDelay === undefined ? [] : [describeZoneDelay(zoneDelay)]),
-    ...facts.map(({ isGood, text }) => paint(isGood ? 'green' : 'yellow', text)),
-  ].join(gap);
+  ];
+  const isLong = [...parts, ...facts.map(({ text }) => text)].join(gap).length > width;
+  const painted = facts.map(({ isGood, text }) => paint(isGood ? 'green' : 'yellow', text));
+  const line = [parts, painted].flatMap((some) => some.join(gap) || []).join(isLong ? '\n' : gap);
   const below = reasons.flatMap((text) => wrapWords(text, width)).map((text) => paint('yellow', text));
   return `${[line, ...below].join('\n')}\n`;
 }

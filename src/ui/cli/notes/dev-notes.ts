@@ -60,6 +60,6 @@ export class DevNotes {
 
   /** Call it after `end`, unless the command has left a process that may still connect. */
   async noteIfUnused(): Promise<void> {
-    await this.bypasses?.noteIfUnused(this.startedMs);
+    if (this.incident.mistakes.size === 0) await this.bypasses?.noteIfUnused(this.startedMs);
   }
 }

@@ -37,7 +37,8 @@ const MISTAKES: Readonly<Record<TlsMistake, readonly [cause: string, advice: str
 };
 
 export class IncidentNote {
-  private readonly mistakes = new Set<TlsMistake>();
+  /** Those that were noted. Each shows that a client has found the cluster. */
+  readonly mistakes = new Set<TlsMistake>();
   private isWritten = false;
   private stop: (() => void) | null = null;
 

@@ -41,10 +41,10 @@ export class TestNotes implements TrialNotes {
       );
   }
 
-  async endRun(): Promise<void> {
+  async endRun(isUsed = false): Promise<void> {
     const { startedMs } = this;
     this.startedMs = null;
-    if (startedMs !== null) await this.notes?.noteIfUnused(startedMs);
+    if (startedMs !== null && !isUsed) await this.notes?.noteIfUnused(startedMs);
   }
 
   /** Call it after the last run, also if that has failed. */

@@ -131,7 +131,7 @@ export abstract class TemporaryCommand extends BaseCommand {
         endRun: async () => {
           incident.end();
           unsupported.end();
-          await ofProject?.endRun();
+          await ofProject?.endRun(incident.mistakes.size > 0);
         },
       });
     } finally {

@@ -85,6 +85,7 @@ test('the election timeout follows the longest delay, unless a chosen one is lon
 
 test.for([
   ['--zones a,,b', 'BAD_ZONES', 'a name is empty'],
+  ['--zones 3', 'BAD_ZONES', 'a,b,c'],
   ['--zones a,b,A', 'BAD_ZONES', 'twice'],
   ['--zones a,b:c', 'BAD_ZONES', 'letters, digits'],
   ['--zones a,b,c,d', 'BAD_ZONES', '--nodes 4'],
@@ -112,6 +113,7 @@ test('an unknown zone changes nothing', async () => {
     expect((await zoned.fails(line, 'UNKNOWN_ZONE', 2)).hint).toContain('a, b, c');
     expect((await plain.fails(line, 'UNKNOWN_ZONE', 2)).hint).toContain('--zones a,b,c');
   }
+  expect((await zoned.fails('node kill b', 'UNKNOWN_NODE', 2)).hint).toContain('zone:b');
   expect(await zoned.column('process')).toEqual(['running', 'running', 'running']);
 });
 
