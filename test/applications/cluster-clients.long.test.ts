@@ -1,6 +1,6 @@
 /** Clients of Redis Cluster work on shards, and stay connected through a failover, a new node, a migration and the loss of a zone. */
-import { connect } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import { connectSocket } from '../../src/base/system/secure-link.js';
 import { schemeOf } from '../../src/cluster/api/tls.js';
 import { shardOfKey } from '../../src/contracts/shards/slots.js';
 import { senderTo } from '../cluster/transfer/redis/redis-servers.js';
@@ -52,7 +52,8 @@ async function migrateUnder(
   const [, target = ''] =
     /--to (\w+)/.exec(await cluster.command('fault', 'migrate', '1h', '--shard', '0')) ?? [];
   let monitored = '';
-  const monitor = connect(cluster.member(target).clientPort, '127.0.0.1').on('data', (chunk) => {
+  const { clientPort: port, host } = cluster.member(target);
+  const monitor = connectSocket({ host, port, tls: cluster.backend.linkTls }).on('data', (chunk) => {
     monitored += chunk;
   });
   onTestFinished(() => void monitor.destroy());

@@ -20,8 +20,8 @@ export const migrate: FaultKind<Rules> = {
       value: { name: 'SHARD', parse: checkShardChoice },
     },
     to: {
-      description: 'A follower of the shard (default: the master that leads the fewest shards).',
-      value: { name: 'NODE', parse: checkNodes },
+      description: 'A follower of the shard among these (default: the master that leads the fewest shards).',
+      value: { name: 'NODES', parse: checkNodes },
     },
   },
   hasOwnTime: true,
