@@ -82,7 +82,7 @@ export const BUG_SEEDS: Readonly<Record<string, BugSeed>> = {
   'tombstone-dropped-early': { seed: 2, invariant: 'promises are kept' },
   'dropped-before-commit': { seed: 5, invariant: 'committed entries survive moves' },
   'former-replica-reads': { seed: 4, invariant: 'linearizability' },
-  'lease-kept-after-move': { seed: 32073, invariant: 'linearizability' },
+  'lease-kept-after-move': { seed: 72267, invariant: 'linearizability' },
   'longest-copy-recovered': { seed: 556, invariant: 'leader completeness' },
   'move-ignores-zones': { seed: 3, invariant: 'moves keep the spread' },
   'move-not-synced': { seed: 26, invariant: 'committed entries survive moves' },
