@@ -4,6 +4,7 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ENDPOINT } from '../../src/cluster/local/registry/endpoint-file.js';
+import { certify, saveCertified } from '../certificates.js';
 import { dies, hangs, isDeaf, once } from '../cluster/local/memory/behaviours.js';
 import { Desk, deskAfter } from '../cluster/local/memory/desk.js';
 import { temporaryFolder } from '../temporary-folder.js';
@@ -277,4 +278,50 @@ test('up --zones gives the nodes their zones in turn, and --zone-delay an electi
     '70ms',
     700,
   ]);
+});
+
+test('up --tls shows in status and env, earlier releases refuse it, and down --wipe deletes its keys', async () => {
+  const desk = new Desk();
+  const caFile = join(desk.home.clusterFolder('default'), '.tls/ca.pem');
+  const version = () => JSON.parse(desk.home.machine.readText(desk.home.recordFile('default'))!).version;
+  expect(await desk.output('up --tls')).toContain(`--tls --cacert ${caFile} get greeting`);
+  expect(await desk.output('status')).toMatch(/^cluster .* TLS$/m);
+  expect(await desk.json('status')).toMatchObject({ tls: true });
+  expect(await desk.json('env')).toMatchObject({
+    REDIS_URL: expect.stringMatching(/^rediss:/),
+    REDIS_CA_FILE: caFile,
+  });
+  expect(version()).toBe(9);
+  await desk.output('down', 'up --no-tls');
+  expect(await desk.output('env')).not.toMatch(/rediss|REDIS_CA_FILE/);
+  expect(desk.files.listFolder(join(caFile, '..'))).toContain('authority.pem');
+  await desk.output('down --wipe --yes');
+  expect(desk.files.listFolder(join(caFile, '..'))).toEqual([]);
+});
+
+test('up --tls-cert-file with --tls-key-file stops at a certificate that has expired, and doctor reports it', async () => {
+  const folder = temporaryFolder();
+  const desk = new Desk();
+  const save = (days: number) => saveCertified(folder, certify('server', { days }));
+  const [certificate, key] = save(1);
+  desk.home.machine.wallMs = Date.now;
+  await desk.output(`up --tls-cert-file ${certificate} --tls-key-file ${key}`, 'down');
+  expect(await desk.findings()).toEqual([]);
+  save(-1);
+  expect(await desk.findings()).toMatchObject([{ kind: 'bad certificate', cluster: 'default' }]);
+  await desk.fails('up', 'BAD_CERTIFICATE', 2);
+  expect(desk.running()).toEqual([]);
+});
+
+test('up --tls-ca-cert-file asks clients for certificates, and --tls-ip-addresses decides the host in the URL', async () => {
+  const [authority] = saveCertified(temporaryFolder(), certify('clients'));
+  const desk = new Desk();
+  desk.home.machine.wallMs = Date.now;
+  const url = async () => (await desk.json<Record<string, string>>('env')).REDIS_URL;
+  expect(await desk.output(`up --tls-ca-cert-file ${authority} --no-tls-ip-addresses`)).toContain(
+    '--cert FILE',
+  );
+  expect(await url()).toMatch(/^rediss:..localhost:\d+$/);
+  await desk.output('down', 'up --tls-ip-addresses');
+  expect(await url()).toMatch(/^rediss:..127.0.0.1:\d+$/);
 });

@@ -5,7 +5,6 @@ import { expect, test } from 'vitest';
 import { tlsAfter } from '../../../../src/cluster/api/tls.js';
 import { planFault } from '../../../../src/contracts/faults/plan-fault.js';
 import { certificateFaultIn, encodeFault } from '../../../../src/contracts/faults/saved-fault.js';
-import { certify, saveCertified } from '../../../certificates.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 import { Checkout } from '../../../ui/cli/project/checkout.js';
 import { Desk } from '../memory/desk.js';
@@ -31,25 +30,6 @@ test('half a pair is refused, and so are choices that contradict each other', ()
   expect(() => tlsAfter(OWN, { 'tls-ip-addresses': false })).toThrow('would present your own');
 });
 
-test('up, status and env show TLS, earlier releases refuse it, and down --wipe deletes its keys', async () => {
-  const desk = new Desk();
-  const caFile = join(desk.home.clusterFolder('default'), '.tls/ca.pem');
-  const version = () => JSON.parse(desk.home.machine.readText(desk.home.recordFile('default'))!).version;
-  expect(await desk.output('up --tls')).toContain(`--tls --cacert ${caFile} get greeting`);
-  expect(await desk.output('status')).toMatch(/^cluster .* TLS$/m);
-  expect(await desk.json('status')).toMatchObject({ tls: true });
-  expect(await desk.json('env')).toMatchObject({
-    REDIS_URL: expect.stringMatching(/^rediss:/),
-    REDIS_CA_FILE: caFile,
-  });
-  expect(version()).toBe(9);
-  await desk.output('down', 'up --no-tls');
-  expect(await desk.output('env')).not.toMatch(/rediss|REDIS_CA_FILE/);
-  expect(desk.files.listFolder(join(caFile, '..'))).toContain('authority.pem');
-  await desk.output('down --wipe --yes');
-  expect(desk.files.listFolder(join(caFile, '..'))).toEqual([]);
-});
-
 test('a start says that the password is readable on the network only when that begins', async () => {
   const desk = new Desk();
   const file = join(temporaryFolder(), 'password');
@@ -60,20 +40,6 @@ test('a start says that the password is readable on the network only when that b
     await desk.output('down');
   }
   expect(said).toEqual([true, false, false, true]);
-});
-
-test('a certificate that has expired stops a start, and doctor reports it', async () => {
-  const folder = temporaryFolder();
-  const desk = new Desk();
-  const save = (days: number) => saveCertified(folder, certify('server', { days }));
-  const [certificate, key] = save(1);
-  desk.home.machine.wallMs = Date.now;
-  await desk.output(`up --tls-cert-file ${certificate} --tls-key-file ${key}`, 'down');
-  expect(await desk.findings()).toEqual([]);
-  save(-1);
-  expect(await desk.findings()).toMatchObject([{ kind: 'bad certificate', cluster: 'default' }]);
-  await desk.fails('up', 'BAD_CERTIFICATE', 2);
-  expect(desk.running()).toEqual([]);
 });
 
 test.each([true, false])('env knows the authority before a cluster with tls: %s exists', async (tls) => {
