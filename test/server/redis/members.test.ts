@@ -49,3 +49,22 @@ test('a weight needs shards, and has bounds: every node builds a ring from it', 
   expect(await add('0.5')).toBe('OK');
   expect(host.engine.memberChanges).toMatchObject([{ placement: { weights: { n4: 0.5 } } }]);
 });
+
+test('in a cluster with zones, each new node gets one, and a node without one cannot vote', async () => {
+  const host = await startHost();
+  const client = await host.connect();
+  const ask = async (command: string) => (await client.ask(command))[0];
+  const add = 'RAFT ADD n4 127.0.0.1 7404 7504 ZONES';
+  expect(await ask(`${add} a`)).toMatch(/has no zones/);
+  const address = { host: '127.0.0.1', clientPort: 1, peerPort: 2 };
+  Object.assign(host.engine.configuration, {
+    addresses: [
+      { ...address, id: 'n1', zone: 'a' },
+      { ...address, id: 'p1' },
+    ],
+  });
+  for (const zones of ['a,b', 'a:b']) expect(await ask(`${add} ${zones}`)).toMatch(/invalid zones/);
+  expect(await ask('RAFT PROMOTE p1')).toMatch(/p1 has no zone/);
+  expect(await ask(`${add} b`)).toBe('OK');
+  expect(host.engine.memberChanges).toMatchObject([{ add: [{ id: 'n4', zone: 'b' }] }]);
+});
