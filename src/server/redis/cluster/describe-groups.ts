@@ -1,11 +1,11 @@
 /** The replies to CLUSTER SLOTS, SHARDS, NODES, REPLICAS and INFO. */
 import { SLOT_COUNT } from '../../../base/resp/key-slot.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../base/resp/reply.js';
+import { slotsOf } from '../../../contracts/shards/slots.js';
 import type { MemberAddress } from '../../../protocols/consensus/types.js';
 import { echoed } from '../../store/commands/arity.js';
 import type { Viewer } from '../context/server-context.js';
 import type { SlotGroup, Topology } from '../shards/topology.js';
-import { migrationMarks } from './migration-marks.js';
 import { nodeHash } from './node-hash.js';
 
 /** As in Redis, it leaves out the replicas that have failed, so that clients do not read from them. */
@@ -102,4 +102,19 @@ export function describeState(topology: Topology): string {
 
 function groupsOf({ id }: MemberAddress, topology: Topology): readonly SlotGroup[] {
   return topology.groups().filter(({ master }) => master.id === id);
+}
+
+/** `[slot->-target]` at the source and `[slot-<-source]` at the target. As in Redis, a node has them only in its own line. */
+function migrationMarks(client: Viewer): readonly string[] {
+  const { engine, migrations } = client.server;
+  if (engine.shards === null || client.endpoint?.host !== undefined) return [];
+  const { all } = engine.shards;
+  return all.flatMap(({ id, leader }) => {
+    const migration = migrations.of(id);
+    const other = migration?.isImporting ? leader : (migration?.exportsTo?.id ?? null);
+    if (other === null) return [];
+    const suffix = `-${migration?.isImporting ? '<' : '>'}-${nodeHash(client, other)}]`;
+    const [first, last] = slotsOf(id, all.length);
+    return Array.from({ length: last - first + 1 }, (_, at) => `[${first + at}${suffix}`);
+  });
 }
