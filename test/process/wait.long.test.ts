@@ -11,10 +11,13 @@ describe('WAIT', () => {
     await cluster.healthy();
     const leader = await cluster.leader();
     const [follower, other] = cluster.others(leader.id) as [string, string];
+    const readers = [await cluster.connect(follower), await cluster.connect(other)];
+    for (const reader of readers) await reader.call(['READONLY'], ANSWER_MS_MAX);
     for (const id of cluster.ids) {
       const client = await cluster.connect(id);
       expect(await client.call(['SET', 'k', id], ANSWER_MS_MAX)).toEqual(OK);
       expect(await client.call(['WAIT', '2', '0'], ANSWER_MS_MAX), id).toBe(2);
+      for (const reader of readers) expect(await reader.call(['GET', 'k'], ANSWER_MS_MAX)).toBe(id);
     }
 
     const [asking, isolated] = [await cluster.connect(follower), await cluster.connect(other)];

@@ -206,7 +206,7 @@ export class LocalEngine implements RaftNodeEngine {
       this.openCounts += 1;
       return {
         now: () => this.replicasAtLeader ?? this.replicas,
-        isFromLeader: () => this.replicasAtLeader !== null,
+        isConfirmed: () => this.replicasAtLeader !== null,
         end: () => {
           this.openCounts -= 1;
         },

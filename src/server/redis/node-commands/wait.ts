@@ -1,5 +1,6 @@
 /**
- * WAIT replicas timeout: how many followers of the leader have every write that was answered before.
+ * WAIT replicas timeout: how many followers of the leader have every write that was answered before. As in Redis, as many
+ * as the client asks for then show those writes to reads.
  * WAITAOF local replicas timeout: whether a majority has synced those writes, and how many followers have.
  */
 
@@ -7,7 +8,7 @@ import type { Cancel } from '../../../base/host/scheduler.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { majorityOf } from '../../../protocols/consensus/quorum.js';
 import type { Configuration } from '../../../protocols/consensus/types.js';
-import type { Answer, ReplicaCount, ReplicaCounter } from '../../replica/contract/engine.js';
+import type { Answer, ReplicaCounter } from '../../replica/contract/engine.js';
 import { UNBLOCKED } from '../../replica/services/blocking/waiting-room.js';
 import { leastCounts } from '../../replica/shared/shard-choices.js';
 import { type Integer, parseInteger } from '../../store/commands/integers.js';
@@ -117,17 +118,23 @@ function answerByRaft(client: Caller, ofAll: ReplicaCounter, parsed: Wait, answe
   const longestMs = client.inputEnded
     ? client.server.configuration.limits.requestTimeoutMs
     : Number.POSITIVE_INFINITY;
-  if (client.isExecuting || (known >= wanted && !canAsk)) answer(replyOf(parsed, known));
-  else poll(client, counts.follow(), { ...parsed, timeoutMs: timeoutMs || longestMs }, answer);
+  const isDone = known >= wanted && !canAsk && readableOf(parsed) <= 0;
+  if (client.isExecuting || isDone) answer(replyOf(parsed, known));
+  else poll(client, counts, { ...parsed, timeoutMs: timeoutMs || longestMs }, answer);
 }
 
-function poll(client: Caller, replicas: ReplicaCount, parsed: Wait, answer: Answer): void {
+function readableOf({ needsSync, wanted }: Wait): number {
+  return needsSync ? 0 : Number(wanted);
+}
+
+function poll(client: Caller, counts: ReplicaCounter, parsed: Wait, answer: Answer): void {
   const { timeoutMs, wanted } = parsed;
   const { configuration, scheduler } = client.server;
   const deadlineMs = scheduler.nowMs() + timeoutMs;
-  // A lost leader must not block a client that already has enough replicas.
+  // A lost leader or follower must not block a client that already has enough replicas.
   const askedUntilMs = scheduler.nowMs() + configuration.electionTimeoutMs;
   let cancel: Cancel | undefined;
+  const replicas = counts.follow({ readable: readableOf(parsed), changed: () => look() });
   const end = (reason: 'TIMEOUT' | 'ERROR' | 'LEFT'): void => {
     cancel?.();
     client.blocked = null;
@@ -136,9 +143,10 @@ function poll(client: Caller, replicas: ReplicaCount, parsed: Wait, answer: Answ
     else answer(reason === 'ERROR' ? UNBLOCKED : replyOf(parsed, replicas.now()));
   };
   const look = (): void => {
-    const nowMs = scheduler.nowMs();
-    const isAsking = !replicas.isFromLeader() && nowMs < askedUntilMs;
-    if (nowMs >= deadlineMs || (replicas.now() >= wanted && !isAsking)) end('TIMEOUT');
+    cancel?.();
+    const [nowMs, count] = [scheduler.nowMs(), replicas.now()];
+    const isAsking = !replicas.isConfirmed() && nowMs < askedUntilMs;
+    if (nowMs >= deadlineMs || (count >= wanted && !isAsking)) end('TIMEOUT');
     else cancel = scheduler.after(isAsking ? 1 : POLL_MS, look);
   };
   client.blocked = end;

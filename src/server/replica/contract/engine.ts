@@ -172,7 +172,14 @@ export interface ReplicaCounter {
   /** As far as this node knows now. */
   known(): number;
   /** Starts counting for the writes answered so far. */
-  follow(): ReplicaCount;
+  follow(goal: CountGoal): ReplicaCount;
+}
+
+export interface CountGoal {
+  /** Until this many followers show the writes to reads, those that only have them in their logs do not raise the count. */
+  readonly readable: number;
+  /** Another node has answered, so the count may have grown. */
+  changed(): void;
 }
 
 /** One shard, whether or not this node has a replica of it. Its errors name it and its nodes. */
@@ -219,8 +226,8 @@ export interface Shards {
 /** A count that grows as followers catch up; no more requests are sent for it after it is ended. */
 export interface ReplicaCount {
   now(): number;
-  /** False while `now` is only what a majority implies, because the leader has not answered. */
-  isFromLeader(): boolean;
+  /** False while `now` may be only what a majority implies, because the leader or the followers have not answered. */
+  isConfirmed(): boolean;
   end(): void;
 }
 

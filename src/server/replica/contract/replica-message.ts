@@ -65,7 +65,7 @@ export interface ForwardReply {
 export type ForwardOutcome = { readonly value: Reply } | null;
 
 /**
- * With this request number, which no other question has, it is the leader that asks a follower. The `commitIndex` of the answer is then the
+ * With this request number, which no other question has, it is a follower that is asked. The `commitIndex` of the answer is then the
  * last entry that the follower has applied.
  */
 export const APPLIED_QUESTION = -1;

@@ -8,11 +8,11 @@ import type { ReplicaCounter, Shard } from '../contract/engine.js';
 export function leastCounts(shards: readonly Shard[]): ReplicaCounter {
   return {
     known: () => Math.min(...shards.map(({ replicaCounts }) => replicaCounts.known())),
-    follow: () => {
-      const counts = shards.map(({ replicaCounts }) => replicaCounts.follow());
+    follow: (goal) => {
+      const counts = shards.map(({ replicaCounts }) => replicaCounts.follow(goal));
       return {
         now: () => Math.min(...counts.map((count) => count.now())),
-        isFromLeader: () => counts.every((count) => count.isFromLeader()),
+        isConfirmed: () => counts.every((count) => count.isConfirmed()),
         end: () => {
           for (const count of counts) count.end();
         },

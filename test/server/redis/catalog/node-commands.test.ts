@@ -475,7 +475,7 @@ describe('WAIT', () => {
     const [one, other] = [await host.connect(), await host.connect()];
     host.engine.replicas = 1;
     const id = await one.call('CLIENT ID');
-    await one.ask('WAIT 1 0', 'MULTI', 'WAIT 99 0', 'EXEC');
+    await one.ask('WAIT 0 0', 'WAITAOF 1 1 0', 'MULTI', 'WAIT 99 0', 'EXEC');
     expect(host.engine.countsBegun).toBe(0);
     expect(await one.call('WAIT 2 10')).toBe(1);
     one.send('WAIT 2 0');

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { keySlot } from '../../../../src/base/resp/key-slot.js';
 import { mastersOfReplicas } from '../../../../src/server/redis/shards/replica-masters.js';
-import { type Ask, portOf, ServedShards } from './served-shards.js';
+import { type Ask, isOfMetadataGroup, portOf, ServedShards } from './served-shards.js';
 
 const READ_ONLY = "-READONLY You can't write against a read only replica.";
 const READ = "return redis.call('get', KEYS[1])";
@@ -107,4 +107,29 @@ test('a node that follows several masters goes to the one that would have the fe
     { master: 'b', holders: ['b', 'x'] },
   ];
   expect(Object.fromEntries(mastersOfReplicas(shards))).toEqual({ x: 'b', y: 'a' });
+});
+
+test.each([
+  { replicas: 1, size: 2 },
+  { replicas: 2, size: 3 },
+])('after WAIT $replicas, all replicas of $size nodes show the write', async ({ replicas, size }) => {
+  const nodes = await start(size, 1);
+  const key = nodes.keyOf(0);
+  const master = await nodes.connect(nodes.leader(0));
+  const readers = [];
+  for (const id of nodes.followers(0)) readers.push(await nodes.connect(id));
+  for (const ask of readers) await ask('READONLY');
+  // For a while, the followers get the entry, but not the news that it is committed.
+  const untilMs = nodes.nowMs + 40;
+  const committed = nodes.node(nodes.leader(0)).engine.shards.replicaOf(0)!.status().commitIndex;
+  nodes.carries = ({ message }) =>
+    nodes.nowMs >= untilMs ||
+    isOfMetadataGroup(message) ||
+    !(
+      message.type === 'raft' &&
+      message.message.type === 'appendEntries' &&
+      message.message.leaderCommit > committed
+    );
+  expect(await master(`SET ${key} 2`, `WAIT ${replicas} 0`)).toEqual(['OK', replicas]);
+  for (const ask of readers) expect(await ask(`GET ${key}`)).toEqual(['2']);
 });

@@ -31,6 +31,8 @@ export class HandOver {
   async run(isConnected: IsConnected, timeoutMs: number): Promise<void> {
     const { core, engine, host } = this;
     const goal = core.commitIndex;
+    // A follower may have restarted since it last answered for WAIT.
+    this.applied.clear();
     await Promise.all([
       waitUntil(() => engine.unansweredWrites === 0, timeoutMs, host),
       this.askUntilApplied(goal, isConnected, timeoutMs),
@@ -48,9 +50,9 @@ export class HandOver {
     await waitUntil(() => ended || !isConnected(successor), timeoutMs, host);
   }
 
-  asked(leader: NodeId): void {
+  asked(node: NodeId): void {
     const { appliedIndex: commitIndex, term } = this.core;
-    this.turns.send(leader, {
+    this.turns.send(node, {
       type: 'progressAnswer',
       requestId: APPLIED_QUESTION,
       term,

@@ -138,7 +138,8 @@ export class RaftEngine implements RaftNodeEngine {
       turns.wake();
     });
     this.locks = new RaftLocks(parts, this, () => this.proposer.announceCommit());
-    this.replicaCounts = new ReplicaCounts(countedGroup(core), host, turns);
+    const group = countedGroup(core, () => this.proposer.announceCommitSoon());
+    this.replicaCounts = new ReplicaCounts(group, host, turns);
     this.memberChanges = new MemberChanges(core, host, settings.requestMs);
     this.reads = new LinearizableReads(
       host,

@@ -196,8 +196,10 @@ export class RaftReplica implements NodeReplica {
         else replicaCounts.asked(from, message.term, message.requestId);
         return;
       case 'progressAnswer':
-        if (message.requestId === APPLIED_QUESTION) this.leaving.answered(from, message);
-        else replicaCounts.answered(message.term, message.requestId, message);
+        if (message.requestId === APPLIED_QUESTION) {
+          this.leaving.answered(from, message);
+          replicaCounts.applied(from, message.commitIndex);
+        } else replicaCounts.answered(message.term, message.requestId, message);
         return;
     }
   }

@@ -2,13 +2,21 @@
  * Counts the followers that have the writes, for WAIT. Only the leader knows each follower's progress. Other
  * nodes ask the leader when a client starts to wait, unless a request is open, and then once per tick. A lost
  * request or answer is replaced by the next one.
+ *
+ * A follower has an entry before it learns that the entry is committed, and only then do its reads show it. Clients wait in order to
+ * read from a replica, so the node where they wait also asks the followers what they have applied.
  */
 
-import type { LogIndex, NodeId, Term } from '../../../../protocols/consensus/types.js';
+import { isProxyName } from '../../../../contracts/configuration/proxy-name.js';
+import type { Configuration, LogIndex, NodeId, Term } from '../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../protocols/raft/core.js';
-import type { ReplicaCount } from '../../contract/engine.js';
+import type { CountGoal, ReplicaCount } from '../../contract/engine.js';
 import { type Host, randomFirstNumber } from '../../contract/host.js';
-import type { FollowersProgress, GroupMessage } from '../../contract/replica-message.js';
+import {
+  APPLIED_QUESTION,
+  type FollowersProgress,
+  type GroupMessage,
+} from '../../contract/replica-message.js';
 
 interface Followed {
   /** Earlier requests may have been answered before the last write. */
@@ -16,38 +24,53 @@ interface Followed {
   /** Includes all writes from before the count started; null until a leader has answered. */
   index: LogIndex | null;
   reached: number;
+  /** The followers that have applied `index`. */
+  readonly applied: Set<NodeId>;
+  /** The followers that have said that they had not. A first question often overtakes the news of the commit, so it is repeated at once. */
+  readonly behind: Set<NodeId>;
+  readonly goal: CountGoal;
 }
 
 /** A Raft group, as one node sees it. */
 export interface CountedGroup {
-  /** Null if the node knows of none, or is the leader itself. */
-  otherLeader(): NodeId | null;
+  readonly self: NodeId;
+  leader(): NodeId | null;
   term(): Term;
-  voterCount(): number;
+  members(): Pick<Configuration, 'learners' | 'voters'>;
+  /** Null if this node has no replica. */
+  appliedIndex(): LogIndex | null;
   /** See `leaderProgress`. */
   ownProgress(): FollowersProgress | null;
+  /** See `WriteProposer.announceCommitSoon`. */
+  announceCommit(): void;
 }
 
-export function countedGroup(core: RaftCore): CountedGroup {
+export function countedGroup(core: RaftCore, announceCommit: () => void): CountedGroup {
   return {
-    otherLeader: () => (core.leader === core.id ? null : core.leader),
+    self: core.id,
+    leader: () => core.leader,
     term: () => core.term,
-    voterCount: () => core.committedConfiguration.voters.length,
+    members: () => core.committedConfiguration,
+    appliedIndex: () => core.appliedIndex,
     ownProgress: () => leaderProgress(core),
+    announceCommit,
   };
 }
 
-/** Null unless `core` leads and knows how far earlier leaders had committed. */
+/** Null unless `core` leads and knows how far earlier leaders had committed. The proxy is no replica, and acknowledges before it syncs. */
 export function leaderProgress(core: RaftCore): FollowersProgress | null {
   const { commitIndex, role, term } = core;
   if (role !== 'leader' || core.termAt(commitIndex) !== term) return null;
-  return { commitIndex, matchIndexes: core.followers().map(({ matchIndex }) => matchIndex) };
+  const followers = core.followers().filter(({ id }) => !isProxyName(id));
+  return { commitIndex, matchIndexes: followers.map(({ matchIndex }) => matchIndex) };
 }
 
 export class ReplicaCounts {
   private readonly followed = new Set<Followed>();
   private lastQuestion: number | null = null;
   private hasAskedInTick = false;
+  /** The followers that were asked in this tick what they have applied, and have not answered. */
+  private readonly awaited = new Set<NodeId>();
 
   constructor(
     private readonly group: CountedGroup,
@@ -62,18 +85,29 @@ export class ReplicaCounts {
   }
 
   /** Counts the followers that have every write answered here so far, until the count is ended. */
-  follow(): ReplicaCount {
+  follow(goal: CountGoal): ReplicaCount {
     const firstQuestion = this.questionsAsked() + 1;
-    const followed: Followed = { firstQuestion, index: null, reached: this.leastFollowers() };
+    const least = this.leastFollowers();
+    const followed: Followed = {
+      firstQuestion,
+      index: null,
+      reached: least,
+      applied: new Set(),
+      behind: new Set(),
+      goal,
+    };
+    const isReadable = (): boolean => followed.applied.size >= goal.readable;
     this.followed.add(followed);
+    this.group.announceCommit();
     this.ask();
     return {
       now: () => {
         const progress = this.group.ownProgress();
         if (progress !== null) take(followed, progress);
-        return followed.reached;
+        if (!isReadable()) this.askFollowers(followed);
+        return isReadable() ? followed.reached : Math.max(least, followed.applied.size);
       },
-      isFromLeader: () => followed.index !== null,
+      isConfirmed: () => followed.index !== null && isReadable(),
       end: () => this.followed.delete(followed),
     };
   }
@@ -84,15 +118,31 @@ export class ReplicaCounts {
    */
   asked(node: NodeId, term: Term, question: number): void {
     const progress = term === this.group.term() ? this.group.ownProgress() : null;
-    if (progress !== null)
-      this.turns.send(node, { type: 'progressAnswer', requestId: question, term, ...progress });
+    if (progress === null) return;
+    this.group.announceCommit();
+    this.turns.send(node, { type: 'progressAnswer', requestId: question, term, ...progress });
   }
 
   /** The answer of the leader of `term`. */
   answered(term: Term, question: number, progress: FollowersProgress): void {
     if (term !== this.group.term()) return;
     if (question === this.lastQuestion) this.hasAskedInTick = false;
-    for (const followed of this.followed) if (question >= followed.firstQuestion) take(followed, progress);
+    for (const followed of this.followed) {
+      if (question < followed.firstQuestion) continue;
+      take(followed, progress);
+      followed.goal.changed();
+    }
+  }
+
+  /** The answer of a follower. Only committed entries are applied, so its term does not matter. */
+  applied(follower: NodeId, appliedIndex: LogIndex): void {
+    this.awaited.delete(follower);
+    for (const { applied, behind, goal, index } of this.followed) {
+      const kind = index !== null && appliedIndex >= index ? applied : behind;
+      if (kind.has(follower)) continue;
+      kind.add(follower);
+      goal.changed();
+    }
   }
 
   get isIdle(): boolean {
@@ -101,12 +151,13 @@ export class ReplicaCounts {
 
   tick(): void {
     this.hasAskedInTick = false;
+    this.awaited.clear();
     if (this.followed.size > 0) this.ask();
   }
 
   private ask(): void {
-    const leader = this.group.otherLeader();
-    if (this.hasAskedInTick || leader === null) return;
+    const leader = this.group.leader();
+    if (this.hasAskedInTick || leader === null || leader === this.group.self) return;
     this.hasAskedInTick = true;
     this.lastQuestion = this.questionsAsked() + 1;
     this.turns.send(leader, {
@@ -116,6 +167,22 @@ export class ReplicaCounts {
     });
   }
 
+  private askFollowers({ applied, index }: Followed): void {
+    const { awaited, group } = this;
+    const leader = group.leader();
+    if (index === null || leader === null) return;
+    // One that has become the leader meanwhile makes room for the former leader.
+    applied.delete(leader);
+    const { learners, voters } = group.members();
+    for (const id of [...voters, ...learners]) {
+      if (id === leader || isProxyName(id) || applied.has(id) || awaited.has(id)) continue;
+      if (id !== group.self) {
+        awaited.add(id);
+        this.turns.send(id, { type: 'progressQuestion', requestId: APPLIED_QUESTION, term: group.term() });
+      } else if ((group.appliedIndex() ?? 0) >= index) applied.add(id);
+    }
+  }
+
   private questionsAsked(): number {
     this.lastQuestion ??= randomFirstNumber(this.host);
     return this.lastQuestion;
@@ -123,7 +190,7 @@ export class ReplicaCounts {
 
   /** An answered write is on a majority of the voters, of which only one is the leader. */
   private leastFollowers(): number {
-    return Math.floor(this.group.voterCount() / 2);
+    return Math.floor(this.group.members().voters.length / 2);
   }
 }
 

@@ -1084,6 +1084,7 @@ describe('the number of replicas that have the writes', () => {
   const entry = (index: number, term: number): LogEntry =>
     new LogEntry(index, term, EntryKind.Command, encodeCommand(command('SET', 'k', `${index}`), 0));
   const two = { prevLogIndex: 0, prevLogTerm: 0, entries: [entry(1, 1), entry(2, 1)] };
+  const IN_LOGS = { readable: 0, changed: () => {} };
 
   /** Passes on an answer of the leader to the latest request: the others are at `matchIndexes`. */
   function answerProgress(rig: Rig, commitIndex: number, matchIndexes: number[], term = rig.core.term): void {
@@ -1095,17 +1096,27 @@ describe('the number of replicas that have the writes', () => {
     rig.win(['n2']);
     expect(rig.engine.replicaCounts.known()).toBe(1);
     rig.acknowledge('n2');
-    const count = rig.engine.replicaCounts.follow();
+    const count = rig.engine.replicaCounts.follow(IN_LOGS);
     expect([rig.engine.replicaCounts.known(), count.now()]).toEqual([1, 1]);
     rig.acknowledge('n3');
     expect([rig.engine.replicaCounts.known(), count.now()]).toEqual([2, 2]);
     expect(rig.questions).toEqual([]);
   });
 
+  it('leaves out the proxy', () => {
+    const rig = new Rig(['n1', 'n2', 'n3']);
+    rig.win(['n2']);
+    rig.acknowledge('n2');
+    rig.core.changeMembers({ add: [], addByName: ['p1'], promote: [], demote: [], remove: [] });
+    for (const follower of ['n2', 'p1']) rig.acknowledge(follower);
+    expect(rig.core.followers().find(({ id }) => id === 'p1')?.matchIndex).toBe(rig.core.commitIndex);
+    expect(rig.engine.replicaCounts.known()).toBe(1);
+  });
+
   it('exceeds a majority on a follower only if the leader confirms it', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2', 1, two);
-    const count = rig.engine.replicaCounts.follow();
+    const count = rig.engine.replicaCounts.follow(IN_LOGS);
     expect([rig.engine.replicaCounts.known(), count.now()]).toEqual([1, 1]);
     expect(rig.questions).toEqual([{ leader: 'n2', term: 1, question: 1 }]);
     // This node may have applied fewer entries than were answered, so the leader's commit index counts.
@@ -1122,7 +1133,7 @@ describe('the number of replicas that have the writes', () => {
     rig.follow('n2');
     for (let ticks = 0; ticks < 3; ticks += 1) rig.engine.tick();
     expect(rig.questions).toHaveLength(0);
-    const counts = [rig.engine.replicaCounts.follow(), rig.engine.replicaCounts.follow()];
+    const counts = [rig.engine.replicaCounts.follow(IN_LOGS), rig.engine.replicaCounts.follow(IN_LOGS)];
     expect(rig.questions).toHaveLength(1);
     rig.engine.tick();
     expect(rig.questions).toHaveLength(2);
@@ -1134,8 +1145,8 @@ describe('the number of replicas that have the writes', () => {
   it('ignores answers to earlier requests, which may not include the last write', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2');
-    rig.engine.replicaCounts.follow();
-    const later = rig.engine.replicaCounts.follow();
+    rig.engine.replicaCounts.follow(IN_LOGS);
+    const later = rig.engine.replicaCounts.follow(IN_LOGS);
     answerProgress(rig, 4, [4, 4]);
     expect(later.now()).toBe(1);
     rig.engine.tick();
@@ -1146,7 +1157,7 @@ describe('the number of replicas that have the writes', () => {
   it('ignores leaders of other terms, and is requested again from the next leader', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2', 1, two);
-    const count = rig.engine.replicaCounts.follow();
+    const count = rig.engine.replicaCounts.follow(IN_LOGS);
     answerProgress(rig, 2, [2, 0]);
     rig.follow('n3', 2, { prevLogIndex: 2, prevLogTerm: 1, entries: [entry(3, 2)] });
     answerProgress(rig, 2, [2, 2], 1);
@@ -1160,11 +1171,28 @@ describe('the number of replicas that have the writes', () => {
   it('is still counted when the follower becomes leader', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2', 1, two);
-    const count = rig.engine.replicaCounts.follow();
+    const count = rig.engine.replicaCounts.follow(IN_LOGS);
     rig.win(['n3']);
     expect(count.now()).toBe(1);
     for (const follower of ['n2', 'n3']) rig.acknowledge(follower);
     expect(count.now()).toBe(2);
+  });
+
+  it('rises only with followers that have applied the writes, if a client wants to read there', () => {
+    const rig = new Rig(['n1', 'n2', 'n3']);
+    const { replicaCounts } = rig.engine;
+    rig.win(['n2']);
+    for (const follower of ['n2', 'n3']) rig.acknowledge(follower);
+    const count = replicaCounts.follow({ readable: 2, changed: () => {} });
+    const asked = () => rig.questions.splice(0).map(({ leader }) => leader);
+    expect([count.now(), count.now(), asked()]).toEqual([1, 1, ['n2', 'n3']]);
+    replicaCounts.applied('n2', rig.core.commitIndex);
+    replicaCounts.applied('n3', rig.core.commitIndex - 1);
+    expect([count.now(), count.isConfirmed(), asked()]).toEqual([1, false, ['n3']]);
+    rig.engine.tick();
+    expect([count.now(), asked()]).toEqual([1, ['n3']]);
+    replicaCounts.applied('n3', rig.core.commitIndex);
+    expect([count.now(), count.isConfirmed(), asked()]).toEqual([2, true, []]);
   });
 
   it('is reported only by a leader that has committed an entry in the requested term', () => {

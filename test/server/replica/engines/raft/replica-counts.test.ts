@@ -10,7 +10,11 @@ import { append, ask, start, voters } from '../../../../protocols/raft/single.js
 
 it('is a majority of the voters, and new voters count only once their configuration is committed', () => {
   const core = start();
-  const counts = new ReplicaCounts(countedGroup(core), { random: () => 0 }, { send: () => true });
+  const counts = new ReplicaCounts(
+    countedGroup(core, () => {}),
+    { random: () => 0 },
+    { send: () => true },
+  );
   expect(counts.known()).toBe(1);
   const five = encodeConfiguration(voters('n1', 'n2', 'n3', 'n4', 'n5'));
   ask(core, append('n2', 1, { entries: [new LogEntry(1, 1, EntryKind.Configuration, five)] }));

@@ -199,6 +199,13 @@ export class WriteProposer {
     this.isCommitDue = true;
   }
 
+  /** A leader announces the newest commit in its next turn instead of at the next tick. */
+  announceCommitSoon(): void {
+    if (this.core.role !== 'leader') return;
+    this.commitIsDue();
+    this.parts.turns.wake();
+  }
+
   /**
    * Announces the newest commit in this turn, unless a batch is about to follow. Other nodes need it to find out what
    * happened to the writes that they forwarded to a lost leader, and to hand over a lock.

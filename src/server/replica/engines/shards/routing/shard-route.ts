@@ -85,9 +85,12 @@ export class ShardRoute implements Shard {
     const silenceMs = 2 * CONFIRM_MS + 2 * options.electionMs;
     this.streams = new ShardStreams({ ...options, route: this, silenceMs });
     const group: CountedGroup = {
-      otherLeader: () => (this.leader === options.self ? null : this.leader),
+      self: options.self,
+      leader: () => this.leader,
       term: () => this.term,
-      voterCount: () => (options.known()?.configuration.voters ?? this.replicas).length,
+      members: () => options.known()?.configuration ?? { learners: [], voters: this.replicas },
+      announceCommit: () => this.local?.proposer.announceCommitSoon(),
+      appliedIndex: () => options.serving()?.core.appliedIndex ?? null,
       ownProgress: () => {
         const replica = options.serving();
         return replica === null ? null : leaderProgress(replica.core);
@@ -150,6 +153,8 @@ export class ShardRoute implements Shard {
 
   receive(from: NodeId, message: GroupMessage): void {
     const { replica, send } = this.options;
+    if (message.type === 'progressAnswer' && message.requestId === APPLIED_QUESTION)
+      this.replicaCounts.applied(from, message.commitIndex);
     if (message.type === 'read') this.answerRead(from, message);
     else if (message.type === 'stream') this.streams.receive(from, message);
     else if (message.type === 'readReply') this.reads.answered(from, message.requestId, message.reply);
