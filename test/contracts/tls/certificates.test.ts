@@ -9,7 +9,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
 import { arrangeCertificates, trustFileOf } from '../../../src/cluster/local/registry/certificates.js';
 import { readGivenCertificates } from '../../../src/contracts/tls/given-certificates.js';
-import { TLS_FOLDER } from '../../../src/contracts/tls/own-certificates.js';
+import { OwnCertificates, TLS_FOLDER } from '../../../src/contracts/tls/own-certificates.js';
 import { PresentedCertificate } from '../../../src/contracts/tls/presented.js';
 import { signServer } from '../../../src/contracts/tls/signing.js';
 import { certify, saveCertified } from '../../certificates.js';
@@ -102,6 +102,38 @@ describe("conclave's certificate", () => {
     expect([hasAddress(), await verdict(server().now(undefined), authority)]).toEqual([false, 'ok']);
   });
 
+  test('follows --bind back to an address that its authority already covers', () => {
+    const { home, read } = ownCluster();
+    const own = new OwnCertificates(home.machine, home.clusterFolder('default'));
+    own.arrange(['localhost', '192.0.2.1', '192.0.2.2'], true);
+    own.arrange(['localhost', '192.0.2.1'], true);
+    own.arrange(['localhost', '192.0.2.2'], true);
+    expect(new X509Certificate(read('server.pem')).subjectAltName).toBe(
+      'DNS:localhost, IP Address:192.0.2.2',
+    );
+  });
+
+  test('is replaced if its key is that of another certificate', async () => {
+    const { path, read, server, start } = ownCluster();
+    writeFileSync(path('server.pem'), certify('other').key + new X509Certificate(read('server.pem')));
+    start();
+    expect(await verdict(server().now(undefined), read('ca.pem'))).toBe('ok');
+  });
+
+  test.for([
+    ['was made while the clock was ahead', 30],
+    ['ends before a new certificate would', -19.5 * 365],
+  ] as const)('gets a new authority if that %s', async ([, days]) => {
+    const nowMs = Date.now();
+    setClock(nowMs + days * DAY_MS);
+    const { read, server, start } = ownCluster();
+    const former = read('ca.pem');
+    setClock(nowMs);
+    start();
+    expect(read('ca.pem')).not.toBe(former);
+    expect(await verdict(server().now(undefined), read('ca.pem'))).toBe('ok');
+  });
+
   test('without IP addresses is trusted only by name', async () => {
     const { read, server, start } = ownCluster();
     start(undefined, false);
@@ -156,10 +188,28 @@ describe("the user's certificate", () => {
     ['expired at', certify('old', { days: -1 })],
     ['has no certificate', { certificate: good.key }],
     ['has no certificate', { certificate: '' }],
+    [
+      'has no usable certificate',
+      { certificate: `${good.certificate}${authority.certificate.replace(/\n.{8}/, '\n')}` },
+    ],
     ['has no private key', { key: good.certificate }],
     ['has a passphrase', { key: good.key.replaceAll('PRIVATE', 'ENCRYPTED PRIVATE') }],
   ] as const)('is refused with "%s" (%#)', ([text, changes]) => {
     expect(() => readGivenCertificates(given(changes), Date.now())).toThrow(refusal(text));
+  });
+
+  test('is refused before it is valid', () => {
+    expect(() => readGivenCertificates(given(), Date.now() - 30 * DAY_MS)).toThrow(
+      refusal('not valid before'),
+    );
+  });
+
+  test('takes authorities for clients unless all of them have expired', () => {
+    const expired = certify('old', { days: -1 }).certificate;
+    const readWith = (certificate: string) =>
+      readGivenCertificates({ tls: true, tlsCaCertFile: given({ certificate }).tlsCertFile }, Date.now());
+    expect(readWith(expired + authority.certificate).ca).toContain(authority.certificate);
+    expect(() => readWith(expired + expired)).toThrow(refusal('expired at'));
   });
 
   test('is refused if its file is missing or is a folder', () => {
