@@ -143,8 +143,9 @@ export class TlsAcceptor {
   }
 }
 
-function endsOf({ localAddress, remoteAddress, remotePort }: Socket): string {
-  return `${remoteAddress} ${remotePort} ${localAddress}`;
+/** A node also gets sockets of the endpoint's port, and their clients may have the same port as one of its own. */
+function endsOf({ localAddress, localPort, remoteAddress, remotePort }: Socket): string {
+  return `${remoteAddress} ${remotePort} ${localAddress} ${localPort}`;
 }
 
 /** Only the TCP socket below can send a reset. */

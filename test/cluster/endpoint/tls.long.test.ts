@@ -31,7 +31,8 @@ function open(port = endpoint.port): TLSSocket {
 
 async function ask(socket: TLSSocket, request: string): Promise<string> {
   socket.write(`${request}\r\n`);
-  return (await once(socket, 'data'))[0];
+  const [reply = 'closed'] = await Promise.race([once(socket, 'data'), once(socket, 'end')]);
+  return reply;
 }
 
 /** Sends more than all buffers hold, closes its side, and reads only then. */

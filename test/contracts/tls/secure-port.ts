@@ -19,6 +19,8 @@ interface PortOptions {
   readonly fault?: CertificateFault;
   /** Called at the start of each handshake with a certificate. */
   readonly onHandshake?: () => void;
+  /** That of another port, to share it. */
+  readonly acceptor?: TlsAcceptor;
   readonly limits?: ConstructorParameters<typeof TlsAcceptor>[1];
 }
 
@@ -48,7 +50,7 @@ export async function securePort(accept: (link: Socket) => void, options?: PortO
   const mistakes: TlsMistake[] = [];
   const sockets: Socket[] = [];
   const outcomes: (Socket | null)[] = [];
-  const acceptor = newAcceptor(options, mistakes);
+  const acceptor = options?.acceptor ?? newAcceptor(options, mistakes);
   const server = createServer({ allowHalfOpen: true, noDelay: true }, async (socket) => {
     sockets.push(socket);
     const link = await acceptor.accept(socket);
@@ -61,5 +63,5 @@ export async function securePort(accept: (link: Socket) => void, options?: PortO
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
-  return { port, mistakes, outcomes, sockets, close: () => void server.close() };
+  return { acceptor, port, mistakes, outcomes, sockets, close: () => void server.close() };
 }

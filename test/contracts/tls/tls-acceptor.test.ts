@@ -117,6 +117,18 @@ test('handshakes that arrive together leave turns to the other work of the proce
   expect(new Set(await answers)).toEqual(new Set(['welcome']));
 });
 
+// A node takes sockets of its own port and of the endpoint's, and the system may give their clients the same port.
+test('handshakes from one port to two others are kept apart', async () => {
+  const one = await securePort((link) => link.end('one'), PATIENT);
+  const other = await securePort((link) => link.end('other'), { acceptor: one.acceptor });
+  const first = connect({ host, port: one.port, localAddress: host });
+  await once(first, 'connect');
+  const second = connect({ host, port: other.port, localAddress: host, localPort: first.localPort! });
+  await vi.waitUntil(() => one.sockets.length + other.sockets.length === 2, WAIT);
+  expect(await received(application(one.port, { socket: first }))).toBe('one');
+  expect(await received(application(other.port, { socket: second }))).toBe('other');
+});
+
 test('a reset reaches the accepted link as an error', async () => {
   const { outcomes, port } = await securePort((link) => link.write('welcome'));
   const socket = connect({ host, port });
