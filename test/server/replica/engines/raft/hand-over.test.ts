@@ -13,10 +13,17 @@ interface Followers {
   /** What each says that it has applied, at a given time. The others do not answer. */
   readonly applied?: (nowMs: number) => Readonly<Record<string, number>>;
   readonly away?: string;
+  /** It has said earlier, for WAIT, that it had applied the log. */
+  readonly restarted?: string;
 }
 
 /** n4 is a learner. Resolves with the successor, and the time that the choice took. */
-async function handOver({ applied = () => ({}), away, logs = { n2: 1, n3: 1, n4: 1 } }: Followers) {
+async function handOver({
+  applied = () => ({}),
+  away,
+  logs = { n2: 1, n3: 1, n4: 1 },
+  restarted,
+}: Followers) {
   const voters = ['n1', 'n2', 'n3'];
   const core = start({
     configuration: { voters, votersOutgoing: [], learners: ['n4'], removed: [], addresses: [] },
@@ -47,6 +54,7 @@ async function handOver({ applied = () => ({}), away, logs = { n2: 1, n3: 1, n4:
     { every, nowMs: () => nowMs },
     { send },
   );
+  if (restarted !== undefined) leaving.answered(restarted, { commitIndex: 1 } as ProgressAnswer);
   await leaving.run((peer) => peer !== away, NEVER);
   return [successor, nowMs];
 }
@@ -67,4 +75,8 @@ it('is a voter that has applied the log, rather than one that does not answer', 
 
 it('is after a second a voter of an earlier release, rather than one that is behind', async () => {
   expect(await handOver({ applied: () => ({ n2: 0 }) })).toEqual(['n3', 1000]);
+});
+
+it('is not chosen by what it said before it restarted', async () => {
+  expect(await handOver({ applied: () => ({ n2: 0, n3: 1 }), restarted: 'n2' })).toEqual(['n3', 250]);
 });

@@ -1111,6 +1111,22 @@ describe('the number of replicas that have the writes', () => {
     for (const follower of ['n2', 'p1']) rig.acknowledge(follower);
     expect(rig.core.followers().find(({ id }) => id === 'p1')?.matchIndex).toBe(rig.core.commitIndex);
     expect(rig.engine.replicaCounts.known()).toBe(1);
+    rig.engine.replicaCounts.follow({ readable: 2, changed: () => {} }).now();
+    expect(rig.questions.map(({ leader }) => leader)).toEqual(['n2', 'n3']);
+  });
+
+  it('drops a follower that has become the leader', () => {
+    const rig = new Rig(['n1', 'n2', 'n3']);
+    const { replicaCounts } = rig.engine;
+    rig.follow('n2', 1, two);
+    const count = replicaCounts.follow({ readable: 2, changed: () => {} });
+    answerProgress(rig, 5, [5, 5]);
+    replicaCounts.applied('n3', 5);
+    rig.follow('n3', 2, { prevLogIndex: 2, prevLogTerm: 1, entries: [entry(3, 2)] });
+    count.now();
+    replicaCounts.applied('n2', 5);
+    // This node has not applied the writes, so only one follower has.
+    expect([rig.core.appliedIndex < 5, count.now()]).toEqual([true, 1]);
   });
 
   it('exceeds a majority on a follower only if the leader confirms it', () => {
