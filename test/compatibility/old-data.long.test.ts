@@ -1,6 +1,8 @@
 /** Everything that a release stored opens with the plain command. `record.js` made the fixtures. */
+import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { connect } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -18,7 +20,7 @@ import type { Conclave, Outcome } from '../commands/conclave.js';
 import { IS_CAMPAIGN } from '../seed.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { expectKeptConnection } from './kept-connections.js';
-import { EXPIRY_MS, readAllKeys, SAMPLE_KEYS, withClient } from './sample-keys.js';
+import { EXPIRY_MS, readAllKeys, SAMPLE_KEYS, storedAuthority, withClient } from './sample-keys.js';
 import { newerSamples, readNewerSamples } from './sample-newer.js';
 import { LARGE_COLLECTIONS, readLargeCollections } from './sample-parts.js';
 import { dumpKeys } from './sample-past.js';
@@ -45,6 +47,7 @@ const REPEATED = [
   /^c14345d1-(raft|paxos|etcd|project|unsynced|stages|trust)/,
   /^f474347d-(raft|etcd|shards|project|unsynced|stages|trust)/,
   /^e3ad604fd-(raft|etcd|shards|project|proxy|unsynced|stages|trust)/,
+  /^268bf2bdf-(raft|paxos|shards|sharded-proxy|project|unsynced|stages|trust)/,
 ];
 const STORED = storedFolders().filter((name) => IS_CAMPAIGN || !REPEATED.some((one) => one.test(name)));
 const storedAs = (kind: string): readonly string[] => STORED.filter((name) => name.endsWith(`-${kind}`));
@@ -115,6 +118,10 @@ async function expectStandalone({ home }: Conclave): Promise<void> {
   const { port } = readJson(endpointFile(home, 'default'));
   const client = new Redis({ host: '127.0.0.1', port, password: 'open sesame' });
   expect(await client.info().finally(() => client.disconnect())).toContain('redis_mode:standalone');
+}
+
+function placesIn({ nodes, shards }: ClusterStatus): unknown {
+  return { zones: nodes.map(({ id, zone }) => [id, zone]), planned: shards?.map(({ planned }) => planned) };
 }
 
 /** Runs in the stored folder, because accepted findings name their places relative to it. Its settings would start five nodes. */
@@ -290,7 +297,7 @@ test.each(storedAs('unsynced'))('the cluster %s keeps its mode, its keys and its
   const { revisions } = readJson(join(folder, 'revisions.json'));
   expect(revisions).toHaveLength(3);
   // The command that undoes a removal names its database since 0.14.0.
-  if (revisions[2].undo !== undefined) revisions[2].undo = revisions[2].undo.replace(' -c ', ' --db 0 -c ');
+  revisions[2].undo &&= revisions[2].undo.replace(/( --db 0)? -c /, ' --db 0 -c ');
   expect(await conclave.json('revisions', 'greeting')).toMatchObject({ revisions });
   expect(await conclave.output('get', 'greeting', '--as-of', String(revisions[0].revision))).toBe('first');
   expect(await conclave.output('get', 'greeting', '--as-of', String(revisions[1].revision))).toBe('second');
@@ -313,6 +320,32 @@ test.each(storedAs('proxy'))('the cluster %s keeps its proxy, its keys and its c
   await expectIdentifiedWrites(conclave, name);
   await expectKeptConnection(conclave);
 });
+
+test.for(STORED.filter((name) => /-(zones|tls|sockets)$/.test(name)))(
+  'the cluster %s keeps its zones, its authority, its keys and its connections',
+  async (name, { skip }) => {
+    skip(name.endsWith('sockets') && !hasEtcd, 'needs etcd');
+    const conclave = await storedHome(name);
+    const { folder } = conclave.home;
+    const authority = name.includes('tls') ? storedAuthority(folder) : undefined;
+    expect((await conclave.run(['doctor'])).stdout).not.toMatch(/damaged|lost|wipe/);
+    await conclave.output('up', '--timeout', '60s');
+    expect(placesIn(await conclave.json('status'))).toEqual(placesIn(readJson(join(folder, 'status.json'))));
+    if (authority !== undefined) {
+      expect(storedAuthority(folder)).toBe(authority);
+      const socket = connect({
+        host: '127.0.0.1',
+        port: readJson(endpointFile(conclave.home, 'default')).port,
+        ca: authority,
+      });
+      onTestFinished(() => void socket.destroy());
+      await expect(once(socket, 'secureConnect')).rejects.toMatchObject({ code: 'CERT_HAS_EXPIRED' });
+      await conclave.output('fault', 'heal');
+    }
+    expect(await readAllKeys(folder)).toEqual(SAMPLE_KEYS);
+    await expectKeptConnection(conclave, authority);
+  },
+);
 
 test.each(storedAs('rewind'))(
   'the command that status shows finishes %s, and can be undone',

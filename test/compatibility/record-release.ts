@@ -51,6 +51,16 @@ const hasExpiringFields = existsSync(join(release, 'src/base/resp/catalog/field-
 const hasReceipts = existsSync(join(release, 'src/server/store/receipts'));
 /** The workload `connections` came with it. */
 const hasProxy = existsSync(join(release, 'src/cluster/local/members/proxy-node.ts'));
+/** TLS, the rewind of one database, the sockets of etcd and the proxy of every engine came with them. */
+const hasZones = existsSync(join(release, 'commands/fault/certificate.ts'));
+
+/** By the name of the fixture, the flags of a cluster that has a proxy. */
+const SETUPS = {
+  zones: '--nodes 4 --shards 4 --zones a,b,c --zone-delay 1ms --endpoint',
+  tls: '--tls --standalone',
+  'tls-zones': '--engine paxos --tls --zones a,b,c --standalone',
+  sockets: '--engine etcd --standalone',
+};
 
 /** The first step of a rewind begins its stage, and the second adds a part. */
 const KILL_AFTER_FIRST_PART = `import { subscribe } from 'node:diagnostics_channel';
@@ -199,6 +209,7 @@ async function recordCluster(home: string, engine: string): Promise<void> {
   }
   if (nodes > 1) await run(home, 'node stop n3');
   await run(home, 'node kill all');
+  if (hasZones && engine === 'raft') await run(home, 'node kill p1');
   pack(home, `${commit}-${engine}`);
   if (!isFirst) return;
   // The next release could not open this cluster, but changed its files at each attempt.
@@ -227,6 +238,7 @@ async function recordShards(home: string): Promise<void> {
   await run(home, 'backup keys.backup');
   await run(home, 'node stop n3');
   await run(home, 'node kill all');
+  if (hasZones) await run(home, 'node kill p1');
   pack(home, `${commit}-shards`);
 }
 
@@ -241,6 +253,23 @@ async function recordProxy(home: string, hasShards: boolean): Promise<void> {
   await Promise.all([once(client, 'end'), run(home, 'node pause p1')]);
   for (const line of ['node kill all', 'node kill p1']) await run(home, line);
   pack(home, `${commit}-${hasShards ? 'sharded-' : ''}proxy`);
+}
+
+/** With TLS, a fault of the certificate is in force. Under Raft without shards, the log ends with the rewind of one database. */
+async function recordSetup(home: string, name: string, flags: string): Promise<void> {
+  await run(home, `up ${flags}`);
+  await writeSampleKeys(home, 'early');
+  if (!flags.includes('--engine')) await run(home, 'snapshot all');
+  await writeSampleKeys(home, 'late');
+  if (name === 'tls') {
+    const { until } = JSON.parse(await run(home, 'revisions --json'));
+    for (const line of ['put rewound away --db 3', `rewind ${until.revision} --db 3 --yes`])
+      await run(home, line);
+  }
+  if (flags.includes('--tls')) await run(home, 'fault certificate expired');
+  writeFileSync(join(home, 'status.json'), await run(home, 'status --json'));
+  for (const line of ['node kill all', 'node kill p1']) await run(home, line);
+  pack(home, `${commit}-${name}`);
 }
 
 /** The cluster rests after `dev`, and has a key that its file of data lacks. The folder's name is not valid for a cluster. */
@@ -356,6 +385,8 @@ async function recordFiles(home: string): Promise<void> {
       home,
       'sim shrink 1 --workload connections --bug acknowledge-before-fsync --output connections-plan.json',
     );
+  if (hasZones)
+    await run(home, 'sim shrink 1 --zones a,b,c --bug acknowledge-before-fsync --output zones-plan.json');
   if (!isFirst) {
     await run(
       home,
@@ -395,6 +426,8 @@ for (const engine of isFirst ? ['raft', 'paxos'] : ['raft', 'paxos', 'etcd']) {
 }
 if (hasStructures) await inHome(recordShards);
 if (hasProxy) for (const hasShards of [false, true]) await inHome((home) => recordProxy(home, hasShards));
+if (hasZones)
+  for (const [name, flags] of Object.entries(SETUPS)) await inHome((home) => recordSetup(home, name, flags));
 if (commit === '7c832f9b') await inHome(recordHeads);
 if (hasProjects) await inHome(recordProject);
 if (hasPast)

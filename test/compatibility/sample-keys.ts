@@ -1,4 +1,5 @@
 /** The keys in every stored cluster and backup. A change needs new fixtures of all releases. */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { readJson } from './stored-folder.js';
@@ -58,11 +59,22 @@ export function readAllKeys(home: string): Promise<readonly Key[]> {
   });
 }
 
+/** The certificate that the applications of the default cluster trust. */
+export function storedAuthority(home: string): string {
+  return readFileSync(join(home, 'clusters/default/.tls/ca.pem'), 'utf8');
+}
+
 /** Connects to a node of the default cluster. `at` is its position among the members. */
 export async function withClient<T>(home: string, use: (client: Redis) => Promise<T>, at = 0): Promise<T> {
-  const { members, password, sharding } = readJson(join(home, 'clusters/default/cluster.json'));
+  const { members, password, sharding, tls } = readJson(join(home, 'clusters/default/cluster.json'));
   // The views of the releases were recorded in RESP2.
-  const client = new Redis({ host: members[at].host, port: members[at].clientPort, password, protocol: 2 });
+  const client = new Redis({
+    host: members[at].host,
+    port: members[at].clientPort,
+    password,
+    protocol: 2,
+    ...(tls && { tls: { ca: storedAuthority(home) } }),
+  });
   try {
     if (sharding !== undefined) await client.call('SHARD', 'SELECT', 'ALL');
     return await use(client);

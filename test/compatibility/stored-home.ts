@@ -75,7 +75,9 @@ async function adaptToMachine({ home }: Conclave, cluster: string): Promise<void
   const record = readJson(file);
   const base = await freeBasePort(record.members.length);
   for (const [at, member] of record.members.entries()) {
-    Object.assign(member, { clientPort: base + at, peerPort: base + at + 100 });
+    member.clientPort = base + at;
+    // A member of etcd that uses sockets has none.
+    member.peerPort &&= base + at + 100;
     member.etcdPort &&= await freePort();
   }
   const endpoint = endpointFile(home, cluster);
