@@ -1,12 +1,9 @@
-/** `conclave upgrade`. */
-import { boolean } from '@oclif/core/flags';
 import { controlOf } from '../src/cluster/api/backend.js';
 import { clusterOption } from '../src/cluster/api/clusters.js';
 import { describeMode } from '../src/cluster/api/status.js';
 import type { UpgradeResult } from '../src/cluster/api/upgrade.js';
 import { FLOOR } from '../src/contracts/versions/releases.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
-import { ignored } from '../src/ui/cli/flags/ignored-flags.js';
 
 export default class Upgrade extends BaseCommand {
   static override summary = 'Move a running cluster to the installed version.';
@@ -18,14 +15,6 @@ Safe to interrupt: run it again to finish. An upgraded cluster cannot go back.`;
     '<%= config.bin %> upgrade',
     '<%= config.bin %> upgrade -c staging --timeout 2m',
   ];
-
-  static override flags = {
-    'keep-layout': boolean({
-      description: 'Has no effect, because all gateways use one layout in etcd.',
-      ...ignored(['a gateway turns on the newest layout in etcd when it starts.']),
-    }),
-    yes: boolean({ char: 'y', description: 'Has no effect, because this command never asks.' }),
-  };
 
   async run(): Promise<UpgradeResult> {
     const { flags } = await this.parse(Upgrade);

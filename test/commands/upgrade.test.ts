@@ -12,7 +12,7 @@ import { testFlagCoverage } from './flag-coverage.js';
 import { testOperationFlags } from './operation-flags.js';
 
 const EARLIER = { version: FLOOR.release as string, clusterVersion: FLOOR.clusterVersion as number };
-const TOO_OLD = { version: '0.12.0', clusterVersion: 11 };
+const TOO_OLD = { version: '0.13.0', clusterVersion: 12 };
 
 testFlagCoverage(['upgrade']);
 testOperationFlags('upgrade');
@@ -22,13 +22,14 @@ async function clusterOf(release: typeof EARLIER, ...lines: readonly string[]): 
   desk.onNode = (node) => Object.assign(node, { release });
   await desk.output(...lines);
   desk.behave({});
-  // Such a release does not put itself on file.
-  for (const { id } of desk.record().members) recordRelease(desk, id, undefined);
-  recordRelease(desk, ENDPOINT, release === TOO_OLD ? undefined : release.version);
+  // A release below the floor puts only its endpoint's release on file.
+  for (const { id } of desk.record().members)
+    recordRelease(desk, id, release === TOO_OLD ? undefined : release.version);
+  recordRelease(desk, ENDPOINT, release.version);
   return desk;
 }
 
-function recordRelease(desk: Desk, id: string, release: string | undefined): void {
+function recordRelease(desk: Desk, id: string, release: string | null | undefined): void {
   const file = desk.home.nodeProcessFile('default', id);
   if (desk.files.isThere(file))
     desk.files.save(file, JSON.stringify({ ...Object(desk.files.readJson(file)), release }));
@@ -96,17 +97,10 @@ test('upgrade never goes back to an earlier version', async () => {
 });
 
 test('upgrade leaves a stopped cluster to its next start', async () => {
-  const desk = await clusterOf(EARLIER, 'up --nodes 1', 'down');
+  const desk = await clusterOf(TOO_OLD, 'up --nodes 1', 'down');
   expect(await desk.json('upgrade')).toMatchObject({ outcome: 'not running' });
   expect(desk.pids()).toEqual([]);
   expect(await desk.json('up')).toMatchObject({ upgraded: true });
-});
-
-test('upgrade accepts --keep-layout and --yes, which have no effect', async () => {
-  const desk = await clusterOf(EARLIER, 'up --nodes 1');
-  const { code, stderr } = await desk.type('upgrade --keep-layout --yes');
-  expect({ code, stderr }).toEqual({ code: 0, stderr: expect.stringContaining('--keep-layout') });
-  expect(await desk.json('status')).not.toHaveProperty('otherVersions');
 });
 
 test('commands refuse processes below the floor with one error, and change nothing', async () => {
@@ -147,11 +141,20 @@ test('upgrade stops all processes below the floor before it starts one', async (
   expect(await desk.json('status')).toMatchObject({ quorum: true, endpoint: { reachable: true } });
 });
 
-test('no node starts beside silent ones of an unknown release, unless another shows that it is recent', async () => {
+test('no node starts beside silent ones below the floor, but beside those of the previous release', async () => {
   const desk = await clusterOf(TOO_OLD, 'up', 'node kill n3', 'node pause n1,n2');
-  expect((await desk.fails('node start n3', 'UNREACHABLE')).hint).toContain('Resume');
-  const recent = await clusterOf({ ...EARLIER, clusterVersion: 11 }, 'up', 'node kill n3', 'node pause n1');
+  await desk.fails('node start n3', 'UPGRADE_NEEDED');
+  const recent = await clusterOf(EARLIER, 'up', 'node kill n3', 'node pause n1');
   expect(await recent.outcomes('node start n3')).toBe('n3 started');
+});
+
+test('a node that doctor has put on file again is asked for its release', async () => {
+  const desk = await clusterOf(TOO_OLD, 'up --nodes 1');
+  recordRelease(desk, 'n1', null);
+  expect((await desk.fails('status', 'UPGRADE_NEEDED')).message).toContain(': n1');
+  desk.node('n1').release = EARLIER;
+  recordRelease(desk, ENDPOINT, EARLIER.version);
+  await desk.output('status');
 });
 
 test('upgrade stops nothing below the floor if a node might not start again', async () => {
@@ -171,14 +174,14 @@ test('down stops processes below the floor, and up then upgrades their data', as
 });
 
 test.each(['node start n1', 'up'])('%s says once that it upgrades the data', async (line) => {
-  const desk = await clusterOf(EARLIER, 'up --nodes 1', 'down');
+  const desk = await clusterOf(TOO_OLD, 'up --nodes 1', 'down');
   expect((await desk.type(line)).stderr).toContain('Upgraded the data of "default"');
   await desk.output('down');
   expect((await desk.type(line)).stderr).toBe('');
 });
 
 test('a command that only wakes a cluster upgrades its data, and says so', async () => {
-  const desk = await clusterOf(EARLIER, 'up --nodes 1', 'down');
+  const desk = await clusterOf(TOO_OLD, 'up --nodes 1', 'down');
   const request = { name: 'default', settings: {}, purpose: 'wake', wait: true, rollback: true } as const;
   await desk.clusters.up(request, { timeoutMs: 5000, isPatient: true });
   expect(desk.clusters.takeNotices()).toEqual([expect.stringContaining('Upgraded the data')]);
@@ -265,7 +268,7 @@ test('no proxy joins nodes of the previous release', async () => {
 test('up leaves an outdated endpoint to upgrade while nodes are outdated too', async () => {
   const desk = await withEndpointOf(FLOOR.release, 'up --keep-connections --nodes 1');
   desk.node('n1').release = { ...INSTALLED_RELEASE, version: FLOOR.release };
-  recordRelease(desk, 'n1', undefined);
+  recordRelease(desk, 'n1', FLOOR.release);
   const pids = desk.pids();
   expect(await desk.output('up')).toContain('is installed.\nRun: conclave upgrade');
   expect(desk.pids()).toEqual(pids);

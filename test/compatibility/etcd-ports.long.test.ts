@@ -1,6 +1,5 @@
-/** A local etcd of the previous release has TCP ports in its own data, and moves to sockets. `upgrade.long.test.ts` does that under writes. */
+/** A local etcd of 0.13.0 or earlier has TCP ports in its own data, and moves to sockets. */
 import { once } from 'node:events';
-import { rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { execa } from 'execa';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -9,9 +8,10 @@ import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-r
 import { Conclave } from '../commands/conclave.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { extraPortsOf } from '../server/etcd/extra-ports.js';
-import { BUILDING, hasHistory, PREVIOUS_RELEASE, releasedProgram } from './previous-release.js';
+import { BUILDING, hasHistory, releasedProgram } from './previous-release.js';
 import { filesLike } from './stored-home.js';
 
+const RELEASE_WITH_PORTS = '268bf2bdf';
 const PATIENT = ['--timeout', '60s'];
 const NOBODY = 65_534;
 
@@ -19,7 +19,7 @@ const NOBODY = 65_534;
 async function oldCluster() {
   const conclave = new Conclave({ timing: 'default' });
   onTestFinished(() => conclave.remove());
-  const program = await releasedProgram(PREVIOUS_RELEASE);
+  const program = await releasedProgram(RELEASE_WITH_PORTS);
   const env = { CONCLAVE_HOME: conclave.home.folder };
   const old = (line: string) => execa(process.execPath, [program, ...line.split(' '), ...PATIENT], { env });
   for (const line of ['up --engine etcd', 'node stop n3', 'wait --for leader', 'put kept value'])
@@ -50,10 +50,14 @@ describe.skipIf(!hasHistory || !hasEtcd)(
       const { conclave, members, old } = await oldCluster();
       const [first] = members;
       // A migration that is killed may have changed only some of the addresses.
-      const place = { host: '127.0.0.1', port: first?.etcdPort ?? 0 };
-      const listed = await callEtcd<MemberList>(place, 'cluster/member/list');
+      const call = (path: string, body: object): Promise<Response> =>
+        fetch(`http://127.0.0.1:${first?.etcdPort}/v3/cluster/member/${path}`, {
+          method: 'POST',
+          body: JSON.stringify(body),
+        });
+      const listed = (await (await call('list', {})).json()) as MemberList;
       const ID = listed.members?.find(({ name }) => name === 'n2')?.ID;
-      await callEtcd(place, 'cluster/member/update', { ID, peerURLs: ['unix://n2:2380'] });
+      expect((await call('update', { ID, peerURLs: ['unix://n2:2380'] })).ok).toBe(true);
       await old('down');
 
       // Without a majority nothing can change, so the port for peers stays open, but only to the owner.
@@ -99,10 +103,8 @@ describe.skipIf(!hasHistory || !hasEtcd)(
       await expectOnSockets(conclave);
     });
 
-    test('gets a lost member back while the earlier nodes run, and leaves them with the upgrade', async () => {
+    test('leaves them with the upgrade of its running nodes', async () => {
       const { conclave } = await oldCluster();
-      rmSync(conclave.home.dataFolder('default', 'n3', false), { recursive: true });
-      await conclave.output('node', 'rebuild', 'n3', '--yes', ...PATIENT);
       await conclave.output('upgrade', ...PATIENT);
       await expectOnSockets(conclave);
       expect(await conclave.output('get', 'kept', '--at', 'n3')).toBe('value');

@@ -14,16 +14,17 @@ import { FLOOR } from '../../src/contracts/versions/releases.js';
 import { Conclave } from '../commands/conclave.js';
 import { HistoryClients } from '../process/history-clients.js';
 import { IS_CAMPAIGN } from '../seed.js';
+import { Etcd } from '../server/etcd/attached-etcd.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { extraPortsOf } from '../server/etcd/extra-ports.js';
 import { expectKeptConnection } from './kept-connections.js';
-import { BUILDING, hasHistory, PREVIOUS_RELEASE, releasedProgram } from './previous-release.js';
+import { BELOW_FLOOR, BUILDING, hasHistory, PREVIOUS_RELEASE, releasedProgram } from './previous-release.js';
 import { readAllKeys, SAMPLE_KEYS } from './sample-keys.js';
 import { readJson } from './stored-folder.js';
 import { storedHome } from './stored-home.js';
 
-/** The last release below the floor. The campaigns also try the first one, which needs an installation of its own. */
-const TOO_OLD = ['e3ad604fd', ...(IS_CAMPAIGN ? ['2cb29b9'] : [])];
+/** The campaigns also try the first release, which needs an installation of its own. */
+const TOO_OLD = [BELOW_FLOOR, ...(IS_CAMPAIGN ? ['2cb29b9'] : [])];
 /** Its data is from before the ids of writes. */
 const WOKEN = 'c14345d1';
 const SEED = 1;
@@ -124,25 +125,28 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
   );
 
   it.each(IS_CAMPAIGN ? ['raft', 'paxos', 'shards'] : ['raft'])(
-    'rolls if the previous release has only woken older data, as %s',
+    'rolls if a missing node has kept the previous release below its own cluster version, as %s',
     async (kind) => {
       const conclave = await storedHome(`${WOKEN}-${kind}`);
       const file = conclave.home.recordFile('default');
       writeFileSync(file, JSON.stringify({ ...readJson(file), isResting: true, password: undefined }));
       const old = await releaseIn(conclave, PREVIOUS_RELEASE);
-      for (const line of ['node start all --timeout 60s', 'fault heal']) await old(...line.split(' '));
+      const started = kind === 'shards' ? 'n1,n4,spare' : 'n1,spare';
+      for (const line of [`node start ${started} --timeout 60s`, 'fault heal']) await old(...line.split(' '));
       await conclave.output('put', 'kept', 'value');
       const { nodes }: ClusterStatus = await conclave.json('status');
-      for (const { versions } of nodes) expect(versions?.cluster).toBeLessThan(FLOOR.clusterVersion);
+      for (const { versions } of nodes.filter(({ id }) => id !== 'n3'))
+        expect(versions?.cluster).toBeLessThan(FLOOR.clusterVersion);
       await upgradeUnderWrites(conclave);
       expect(await readAllKeys(conclave.home.folder)).toEqual(expect.arrayContaining([...SAMPLE_KEYS]));
     },
   );
 
-  it('finishes after an interruption of each restart, and then shuts out a node that goes back', async () => {
-    const { conclave, old } = await oldCluster(PREVIOUS_RELEASE);
+  it('finishes after an interruption of each restart, and then shuts out a node that could not read its data', async () => {
+    const { conclave } = await oldCluster(PREVIOUS_RELEASE);
     for (const signal of ['SIGKILL', 'SIGINT', 'SIGKILL'] as const) await interruptUpgrade(conclave, signal);
     await conclave.output('upgrade');
+    const old = await releaseIn(conclave, BELOW_FLOOR);
     await expect(old('node', 'restart', 'n2')).rejects.toThrow('written by a newer version');
     await expectUpgraded(conclave);
   });
@@ -183,19 +187,22 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
   });
 
   it.skipIf(!hasEtcd)('restarts only the gateway of an attached cluster (needs etcd)', async () => {
-    const { conclave, old } = await oldCluster(PREVIOUS_RELEASE, '--engine', 'etcd', '--nodes', '1');
-    const [member] = requireClusterRecord(conclave.home, 'default').members;
-    await old('attach', '-c', 'far', '--etcd', `http://127.0.0.1:${member?.etcdPort}`);
+    const conclave = new Conclave();
+    onTestFinished(() => conclave.remove());
+    const old = await releaseIn(conclave, PREVIOUS_RELEASE);
+    await old('attach', '-c', 'far', '--etcd', (await Etcd.start()).url);
     await conclave.output('put', 'a', '1', '-c', 'far');
     expect(await conclave.output('status', '-c', 'far')).toMatch(
       /gateway of "far" runs .* conclave upgrade .*far/,
     );
-    const { nodes }: UpgradeResult = await conclave.json('upgrade', '--keep-layout', '-c', 'far');
+    const { nodes }: UpgradeResult = await conclave.json('upgrade', '-c', 'far');
     expect(nodes).toMatchObject([{ id: 'gateway', outcome: 'upgraded' }]);
-    expect(await conclave.json('upgrade', '--yes', '-c', 'far')).toMatchObject({ outcome: 'up to date' });
+    expect(await conclave.json('upgrade', '-c', 'far')).toMatchObject({ outcome: 'up to date' });
     expect(await conclave.output('get', 'a', '-c', 'far')).toBe('1');
-    // The member loses the port that this gateway uses.
-    await conclave.output('detach', '-c', 'far');
+  });
+
+  it.skipIf(!hasEtcd)('says that a single node cannot keep serving (needs etcd)', async () => {
+    const { conclave } = await oldCluster(PREVIOUS_RELEASE, '--engine', 'etcd', '--nodes', '1');
     expect(await conclave.output('upgrade')).toContain('fewer than 3 voters');
     await expectUpgraded(conclave);
   });

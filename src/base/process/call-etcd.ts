@@ -1,15 +1,16 @@
 /** Calls the JSON interface of an etcd process that conclave has started. */
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
-import { connect } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { connectIn } from './socket-file.js';
 
 /** etcd answers a change of its members only once that is committed. */
 const ANSWER_MS_MAX = 5000;
 
-export type EtcdPlace =
-  { readonly folder: string; readonly socket: string } | { readonly host: string; readonly port: number };
+export interface EtcdPlace {
+  readonly folder: string;
+  readonly socket: string;
+}
 
 export interface MemberList {
   /** A member has no name until it has started. */
@@ -27,7 +28,7 @@ export async function callEtcd<Answer>(
   body: object = {},
   timeoutMs: number = ANSWER_MS_MAX,
 ): Promise<Answer> {
-  const socket = 'folder' in place ? await connectIn(place.folder, place.socket) : connect(place);
+  const socket = await connectIn(place.folder, place.socket);
   const signal = AbortSignal.timeout(timeoutMs);
   const sent = request({ method: 'POST', path: `/v3/${path}`, createConnection: () => socket, signal });
   // A failure after the response has begun shows when that is read.

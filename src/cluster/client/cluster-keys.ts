@@ -24,7 +24,7 @@ import { deleteBySlot } from './delete-by-slot.js';
 import type { ClusterClientOptions } from './failover.js';
 import { ClusterLocks } from './locks/cluster-locks.js';
 import { sendFenced } from './locks/send-fenced.js';
-import { orderingOf, ReadPipeline } from './read-pipeline.js';
+import { keepsReadsInOrder, ReadPipeline } from './read-pipeline.js';
 import { KEYS_AT_ONCE, scanPages } from './scan-pages.js';
 import { refusedBy } from './translate-errors.js';
 
@@ -42,8 +42,7 @@ export class ClusterKeys implements Keys {
   ) {
     this.client = new ClusterClient(options);
     this.hasShards = Boolean(options.sharding);
-    const ordering = orderingOf(traits, this.hasShards);
-    this.reads = ordering && new ReadPipeline(options.host, ordering);
+    this.reads = keepsReadsInOrder(traits, this.hasShards) ? new ReadPipeline(options.host) : null;
     this.locks = new ClusterLocks(options);
   }
 

@@ -3,7 +3,6 @@
  * of other clients.
  */
 import type { Scheduler } from '../../base/host/scheduler.js';
-import { FLOOR } from '../../contracts/versions/releases.js';
 import { NUMBERS_PER_MILLISECOND } from '../../contracts/versions/write-ids.js';
 
 /** Far less than the life of a receipt, so no number is that of a write which the cluster has forgotten. */
@@ -11,7 +10,6 @@ const FRESH_MS = 10_000;
 
 /** The part of a node's status that this needs. */
 interface IdReport {
-  readonly clusterVersion: number;
   readonly writeNumberMin: number | null;
 }
 
@@ -23,12 +21,11 @@ export class IdSupport {
 
   constructor(
     private readonly clock: Scheduler,
-    { clusterVersion, writeNumberMin }: IdReport,
+    { writeNumberMin }: IdReport,
   ) {
     this.heardMs = clock.nowMs();
     this.askedMs = this.heardMs;
-    // A node of the release at the floor may not have reached its own version yet.
-    this.takesIds = writeNumberMin !== null && clusterVersion >= FLOOR.clusterVersion;
+    this.takesIds = writeNumberMin !== null;
     this.numberMin = writeNumberMin ?? 0;
   }
 

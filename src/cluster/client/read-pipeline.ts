@@ -19,23 +19,15 @@ const USUAL_BYTES = 1024 * 1024;
 /** Small replies may be followed by large ones without warning, so a pipeline is given up at this size. */
 const PIPELINE_BYTES_MAX = 8 * USUAL_BYTES;
 
-/** What keeps a later read from showing an older state than an earlier one. */
-type Ordering = 'log' | 'transaction';
-
-/** Null if a node runs reads side by side that are decided separately, as it does with shards and under Paxos. */
-export function orderingOf(traits: EngineTraits, hasShards: boolean): Ordering | null {
-  if (hasShards || !traits.hasTransactions) return null;
-  // A gateway of `FLOOR` lets the reads of a pipeline overtake each other.
-  return traits.hasOwnData ? 'log' : 'transaction';
+/** False if a node runs reads side by side that are decided separately, as it does with shards and under Paxos. */
+export function keepsReadsInOrder(traits: EngineTraits, hasShards: boolean): boolean {
+  return !hasShards && traits.hasTransactions;
 }
 
 export class ReadPipeline {
   private size = GROWTH_MAX * READS_MIN;
 
-  constructor(
-    private readonly host: Pick<ClientHost, 'nowMs'>,
-    private readonly ordering: Ordering,
-  ) {}
+  constructor(private readonly host: Pick<ClientHost, 'nowMs'>) {}
 
   /** The first commands, as far as they only read. Empty if they are too few for a pipeline. */
   take(commands: Iterable<Words>): readonly Words[] {
@@ -54,10 +46,7 @@ export class ReadPipeline {
     timeoutMs: number,
   ): Promise<readonly Reply[]> {
     const [startedMs, bytesBefore] = [this.host.nowMs(), connection.receivedBytes];
-    const isWrapped = this.ordering === 'transaction';
-    const sent = isWrapped ? [['MULTI'], ...reads, ['EXEC']] : reads;
-    const outcomes = await connection.callAll(sent, timeoutMs, PIPELINE_BYTES_MAX);
-    const replies = beforeFailure(isWrapped ? [outcomes.at(-1)].filter(Array.isArray).flat() : outcomes);
+    const replies = beforeFailure(await connection.callAll(reads, timeoutMs, PIPELINE_BYTES_MAX));
     const growth = Math.min(
       GROWTH_MAX,
       USUAL_BYTES / (connection.receivedBytes - bytesBefore),

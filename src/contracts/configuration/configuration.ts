@@ -54,8 +54,6 @@ export type { MemberAddress };
 export interface NodeConfiguration extends StoredSettings {
   /** Format of this file. A node rejects versions that it does not know. */
   readonly version: number;
-  /** The version of fault journals that the node writes. Only nodes of 0.13.0 read it, and seal no journal if it is missing. */
-  readonly faultJournal?: number;
   readonly clusterName: string;
   /** Random, created once per cluster: keeps nodes of different clusters apart. */
   readonly clusterId: string;
@@ -109,8 +107,6 @@ export interface NodeConfiguration extends StoredSettings {
 export interface FormerPorts {
   /** The members of etcd, each with its port for peers and that for clients. */
   readonly members: readonly (MemberAddress & { readonly etcdPort: number })[];
-  /** The running nodes that cannot use sockets. */
-  readonly earlierNodes: readonly { readonly id: NodeId; readonly pid: number }[];
 }
 
 /** Whether the node is the gateway to an etcd that others operate. */

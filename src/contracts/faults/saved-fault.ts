@@ -32,7 +32,6 @@ export type FaultInForce = NodeFault & Pick<SavedFault, 'id' | 'sinceMs'>;
 /** Letters, digits, dots, dashes and underscores: also a file name. */
 const ID = /^[a-z0-9][a-z0-9._-]*$/i;
 const SUFFIX = '.json';
-const PREVIOUS_VERSION = 5;
 
 export function certificateFaultIn(faults: readonly SavedFault[]): CertificateFault | undefined {
   return faults.flatMap(({ parts }) => parts).findLast((part) => part.of === 'certificate')?.rule;
@@ -52,12 +51,8 @@ export function faultIdOf(fileName: string): string | null {
   return isFaultId(id) ? id : null;
 }
 
-/** Nodes of the previous release must still read the faults that they know. */
 export function encodeFault(fault: SavedFault): string {
-  const version = fault.parts.some(({ of }) => of === 'slots' || of === 'certificate')
-    ? FORMATS.fault.version
-    : PREVIOUS_VERSION;
-  return `${JSON.stringify({ version, ...fault })}\n`;
+  return `${JSON.stringify({ version: FORMATS.fault.version, ...fault })}\n`;
 }
 
 /**

@@ -21,8 +21,6 @@ export interface SnapshotChunk {
 export interface ProxyLeaseOptions {
   /** Whether a learner of this name may get a lease; the same on all nodes. */
   readonly includes: (learner: NodeId) => boolean;
-  /** Must be false unless every voter has these settings, because a new leader without them would not wait for a proxy. */
-  readonly mayGrant: () => boolean;
   /** The clock by which this node, as the leader, changes the machine without a request, such as when keys expire. */
   readonly wallMs: () => number;
 }

@@ -38,7 +38,7 @@ import { Teardown } from './process/teardown.js';
 const GARBAGE_DELAY_MS = 1000;
 
 /** The members of a replica's host that depend on how the node reaches its cluster. */
-export type ClusterHost = Pick<Host, 'clusterVersion' | 'flush' | 'record' | 'send'>;
+export type ClusterHost = Pick<Host, 'flush' | 'record' | 'send'>;
 
 export class Runtime {
   readonly startedMs = performance.now();

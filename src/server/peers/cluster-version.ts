@@ -9,8 +9,7 @@
  *
  * So every node that has a new kind of entry has the version on disk, and never passes the entry to a node that cannot read it.
  *
- * A peer may announce less than the floor until it has read this node's announcement. Until then, it may forward writes without ids, and
- * its entries may lack marks.
+ * A peer may announce less than the floor until it has read this node's announcement.
  */
 
 export interface Announcement {

@@ -3,7 +3,6 @@
 import type { Link } from '../../base/host/link.js';
 import type { Cancel } from '../../base/host/scheduler.js';
 import type { PeerLink, PeerTraffic } from '../../contracts/report/peer-traffic.js';
-import { GATES } from '../../contracts/versions/releases.js';
 import type { MemberAddress } from '../../protocols/consensus/types.js';
 import type { ReplicaMessage } from '../replica/contract/replica-message.js';
 import type { Sighting } from '../replica/contract/sightings.js';
@@ -58,11 +57,6 @@ export class OutgoingPeer {
     return this.provenAtMs !== null;
   }
 
-  /** Whether the protocol of the newest connection has such a frame. A peer without notices has no proxy that would wait for one. */
-  understands({ type }: ReplicaMessage): boolean {
-    return type !== 'notice' || this.agreed.protocol >= GATES.acceptorNotices.peerProtocol;
-  }
-
   /** Null unless it is connected. */
   get report(): PeerLink | null {
     const { createdAtMs, provenAtMs, link } = this;
@@ -115,7 +109,6 @@ export class OutgoingPeer {
   send(frame: ReplicaMessage, encode?: typeof encodeFrame): boolean {
     const { link } = this;
     if (this.provenAtMs === null || link === null || this.closed) return false;
-    if (!this.understands(frame)) return true;
     if (this.partial !== null) this.sendPart(this.partial, 1);
     const sent = this.queue.add(frame, link, encode);
     if (sent === 'tooLarge') this.note(`dropped a frame of type ${frame.type} that exceeds the size limit`);

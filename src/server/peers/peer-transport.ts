@@ -191,7 +191,6 @@ export class PeerTransport {
     this.carry('out', peer, { bytes: bytes.length, mayRepeat: mayRepeat(frame) }, () => {
       const partial = new PartialFrame(bytes);
       return (share) => {
-        if (!connection.understands(frame)) return;
         if (share < 1 || partial.hasBegun) connection.sendPart(partial, share);
         else connection.send(frame, (output) => output.writeLastingBytes(bytes));
       };

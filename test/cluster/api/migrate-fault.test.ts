@@ -1,14 +1,11 @@
 /** `fault migrate` chooses a shard and a target that can work, or says what to do. */
 import { expect, test } from 'vitest';
 import type { Backend } from '../../../src/cluster/api/backend.js';
-import { beginPlan, faultCluster } from '../../../src/cluster/api/faults/begin-fault.js';
-import { writeJson } from '../../../src/cluster/local/registry/write-whole.js';
+import { faultCluster } from '../../../src/cluster/api/faults/begin-fault.js';
 import { parseSchedule } from '../../../src/cluster/schedule/schedule.js';
 import { planFault } from '../../../src/contracts/faults/plan-fault.js';
 import { decodeFault, encodeFault, type SavedFault } from '../../../src/contracts/faults/saved-fault.js';
 import { keyInShard, type Sharding } from '../../../src/contracts/shards/slots.js';
-import { FLOOR } from '../../../src/contracts/versions/releases.js';
-import { deskAfter } from '../local/memory/desk.js';
 
 const SHARDING: Sharding = { shards: 3, replicas: 3, redirects: true };
 /** n4 leads nothing, and n5 is down. */
@@ -71,7 +68,7 @@ test('migrations of different shards do not replace each other', async () => {
   expect(new Set(plans.map(({ slot }) => slot)).size).toBe(2);
 });
 
-test('only a migration is saved in a version that the previous release refuses', async () => {
+test('a migration is saved and read', async () => {
   const saved = async (text: string): Promise<SavedFault> => {
     const { parts, slot } = await plan(text);
     return { id: 'f1', text, slot, sinceMs: 1, untilMs: 5001, parts: parts.get('n1') ?? [] };
@@ -80,19 +77,4 @@ test('only a migration is saved in a version that the previous release refuses',
     '{"version":6,"id":"f1","text":"migrate 5s","slot":"migrate 1","sinceMs":1,"untilMs":5001,"parts":[{"of":"slots","rule":{"shard":1,"target":"n3","forMs":5000}}]}\n';
   expect(encodeFault(await saved('migrate 5s'))).toBe(file);
   expect(decodeFault(file, 'f1.json')).toEqual(await saved('migrate 5s'));
-  expect(JSON.parse(encodeFault(await saved('loading 5s'))).version).toBe(5);
-});
-
-test('no slots migrate while a node of the previous release runs', async () => {
-  const desk = await deskAfter('up --shards 3 --redirects');
-  const file = desk.home.nodeProcessFile('default', 'n2');
-  writeJson(desk.home, file, {
-    ...JSON.parse(desk.home.machine.readText(file) ?? ''),
-    release: FLOOR.release,
-  });
-  const backend = desk.clusters.open('default');
-  await expect(beginPlan(backend, await plan('migrate 5s'), 0)).rejects.toThrow(
-    'Another release has started n2 ',
-  );
-  expect(await backend.control?.faults.list()).toEqual([]);
 });

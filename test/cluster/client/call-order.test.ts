@@ -22,7 +22,6 @@ async function start(given: Partial<ClusterClientOptions> = { runsRaft: true }) 
     log: [] as string[],
     /** The verb and the command of each request with an id, and its number. */
     identified: [] as (readonly [string, number])[],
-    version: 12,
     numberMin: 5000,
     horizon: 0,
     /** Null leaves the request to the cluster. */
@@ -55,7 +54,6 @@ async function start(given: Partial<ClusterClientOptions> = { runsRaft: true }) 
       greeting((request, socket) => {
         if (request[1] === 'STATUS') {
           const own = [
-            ['clusterversion', cluster.version],
             ['writenumbermin', cluster.numberMin],
           ] as const;
           return new MapReply([...raftStatus().entries, ...own]);
@@ -336,20 +334,6 @@ describe('the id of a write', () => {
     const cluster = await start();
     await cluster.call('SET k 1');
     expect(cluster.identified[0]?.[1]).toSatisfy((number) => number >= 5000 && number < 1e9);
-  });
-
-  it('is given once the cluster has been upgraded, on the same connection', async () => {
-    const cluster = await start();
-    cluster.version = 9;
-    passMs(10_000);
-    await cluster.call('SET k 1');
-    cluster.version = 12;
-    passMs(10_000);
-    await cluster.call('SET k 2');
-    expect([cluster.log, cluster.identified.map(([text]) => text)]).toEqual([
-      ['SET k 1', 'SET k 2'],
-      ['ONCE SET k 2'],
-    ]);
   });
 
   it.each([

@@ -4,7 +4,7 @@ import { ErrorReply, OK, type Words } from '../../../src/base/resp/reply.js';
 import { processHost } from '../../../src/base/system/process-host.js';
 import { ClusterKeys } from '../../../src/cluster/client/cluster-keys.js';
 import { NodeConnection } from '../../../src/cluster/client/node-connection.js';
-import { orderingOf, ReadPipeline } from '../../../src/cluster/client/read-pipeline.js';
+import { keepsReadsInOrder, ReadPipeline } from '../../../src/cluster/client/read-pipeline.js';
 import { ENGINES, type EngineName } from '../../../src/contracts/report/engines.js';
 import { type Behaviour, greeting, ListeningNode } from './listening-node.js';
 
@@ -43,13 +43,12 @@ test('a reply behind a failed read is dropped, since it would be older than the 
   expect(await keys.readAhead(gets('a', 'b', 'c'))).toEqual(['a']);
 });
 
-test('reads that could overtake each other are not sent together, or else in a transaction', async () => {
-  expect(orderingOf(ENGINES.raft, true)).toBeNull();
+test('reads that could overtake each other are not sent together', async () => {
+  expect(keepsReadsInOrder(ENGINES.raft, true)).toBe(false);
   const paxos = await open(() => OK, 'paxos');
   expect(await paxos.keys.readAhead(gets('a', 'b'))).toEqual([]);
-  const etcd = await open(([name]) => (name === 'EXEC' ? [['x'], null] : OK), 'etcd');
-  expect(await etcd.keys.readAhead([['LRANGE', 'a', '0', '-1'], ...gets('b')])).toEqual([['x'], null]);
-  expect(etcd.node.commands).toEqual(['MULTI', 'LRANGE', 'GET', 'EXEC']);
+  const etcd = await open(([, key]) => key, 'etcd');
+  expect(await etcd.keys.readAhead(gets('a', 'b'))).toEqual(['a', 'b']);
 });
 
 test('of endless reads, only a bounded number is taken', async () => {
@@ -66,7 +65,7 @@ test('large replies end a pipeline early, and make the next one short', async ()
   const { node } = await open(() => large);
   const connection = await NodeConnection.open(node.address, { host: processHost, timeoutMs: 60_000 }, {});
   onTestFinished(() => connection.close());
-  const pipeline = new ReadPipeline(processHost, 'log');
+  const pipeline = new ReadPipeline(processHost);
   const reads = gets(...'abcdefghijkl');
   expect((await pipeline.send(connection, reads, 60_000)).length).toBeLessThan(reads.length);
   expect(pipeline.take(reads)).toHaveLength(2);

@@ -1,6 +1,5 @@
 /** PUBSUB counts the subscribers of all gateways, or fails. */
 import { expect, test } from 'vitest';
-import { encodeEntry } from '../../../src/server/etcd/gateways/gateway-entry.js';
 import { SubscriberCensus } from '../../../src/server/redis/pubsub/subscriber-census.js';
 import {
   SubscriberCounts,
@@ -121,15 +120,6 @@ test('it does not wait for a gateway that has lost its last subscriber', () =>
     expect(await asker.pubsub('CHANNELS')).toEqual([]);
     one.gateway.kill();
     expect(await asker.pubsub('CHANNELS')).toEqual([]);
-  }));
-
-test('it fails beside a gateway whose entry does not say whether it has subscribers', () =>
-  simulate(async (world) => {
-    const asker = start(world);
-    await asker.subscribe('channel', 'a');
-    const entry = encodeEntry({ host: 'old', port: 1, pid: 1, release: '0.13.0' });
-    world.etcd.put('p/gateways/1', entry.replace('"listens":false,', ''), [...world.etcd.leases.keys()][0]);
-    expect(await asker.pubsub('NUMPAT')).toMatch(/^NOTSUPPORTED the gateway at old:1 /);
   }));
 
 test('a full etcd takes subscribers, but cannot count them across gateways', () =>

@@ -397,15 +397,6 @@ describe('failures', () => {
     expect(strings(cluster)).toEqual(AT_POINT);
   });
 
-  test('nodes that lack a step of the rewind are told to upgrade', async () => {
-    const cluster = usualCluster();
-    cluster.answer = () => new ErrorReply("ERR unknown subcommand 'BEGINDB'. Try STAGE HELP.");
-    await expect(cluster.rewind(FIRST)).rejects.toMatchObject({
-      code: 'NOT_SUPPORTED',
-      hint: 'Run: conclave upgrade -c default',
-    });
-  });
-
   test('the stage of a tool that is gone does not count as data, and expires', async () => {
     const cluster = usualCluster();
     const { dataBytes } = cluster.history.store;

@@ -21,7 +21,9 @@ import {
 } from './harness.js';
 
 const FLOOR = FLOOR_OFFER.clusterVersion;
-const NEWEST = OWN_OFFER.clusterVersion;
+/** Right after a release, no version is above the floor, so these nodes offer one more than they have. */
+const NEWEST = OWN_OFFER.clusterVersion + 1;
+const NEW_OFFER: Offer = { ...OWN_OFFER, clusterVersion: NEWEST };
 
 interface VersionedNode extends TestTransport {
   readonly version: VersionFile;
@@ -34,7 +36,7 @@ function versionIn(folder: string): VersionFile {
 async function node(
   id: string,
   all: readonly MemberAddress[],
-  offer: Offer = OWN_OFFER,
+  offer: Offer = NEW_OFFER,
   version: VersionFile = versionIn(temporaryFolder()),
 ): Promise<VersionedNode> {
   return { ...(await start(id, all, { offer, clusterVersion: version })), version };
@@ -70,7 +72,7 @@ it.each([[[]], [['cluster-version-7']]])(
   },
 );
 
-it('stays at the floor beside a peer that announces less, whose writes without ids still arrive', async () => {
+it('stays at the floor beside a peer that announces less, whose frames still arrive', async () => {
   const all = await members('n1', 'n2');
   const announced: Buffer[] = [];
   await listenAs(all[1], (socket) =>
@@ -123,7 +125,7 @@ it('is not raised by a node that has missed an old member, until that one is rem
 it('is not raised by a node that lost its data and takes itself for the only member', async () => {
   const all = await members('n1', 'n2');
   const version = versionIn(temporaryFolder());
-  const { transport } = transportOf('n1', all, { clusterVersion: version });
+  const { transport } = transportOf('n1', all, { offer: NEW_OFFER, clusterVersion: version });
   transport.setMembers(all.slice(0, 1), [], true);
   expect(version.inForce).toBe(FLOOR);
   transport.setMembers(all.slice(0, 1), [], false);
@@ -140,31 +142,32 @@ it('stays at what both support if a peer is newer', async () => {
 it('is on disk, and old peers are gone, before a frame of a node that uses it is delivered', async () => {
   const all = await members('n1', 'n2', 'n3');
   const folder = temporaryFolder();
-  const saved: number[] = [];
+  const saved: boolean[] = [];
   const old = await node('n3', all, FLOOR_OFFER);
   const b = await start('n2', all, {
+    offer: NEW_OFFER,
     clusterVersion: versionIn(folder),
     frame: (_from, frame) => {
-      saved.push(versionIn(folder).inForce);
+      saved.push(readdirSync(folder).includes(`cluster-version-${NEWEST}`));
       b.transport.send('n3', frame);
       b.transport.flush();
     },
   });
   await until('a link', () => b.transport.isLinked('n3'));
-  const a = await node('n1', all, OWN_OFFER, raised());
+  const a = await node('n1', all, NEW_OFFER, raised());
   await until('a link', () => a.transport.send('n2', forward(1)));
   a.transport.flush();
   await until('the frame', () => saved.length > 0);
   await until('both links to end', () => b.changes.includes('down n3') && old.changes.includes('down n2'));
-  expect([saved, old.frames]).toEqual([[NEWEST], []]);
+  expect([saved, old.frames]).toEqual([[true], []]);
 });
 
 it('takes no frame from a peer whose version it cannot save', async () => {
   const all = await members('n1', 'n2');
   const folder = temporaryFolder();
-  const b = await node('n2', all, OWN_OFFER, versionIn(folder));
+  const b = await node('n2', all, NEW_OFFER, versionIn(folder));
   rmSync(folder, { recursive: true });
-  const a = await node('n1', all, OWN_OFFER, raised());
+  const a = await node('n1', all, NEW_OFFER, raised());
   await until('the refusal', () => {
     a.transport.send('n2', forward(1));
     a.transport.flush();
@@ -176,7 +179,7 @@ it('takes no frame from a peer whose version it cannot save', async () => {
 it('refuses an old node in both directions once it has risen', async () => {
   const all = await members('n1', 'n2');
   await listenAs(all[1], (socket) => welcome(socket, () => undefined));
-  const a = await node('n1', all, OWN_OFFER, raised());
+  const a = await node('n1', all, NEW_OFFER, raised());
   await until('the refusal', () => a.hasLogged(/supports only cluster version \d+.*conclave upgrade/));
   expect(a.changes).toEqual([]);
   expect((await knockAs('n2', all[0])).verdict).toBe(REFUSALS.wrongVersion);

@@ -56,7 +56,6 @@ const LIMITS: NodeLimits = {
 export interface HostOptions {
   /** n1 by default. */
   readonly id?: string;
-  readonly clusterVersion?: () => number;
   readonly expectLongWork?: () => void;
   readonly isFenced?: (generation: number) => boolean;
   readonly limits?: Partial<NodeLimits>;
@@ -172,7 +171,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
         traffic: { messagesSent: 3, messagesReceived: 2, bytesSent: 30, bytesReceived: 20, writes: 4 },
         disk: { syncs: 7 },
         clockAheadMs: () => 0,
-        clusterVersion: options.clusterVersion ?? (() => FORMATS.clusterVersion.version),
+        clusterVersion: () => FORMATS.clusterVersion.version,
         longestPauseMs: () => 120,
         ...options.information,
       },

@@ -71,9 +71,8 @@ export class ClusterLocks implements Locks {
   async list(): Promise<readonly LockState[]> {
     if (this.parts.length === 0) return listOf(await this.call(['LIST'])).map(lockStateOf);
     const lists = await Promise.all(this.parts.map((part) => part.list()));
-    // A node of the previous release lists the locks of all shards each time.
-    const byName = new Map(lists.flat().map((lock) => [lock.name, lock]));
-    return [...byName.values()]
+    return lists
+      .flat()
       .sort((one, other) => (one.name < other.name ? -1 : 1))
       .slice(0, LOCKS_LISTED_MAX);
   }

@@ -29,7 +29,7 @@ export async function launchNode(
   onLog: NodeOrder['onLog'],
 ): Promise<LaunchedNode> {
   if (isSupervised(record) && onLog === undefined) throw gatewayDownError(record);
-  writeNodeConfiguration(home, record, id, formerPortsOf(home, record));
+  writeNodeConfiguration(home, record, id, formerPortsOf(record));
   const program = nodeProgramOf(home, record, id);
   const logBytes = (): number => home.machine.factsOf(program.logFile)?.size ?? 0;
   const logOffset = logBytes();

@@ -5,7 +5,6 @@ import type { EtcdPlace, MemberList } from '../../../base/process/call-etcd.js';
 import { etcdUrlsOf, socketOf } from '../../../contracts/configuration/etcd-sockets.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { Patience } from '../../api/control.js';
-import { earlierNodesOf } from '../processes/migrations/former-ports.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import { etcdMembersOf, peerUrl } from '../registry/etcd-settings.js';
 import type { Home } from '../registry/home.js';
@@ -61,8 +60,6 @@ async function renew(
   return failure;
 }
 
-function placeOf(home: Home, record: ClusterRecord, { etcdPort, host, id }: MemberAddress): EtcdPlace {
-  if (etcdPort && earlierNodesOf(home, record).some((node) => node.id === id))
-    return { host, port: etcdPort };
+function placeOf(home: Home, record: ClusterRecord, { id }: MemberAddress): EtcdPlace {
   return { folder: home.etcdSocketsFolder(record.name), socket: socketOf(etcdUrlsOf(id).client) };
 }

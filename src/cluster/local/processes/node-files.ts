@@ -10,7 +10,7 @@ import {
   type NodeConfiguration,
 } from '../../../contracts/configuration/configuration.js';
 import { storedSettingsOf } from '../../../contracts/settings/cluster-settings.js';
-import { FORMATS, versionFor } from '../../../contracts/versions/formats.js';
+import { versionFor } from '../../../contracts/versions/formats.js';
 import { kindOf } from '../registry/cluster-kind.js';
 import { type ClusterRecord, foundersOf, nodeDataFolder } from '../registry/cluster-record.js';
 import { etcdSettings } from '../registry/etcd-settings.js';
@@ -28,7 +28,6 @@ export function writeNodeConfiguration(
 ): void {
   const configuration: NodeConfiguration = {
     version: versionFor('node', record),
-    faultJournal: FORMATS.faultJournal.version,
     clusterName: record.name,
     clusterId: record.clusterId,
     clusterSecret: record.clusterSecret,

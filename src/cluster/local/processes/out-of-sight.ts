@@ -109,7 +109,7 @@ export function withNodesInSight<T>(
     // A record that cannot be read is for `work` to report or repair.
     const record =
       wait.onlySignals || wait.takesOldProcesses ? null : attempt(() => readClusterRecord(home, cluster));
-    if (record) await refuseOldProcesses(home, record, true);
+    if (record) await refuseOldProcesses(home, record);
     return work();
   });
 }

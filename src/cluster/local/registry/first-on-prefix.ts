@@ -1,8 +1,6 @@
-/** etcd may not know who uses a prefix: it may be full, or deny the record, or the first gateway may be too old to write it. */
+/** etcd may not know who uses a prefix: it may be full, or deny the record. */
 
-import type { EtcdAccess } from '../../../contracts/configuration/configuration.js';
 import { type ClusterRecord, readableRecords } from './cluster-record.js';
-import { PREFIX } from './etcd-settings.js';
 import type { Home } from './home.js';
 
 /** See `NodeConfiguration.firstOnPrefix`. It compares addresses, because etcd clusters with default settings all have the same id. */
@@ -10,19 +8,14 @@ export function firstOnPrefix(home: Home, { attached, createdMs }: ClusterRecord
   if (attached === undefined) return undefined;
   const addresses = attached.access.endpoints.map(addressOf);
   const isEarlier = (other: ClusterRecord): boolean => {
-    const { endpoints, prefix } = other.attached?.access ?? ownEtcdOf(other);
+    if (other.attached === undefined) return false;
+    const { endpoints, prefix } = other.attached.access;
     const isSameEtcd = endpoints.some((url) => addresses.includes(addressOf(url)));
     return isSameEtcd && prefix === attached.access.prefix && other.createdMs < createdMs;
   };
   return readableRecords(home)
     .filter(isEarlier)
     .sort((one, other) => one.createdMs - other.createdMs)[0]?.name;
-}
-
-/** Where the members that conclave has started can be attached, if they have ports. */
-function ownEtcdOf({ members }: ClusterRecord): Pick<EtcdAccess, 'endpoints' | 'prefix'> {
-  const endpoints = members.flatMap(({ etcdPort, host }) => (etcdPort ? `http://${host}:${etcdPort}` : []));
-  return { endpoints, prefix: PREFIX };
 }
 
 function addressOf(endpoint: string): string {

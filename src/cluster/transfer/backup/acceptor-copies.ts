@@ -24,10 +24,10 @@ export interface Acceptor {
 }
 
 export class AcceptorCopies implements KeyCopies {
-  /** `byKey` reads each key at a moment of its own. */
+  /** `byKey` would read each key at a moment of its own, so it only reports. */
   constructor(
     private readonly backend: HeldBackend,
-    private readonly byKey: KeyCopies,
+    private readonly byKey: Pick<KeyCopies, 'report'>,
     private readonly options: CopyOptions,
   ) {}
 
@@ -42,7 +42,6 @@ export class AcceptorCopies implements KeyCopies {
       const nodes = await HeldNodes.open(this.backend, this.options);
       try {
         const acceptors = await nodes.during(() => freezeAll(nodes));
-        if (acceptors === null) return { ...(await this.byKey.open()), isPiecemeal: true };
         // This report is later than the moment, so no key has a higher token.
         return { report: await this.report(), pieces: newestValues(acceptors), close: () => nodes.close() };
       } catch (error) {

@@ -6,8 +6,7 @@ import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { quoteBytes, toPrintable } from '../../../base/text/printable.js';
 import { fieldsOf } from '../../../contracts/archive/collection-parts.js';
 import type { ArchivedKey, CollectionPart } from '../../../contracts/archive/record.js';
-import { ClientError } from '../../api/client-error.js';
-import { isServerTooOld } from '../../api/field-ttls.js';
+import { ClientError, isOperatingError } from '../../api/client-error.js';
 import type { Keys } from '../../api/keys.js';
 import { allEnded } from './all-ended.js';
 import { partCommands } from './collection-commands.js';
@@ -156,7 +155,7 @@ function explainLoweredId(
 
 function explainFieldTimes(error: unknown): UserError | null {
   const persist = 'make the fields permanent in the source: HPERSIST KEY FIELDS 1 FIELD';
-  if (isServerTooOld(error))
+  if (isOperatingError(error) && error.message.includes('unknown command'))
     return new UserError(
       'NOT_SUPPORTED',
       'The target cannot hold a hash with fields that expire.',

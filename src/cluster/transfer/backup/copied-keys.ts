@@ -20,8 +20,6 @@ export interface CopiedKeys {
   readonly ending?: () => Promise<
     Pick<BackupReport, 'highestToken'> & { readonly shards: readonly ShardMoment[] }
   >;
-  /** The keys were meant to be of one moment, but a node is of a release that cannot hold its writes. */
-  readonly isPiecemeal?: boolean;
   /** Call it once the pieces are no longer needed, read or not. */
   close(): void;
 }

@@ -2,7 +2,7 @@
 
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { systemErrorCode, UserError } from '../../../base/errors/user-error.js';
+import { systemErrorCode } from '../../../base/errors/user-error.js';
 import { remainingMsOf } from '../../../base/host/client-host.js';
 import { settlesWithin } from '../../../base/host/waiting.js';
 import { processHost } from '../../../base/system/process-host.js';
@@ -76,18 +76,9 @@ export class HeldNodes {
     return held;
   }
 
-  /**
-   * Runs `work` while no node that answers has a write under way. It fails if a hold has not lasted. The result is null, and `work` does not
-   * run, if a node is of a release that cannot hold writes.
-   */
-  async during<T>(work: () => Promise<T>): Promise<T | null> {
-    try {
-      await this.sendToAll('HOLD', String(Math.min(Math.ceil(this.timeoutMs), HOLD_MS_MAX)));
-    } catch (error) {
-      if (!(error instanceof UserError && error.code === 'REFUSED')) throw error;
-      this.close();
-      return null;
-    }
+  /** Runs `work` while no node that answers has a write under way. It fails if a hold has not lasted. */
+  async during<T>(work: () => Promise<T>): Promise<T> {
+    await this.sendToAll('HOLD', String(Math.min(Math.ceil(this.timeoutMs), HOLD_MS_MAX)));
     const result = await work();
     await this.sendToAll('RELEASE');
     return result;

@@ -27,8 +27,6 @@ export interface SavedKeys {
   readonly savedAt: string;
   /** Only with shards, where each has its own log. */
   readonly shards?: readonly ShardMoment[];
-  /** The keys are from different moments, because a node cannot hold its writes. */
-  readonly piecemeal?: true;
 }
 
 /** `onProgress` gets the number of keys so far and the approximate total. */
@@ -75,7 +73,6 @@ export async function saveKeys(
     term,
     savedAt,
     ...(ending && { shards: ending.shards }),
-    ...(copy.isPiecemeal && { piecemeal: true }),
   };
 }
 

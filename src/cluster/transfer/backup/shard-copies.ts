@@ -56,8 +56,7 @@ export class ShardCopies implements KeyCopies {
       // If a shard has no majority, this fails before any write is held.
       const trials = await this.beginAll();
       try {
-        const together = await this.atOneMoment(trials);
-        const copies = together ?? trials;
+        const copies = await this.atOneMoment(trials);
         const rest = piecesOf(copies);
         const held = await take(rest, this.options.heldBytesMax ?? HELD_BYTES_MAX);
         const shards = copies.map(({ id, report: { index, term } }) => ({ id, index, term }));
@@ -66,7 +65,6 @@ export class ShardCopies implements KeyCopies {
           pieces: joined(held, rest),
           // Locks are not held, so a key may have a token that another shard granted after its own copy began.
           ending: async () => ({ highestToken: (await this.report()).highestToken, shards }),
-          isPiecemeal: together === null,
           close: () => closeAll(copies),
         };
       } catch (error) {
@@ -76,8 +74,8 @@ export class ShardCopies implements KeyCopies {
     });
   }
 
-  /** Replaces the copies on their connections. The result is null if the nodes cannot hold their writes. */
-  private async atOneMoment(trials: readonly ShardCopy[]): Promise<readonly ShardCopy[] | null> {
+  /** Replaces the copies on their connections. */
+  private async atOneMoment(trials: readonly ShardCopy[]): Promise<readonly ShardCopy[]> {
     const nodes = await HeldNodes.open(this.backend, this.options);
     try {
       return await nodes.during(async () => {

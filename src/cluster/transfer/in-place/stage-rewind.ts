@@ -140,12 +140,6 @@ export class StagedRewind {
     if (isAbort(error)) return new InterruptedError([`Interrupted. ${state}`, ...check].join('\n'));
     if (!isOperatingError(error)) return error;
     const { code, hint, message } = explainClientError(error);
-    // The first is the answer of a node that lacks `GATES.databaseRewind`, and the second that of a node beside it.
-    if (/unknown subcommand|needs cluster version/.test(message)) {
-      const { name } = this.backend;
-      const reason = `"${name}" can rewind one database only once all its nodes are upgraded.`;
-      return new UserError('NOT_SUPPORTED', `${reason}\n${state}`, `Run: conclave upgrade -c ${name}`);
-    }
     if (isUnknown) return new UserError('UNKNOWN_OUTCOME', `${message}\n${state}`, check.join());
     // Only the fate of the stage is unknown, which no client sees.
     if (code === 'UNKNOWN_OUTCOME') return new UserError('TIMEOUT', `${message}\n${state}`, 'Run it again.');

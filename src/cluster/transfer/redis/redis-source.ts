@@ -5,7 +5,6 @@ import { toPrintable } from '../../../base/text/printable.js';
 import { type Reading, readParts } from '../../../contracts/archive/collection-parts.js';
 import { isCollectionType } from '../../../contracts/archive/elements.js';
 import { endsKey, type KeyHead } from '../../../contracts/archive/record.js';
-import { isServerTooOld } from '../../api/field-ttls.js';
 import { fromServerClock, type MeasureClocks } from '../backup/clocks.js';
 import type { KeyChoice, KeySource, Loss, OnRead, ServerState, SourceRecord } from '../move/live-keys.js';
 import { CHECK_CLUSTER } from './redis-cluster.js';
@@ -193,11 +192,7 @@ export class RedisSource implements KeySource {
         return losses.size > 0 && endsKey(record) ? { ...record, losses: [...losses] } : record;
       }
       const { command } = step.value;
-      const reply = await this.connection.send(command).catch((error: unknown) => {
-        // No field expires in a cluster that lacks the command.
-        if (command[0] === 'HPEXPIRETIME' && this.connection.isConclave && isServerTooOld(error)) return [];
-        throw error;
-      });
+      const reply = await this.connection.send(command);
       for (const loss of await lossesIn(command, reply, this.connection.ownerOf(key).send)) losses.add(loss);
       step = reading.next(reply);
     }

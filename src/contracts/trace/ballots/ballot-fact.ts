@@ -20,7 +20,7 @@ export interface Vote {
  */
 export type Purpose = 'read' | 'write' | 'proposal' | 'expiry' | 'upkeep';
 
-/** Nodes of 0.13.0 report none of the optional fields. */
+/** The optional fields are missing if the proposer had left the ballot by the time of the report. */
 export interface BallotRequest {
   /** Null in a prepare. */
   readonly value: string | null;

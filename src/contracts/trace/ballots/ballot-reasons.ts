@@ -165,7 +165,7 @@ function absenceWords({ ballot }: Vote, table: BallotTable): string {
 }
 
 function skippedPrepare({ ballot, request }: Round, table: BallotTable): readonly Reason[] {
-  // Nodes of 0.13.0 do not say so, but the accept that carried the prepare does.
+  // If the request does not say so, the accept that carried the prepare does.
   const isSkipped = request?.skipsPrepare ?? table.rounds.some((round) => round.request?.next === ballot);
   return isSkipped ? [{ text: `no prepare is needed: a majority had promised ${ballot} in advance` }] : [];
 }

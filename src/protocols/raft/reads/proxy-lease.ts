@@ -31,7 +31,7 @@ import { hasLease } from './lease.js';
 export function grantLease(state: RaftState, to: NodeId, index: LogIndex): ProxyLease | null {
   const { lease } = state;
   const proxies = lease?.options.proxies;
-  if (lease === null || proxies === undefined || !proxies.includes(to) || !proxies.mayGrant()) return null;
+  if (lease === null || proxies === undefined || !proxies.includes(to)) return null;
   if (!state.configuration.learners.includes(to) || state.progress.get(to)?.matchIndex !== index) return null;
   const nowMs = lease.options.nowMs();
   if (index !== state.log.lastIndex || !hasLease(state)) return null;

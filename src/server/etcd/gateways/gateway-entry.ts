@@ -3,7 +3,7 @@
  * add fields.
  *
  *     {"host":"web1","port":6379,"pid":32369,"release":"1.0.0","reads":{"keys":5,"values":4,"leases":3},
- *      "consumers":"","listens":false,"clock":{"timeMs":0,"round":0,"aheadMs":0}}
+ *      "consumers":"","listens":false,"clock":{"aheadMs":0}}
  *
  * `reads` has the newest versions of the stored formats that the gateway can read.
  */
@@ -22,9 +22,6 @@ export interface ClockStamp {
   readonly aheadMs: number | undefined;
 }
 
-/** The previous release ignores a stamp that lacks these fields, although it needs neither. */
-const STAMP_PADDING = { timeMs: 0, round: 0 };
-
 /** `sightings` are packed: see `gateway-sightings.ts`. */
 export function encodeEntry(
   identity: GatewayIdentity,
@@ -35,8 +32,9 @@ export function encodeEntry(
   const { etcdKeys, etcdLease, etcdValues } = FORMATS;
   const reads = { keys: etcdKeys.version, values: etcdValues.version, leases: etcdLease.version };
   const consumers = Buffer.from(sightings, 'latin1').toString('base64');
-  const clock = { ...STAMP_PADDING, ...stamp };
-  return Buffer.from(JSON.stringify({ ...identity, reads, consumers, listens, clock })).toString('latin1');
+  return Buffer.from(JSON.stringify({ ...identity, reads, consumers, listens, clock: stamp })).toString(
+    'latin1',
+  );
 }
 
 /** The packed sightings of an entry. */
@@ -46,9 +44,8 @@ export function sightingsIn(value: string): string {
 }
 
 /** See `gateway-listeners.ts`. */
-export function listensIn(value: string): boolean | undefined {
-  const { listens } = fieldsOf(attempt((): unknown => JSON.parse(value)));
-  return typeof listens === 'boolean' ? listens : undefined;
+export function listensIn(value: string): boolean {
+  return fieldsOf(attempt((): unknown => JSON.parse(value))).listens === true;
 }
 
 export function stampIn(value: string): ClockStamp {

@@ -1,5 +1,5 @@
 /**
- * Marks the prefix with the version of the values. Gateways of the previous release store parts, and hash fields that expire, only
+ * Marks the prefix with the version of the values. Gateways store parts, and hash fields that expire, only
  * under a prefix with that mark, and read them under any. So every order of starts and kills is safe.
  *
  * The mark also shows that the etcd user has rights beyond the databases. A gateway that cannot have it stores every collection whole.

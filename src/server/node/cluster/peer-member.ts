@@ -43,7 +43,6 @@ export async function openPeerMember(runtime: Runtime, open: OpenReplica): Promi
       return left;
     },
     flush: () => transport.flush(),
-    clusterVersion: () => version.inForce,
     record: (event) => {
       events.record(event);
       wiring.recorded(event);

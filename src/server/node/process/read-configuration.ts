@@ -80,10 +80,7 @@ const GATEWAY = v.object({
   firstOnPrefix: v.optional(text),
   etcdProgram: v.nullish(text, null),
   formerPorts: v.optional(
-    v.object({
-      members: v.array(v.object({ ...MEMBER.entries, etcdPort: whole(1) })),
-      earlierNodes: v.array(v.object({ id: text, pid: whole(1) })),
-    }),
+    v.object({ members: v.array(v.object({ ...MEMBER.entries, etcdPort: whole(1) })) }),
   ),
   idleMsMax: v.nullish(whole(1), null),
   isStandalone: v.optional(v.literal(true)),

@@ -38,7 +38,7 @@ const TYPES = [
 ] as const satisfies readonly RaftMessage['type'][];
 /** The second `appendEntries`. The first has no entries. */
 const APPEND_RUNS = 9;
-/** The second `timeoutNow`, with `isChoice`. It needs `GATES.chosenLeader`. */
+/** The second `timeoutNow`, with `isChoice`. */
 const CHOICE = 10;
 const CHECKSUM_BYTES = 4;
 
@@ -48,7 +48,7 @@ const REFUSALS = [
   'overloaded',
   'noLeader',
 ] as const satisfies readonly RefusalReason[];
-/** In the place of a refusal. It needs `GATES.proxyLease`. */
+/** In the place of a refusal. */
 const LEASE_FOLLOWS = 128;
 
 /** Followers at the same index are sent the same array of entries, so its checksum is computed once. */

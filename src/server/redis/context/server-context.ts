@@ -61,7 +61,7 @@ export interface NodeInformation {
   readonly startedMs: number;
   /** Version of conclave. */
   readonly version: string;
-  /** The version in force, which opens the `GATES`. Nodes learn of it at different moments, so it must not affect how an entry is applied. */
+  /** The version in force. Nodes learn of it at different moments, so it must not affect how an entry is applied. */
   clusterVersion(): number;
   /** Where this node listens. */
   readonly address: MemberAddress;

@@ -3,7 +3,6 @@
 import { type BinaryString, ErrorReply, OK } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { ENGINES, hasPast } from '../../../contracts/report/engines.js';
-import { GATES } from '../../../contracts/versions/releases.js';
 import type { DataMemory } from '../../replica/contract/engine.js';
 import { type SingleCommand, singleCommand } from '../../store/command.js';
 import { commandFor } from '../../store/revised-commands.js';
@@ -14,20 +13,14 @@ import type { UsesServer } from '../context/server-context.js';
 /** If the tool is killed, the clients of this node can write again after this time. */
 const HOLD_MS = 2000;
 
-const DATABASE_GATE = GATES.databaseRewind.clusterVersion;
-
 const NO_PAST = new ErrorReply('NOTSUPPORTED only Raft without shards keeps a key history');
 const TOO_MUCH = new ErrorReply("OOM after the rewind, the keys would take more than 'maxmemory'");
 
-export const stage: NodeBehaviour<UsesServer<'engine' | 'information' | 'pause' | 'sightings'>> = {
-  run: ({ server: { engine, information, pause, sightings } }, words, answer) => {
+export const stage: NodeBehaviour<UsesServer<'engine' | 'pause' | 'sightings'>> = {
+  run: ({ server: { engine, pause, sightings } }, words, answer) => {
     if (upperCase(words[1] ?? '') === 'HOLD') {
       pause.holdWrites(words[2] === 'ON' ? HOLD_MS : 0);
       answer(OK);
-      return;
-    }
-    if (upperCase(words[1] ?? '') === 'BEGINDB' && information.clusterVersion() < DATABASE_GATE) {
-      answer(needsUpgrade(information.clusterVersion()));
       return;
     }
     const { kind, memory, shards } = engine;
@@ -42,12 +35,6 @@ export const stage: NodeBehaviour<UsesServer<'engine' | 'information' | 'pause' 
       });
   },
 };
-
-function needsUpgrade(inForce: number): ErrorReply {
-  return new ErrorReply(
-    `NOTSUPPORTED STAGE with BEGINDB needs cluster version ${DATABASE_GATE}, but this cluster has ${inForce}; nothing was done. Start all its nodes, then run: conclave upgrade`,
-  );
-}
 
 /**
  * The stage does not count as data, or a full cluster could not take back the writes that have filled it. So the limit on memory is

@@ -73,7 +73,7 @@ export class SubscriberCensus {
   /** A script cannot wait for other gateways. `counts` are those of its client's node. */
   runInScript(counts: SubscriberCounts, words: Words): Reply {
     const { areLocal = false, others = [] } = this.engine.messages?.gateways ?? {};
-    const isAlone = Array.isArray(others) && others.every(({ listens }) => areLocal && listens === false);
+    const isAlone = Array.isArray(others) && others.every(({ listens }) => areLocal && !listens);
     return isAlone ? describe(countsFor(counts, words), words) : IN_SCRIPT;
   }
 
@@ -101,15 +101,12 @@ export class SubscriberCensus {
     const { scheduler } = this;
     const startedMs = scheduler.nowMs();
     const question: Question = { answers: new Map(), answered: () => undefined };
-    const isSilent = (other: OtherGateway): boolean =>
-      other.listens === true && !question.answers.has(other.id);
+    const isSilent = (other: OtherGateway): boolean => other.listens && !question.answers.has(other.id);
     for (;;) {
       await gateways.read();
       const { others } = gateways;
       if (others instanceof ErrorReply) return others;
       if (others?.length === 0) return [];
-      const old = others?.find(({ listens }) => listens === undefined);
-      if (old !== undefined) return tooOld(old);
       const silent = others?.filter(isSilent) ?? [];
       if (scheduler.nowMs() - startedMs >= ANSWER_MS_MAX && (others === null || silent.length > 0))
         return silent[0] === undefined ? NO_LIST : isNotAnswering(silent[0]);
@@ -180,12 +177,6 @@ function isText(value: unknown): value is string {
 
 function isCount(value: unknown): value is Counts[number] {
   return Array.isArray(value) && isText(value[0]) && Number.isSafeInteger(value[1]);
-}
-
-function tooOld({ address }: OtherGateway): ErrorReply {
-  return new ErrorReply(
-    `NOTSUPPORTED the gateway at ${address} is too old to report its subscribers. Upgrade it`,
-  );
 }
 
 function isNotAnswering({ address }: OtherGateway): ErrorReply {

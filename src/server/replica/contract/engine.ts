@@ -52,8 +52,8 @@ export interface MessageSource {
 export interface OtherGateway {
   readonly id: string;
   readonly address: string;
-  /** Whether it receives messages, as it does while it has subscribers. Undefined if its release does not say. */
-  readonly listens: boolean | undefined;
+  /** Whether it receives messages, as it does while it has subscribers. */
+  readonly listens: boolean;
 }
 
 /** The gateways that share the messages of this one. */

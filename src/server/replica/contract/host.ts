@@ -49,8 +49,6 @@ export interface Host {
   readonly timeouts?: Pick<Timeouts, 'isStarved' | 'leftMs' | 'noteWork' | 'start' | 'usableMs'> | undefined;
   /** Whether the endpoint has given up its connections of this generation to `node`. Left out: there is no endpoint. */
   readonly isFenced?: ((node: NodeId, generation: number) => boolean) | undefined;
-  /** The version in force, which opens the `GATES`. Left out: all are open. */
-  readonly clusterVersion?: (() => number) | undefined;
   /** Many keys were given up, so their memory can go back to the system. */
   freeMemory?(): void;
   /** The replica cannot continue; its process must end. */

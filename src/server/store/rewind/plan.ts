@@ -35,7 +35,7 @@ export interface Base {
   readonly timeMs: number;
   /** Only the keys that match are rewound. */
   readonly pattern: BinaryString;
-  /** Only this database is rewound; all of them if it is left out. It needs `GATES.databaseRewind`. */
+  /** Only this database is rewound; all of them if it is left out. */
   readonly database?: number | undefined;
 }
 

@@ -13,14 +13,11 @@ import type { TakenSnapshots } from '../../../cluster/transfer/in-place/take-sna
 export function formatSaved(
   { name }: Backend,
   file: string,
-  { bytes, index, keys, piecemeal, shards, term }: SavedKeys,
+  { bytes, index, keys, shards, term }: SavedKeys,
 ): string {
-  const withoutIndex = piecemeal
-    ? 'The keys are from different moments, because a node runs an earlier release.'
-    : 'All keys are from one moment.';
   const moment =
     index === null
-      ? withoutIndex
+      ? 'All keys are from one moment.'
       : `It contains every write up to log entry ${index}${term === null ? '' : ` of term ${term}`}.`;
   return `Saved ${formatCount(keys, 'key')} of cluster "${name}" to ${file === '-' ? 'standard output' : file} (${sizeText(bytes)}). ${moment}
 Restore it into a new cluster with: conclave restore ${shellWord(file)} --cluster NAME${shards ? ` --shards ${shards.length}` : ''}

@@ -7,7 +7,6 @@ import { errorMessage, UserError } from '../../../base/errors/user-error.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { shellWord } from '../../../base/text/shell-word.js';
-import { readFieldTtls } from '../../../cluster/api/field-ttls.js';
 import type { Keys } from '../../../cluster/api/keys.js';
 import { type LendTerminal, NOT_STARTED, runUserProgram } from '../../terminal/user-program.js';
 import { describeError } from '../error-report.js';
@@ -76,7 +75,7 @@ async function writeBack(
   const command =
     field === undefined
       ? ['SET', key, edited, 'IFEQ', original, 'KEEPTTL']
-      : ['EVAL', await fieldScript(keys, key, field), '1', key, field, original, edited];
+      : ['EVAL', SET_FIELD_IF_EQUAL, '1', key, field, original, edited];
   if ((await keys.send(command)) !== null) return;
   const what = field === undefined ? '' : `the field ${toPrintable(field)} of `;
   throw new UserError(
@@ -86,11 +85,8 @@ async function writeBack(
 }
 
 /** It takes a script to compare and set a field, since Paxos has no transactions. HSET would make a field that expires permanent. */
-async function fieldScript(keys: Keys, key: BinaryString, field: BinaryString): Promise<string> {
-  const mayExpire = (await readFieldTtls((command) => keys.send(command), key, [[field]])) !== null;
-  const write = mayExpire ? "'HSETEX', KEYS[1], 'KEEPTTL', 'FIELDS', '1'" : "'HSET', KEYS[1]";
-  return `if redis.call('HGET', KEYS[1], ARGV[1]) == ARGV[2] then return redis.call(${write}, ARGV[1], ARGV[3]) end`;
-}
+const SET_FIELD_IF_EQUAL =
+  "if redis.call('HGET', KEYS[1], ARGV[1]) == ARGV[2] then return redis.call('HSETEX', KEYS[1], 'KEEPTTL', 'FIELDS', '1', ARGV[1], ARGV[3]) end";
 
 /** Only this user can enter the folder. The file's name has nothing of the key, and its ending lets editors colour JSON. */
 function writeDraft(value: BinaryString): string {

@@ -70,8 +70,7 @@ export async function readCollection(
       for (const word of element) pageBytes += word.length;
     }
     if (type === 'hash' && !skipsTtls)
-      for (const [field, ttlMs] of (await readFieldTtls(send, key, page.elements)) ?? [])
-        ttls.set(field, ttlMs);
+      for (const [field, ttlMs] of await readFieldTtls(send, key, page.elements)) ttls.set(field, ttlMs);
     bytes += pageBytes;
     const isSmall = pageBytes < page.elements.length * SMALL_ELEMENT_BYTES;
     pageSize = isSmall && !isReadByPerson ? LARGE_PAGE_SIZE : PAGE_SIZE;

@@ -38,11 +38,7 @@ test.each([
     attached('prod', 1, { endpoints: ['http://localhost:2379'] }),
     'prod',
   ],
-  [
-    'one that runs this etcd',
-    clusterRecord([{ ...GATEWAY, etcdPort: 2379 } as typeof GATEWAY], LOCAL),
-    'prod',
-  ],
+  ['one that runs its own etcd', clusterRecord([GATEWAY], LOCAL), undefined],
   ['a later one', attached('prod', 3), undefined],
   ['one with another prefix', attached('prod', 1, { prefix: 'prod/' }), undefined],
   ['one on another etcd', attached('prod', 1, { endpoints: ['http://127.0.0.1:2479'] }), undefined],

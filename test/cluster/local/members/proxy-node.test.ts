@@ -114,7 +114,7 @@ test('a recovered cluster gets a new proxy', async () => {
 test('upgrade restarts the proxy too', async () => {
   const desk = await deskAfter(`${KEEPING} --nodes 1`);
   for (const id of ['n1', 'p1']) desk.node(id).release = { ...INSTALLED_RELEASE, version: '0.11.9' };
-  await desk.output('upgrade --yes');
+  await desk.output('upgrade');
   expect(desk.node('p1').release).toBe(INSTALLED_RELEASE);
 });
 

@@ -50,7 +50,7 @@ test.each([true, false])('env knows the authority before a cluster with tls: %s 
   expect(variables.REDIS_URL.startsWith('rediss:')).toBe(tls);
 });
 
-test('the fault reaches every node, is refused where it would show something else, and is new to the previous release', async () => {
+test('the fault reaches every node, and is refused where it would show something else', async () => {
   const plan = (flaw: string, tls: { caFile?: string } | null) =>
     planFault(['certificate', flaw], {
       members: ['n1', 'n2', 'p1'],

@@ -1,6 +1,5 @@
 /** Copies of two shards, from replicas that fail as the test says. */
 import { expect, test } from 'vitest';
-import { UserError } from '../../../../src/base/errors/user-error.js';
 import { MapReply, type Reply } from '../../../../src/base/resp/reply.js';
 import { ClientError } from '../../../../src/cluster/api/client-error.js';
 import type { Keys, KeysOptions } from '../../../../src/cluster/api/keys.js';
@@ -25,7 +24,6 @@ class Replicas {
   silentWrites = 0;
   /** So many releases find their hold over. */
   lapses = 0;
-  isOld = false;
   token = 7;
   open = 0;
   /** For each copy that was read, the nodes that held their writes when it began, and the number of writes before it. */
@@ -69,7 +67,6 @@ class Replicas {
   }
 
   private hold(node: string | undefined, isHeld: boolean): Reply {
-    if (this.isOld) throw new UserError('REFUSED', 'Unknown subcommand.');
     if (isHeld) this.holding.add(node);
     else this.holding.delete(node);
     if (isHeld || this.lapses-- <= 0) return null;
@@ -92,11 +89,9 @@ test.each([
     { silent: 'n3', silentWrites: 3 },
     'n1,n2 after 3',
   ],
-  ['nodes that cannot hold their writes are still copied', { isOld: true }, ' after 0'],
 ])('%s', async (_, state, moment) => {
   const replicas = Object.assign(new Replicas(), state);
-  const { close, isPiecemeal, pieces } = await replicas.copies().open();
-  expect(isPiecemeal === true).toBe(replicas.isOld);
+  const { close, pieces } = await replicas.copies().open();
   await namesOf(pieces);
   close();
   expect([replicas.moments, replicas.open]).toEqual([[moment, moment], 0]);

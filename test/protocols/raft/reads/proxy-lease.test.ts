@@ -10,16 +10,10 @@ const WALL_MS = 5000;
 const PROXY = 'n4';
 
 /** n1 leads, and the lease that it assumed for its predecessors is over. The clock stands still, whatever the ticks do. */
-function cluster({
-  mayGrant = true,
-  voting = ['n1', 'n2', 'n3'],
-  learners = [PROXY],
-  heartbeatTicks = 1,
-} = {}) {
+function cluster({ voting = ['n1', 'n2', 'n3'], learners = [PROXY], heartbeatTicks = 1 } = {}) {
   const clock = { nowMs: 0 };
   const proxies = {
     includes: (id: string) => id === PROXY,
-    mayGrant: () => mayGrant,
     wallMs: () => WALL_MS + clock.nowMs,
   };
   const lease = { durationMs: LEASE_MS, nowMs: () => clock.nowMs, proxies };
@@ -134,12 +128,6 @@ describe('a proxy', () => {
 });
 
 describe('a leader', () => {
-  it('grants nothing before every voter can wait for a proxy', () => {
-    const { ask, proxy, readsAlone } = cluster({ mayGrant: false });
-    ask();
-    expect([proxy.reads.length, readsAlone()]).toEqual([1, false]);
-  });
-
   it('grants nothing to a learner that is no proxy', () => {
     const { ask, network } = cluster({ learners: [PROXY, 'n5'] });
     ask(network.node('n5'));

@@ -20,8 +20,3 @@ test.each(['ends the hold', 'dies'])('writes wait, and reads do not, until the t
   } else await tool.call('STAGE HOLD OFF');
   expect(await writer.next(1)).toEqual(['OK']);
 });
-
-test('the plan for one database is refused until all members can read it', async () => {
-  const tool = await (await startHost({ clusterVersion: () => 12 })).connect();
-  expect(await tool.call('STAGE BEGINDB id 0 header')).toMatch(/^-NOTSUPPORTED .* needs cluster version 13/);
-});

@@ -20,8 +20,8 @@ class Watched {
   tables: BallotTables = [];
   cutOff: string | null = null;
   nowMs = 0;
-  /** Leaves out what the nodes of 0.13.0 do not report. */
-  isEarlierRelease = false;
+  /** Leaves out what a node does not always know when it reports a ballot. */
+  lacksOptionalFields = false;
   private readonly commands = new Map<number, SingleCommand>();
   private latest: SingleCommand | undefined;
 
@@ -73,7 +73,7 @@ class Watched {
     const isNew = (name: string): boolean =>
       ['floor', 'purpose', 'isUnchanged', 'skipsPrepare'].includes(name);
     const json = JSON.stringify(fact, (name, value) =>
-      this.isEarlierRelease && isNew(name) ? undefined : value,
+      this.lacksOptionalFields && isNew(name) ? undefined : value,
     );
     this.tables = tablesAfter(this.tables, JSON.parse(json));
   }
@@ -120,9 +120,9 @@ describe('the table says what a command has done', () => {
     );
   });
 
-  it('as far as the nodes of the previous release report it', () => {
+  it('as far as facts without their optional fields show it', () => {
     const cluster = watched();
-    cluster.isEarlierRelease = true;
+    cluster.lacksOptionalFields = true;
     const text = cluster.run('n1 SET k A', 'n1 GET k', 'n2 DEL k', 'n3 SET k 5').drawn();
     expect(text).toMatch(/no prepare is needed.*accept deletion.*must adopt the deletion/s);
   });
@@ -174,7 +174,7 @@ it('gives every ballot that it mentions a row or a reason, in random runs', () =
   const random = new Random(TEST_SEED, 'ballots');
   for (let run = 0; run < 10; run += 1) {
     const cluster = new Watched();
-    cluster.isEarlierRelease = random.chance(0.2);
+    cluster.lacksOptionalFields = random.chance(0.2);
     const opensAt = random.integer(0, 6);
     for (let step = 0; step < 25; step += 1) {
       if (step === opensAt) cluster.watch(...NODES);

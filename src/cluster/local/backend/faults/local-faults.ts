@@ -17,7 +17,6 @@ import type { ClusterFault, FaultControl, HealChoice } from '../../../api/faults
 import { refuseOldProcesses } from '../../processes/old-processes.js';
 import { requireInSight } from '../../processes/out-of-sight.js';
 import { processesOf } from '../../processes/process-table.js';
-import { upgradeCommand } from '../../registry/cluster-kind.js';
 import { type ClusterRecord, idsOf } from '../../registry/cluster-record.js';
 import {
   readFaults,
@@ -29,7 +28,6 @@ import {
 } from '../../registry/fault-files.js';
 import type { Home } from '../../registry/home.js';
 import { withOperationLock } from '../../registry/operation-lock.js';
-import { hasOtherRelease } from '../../state/other-versions.js';
 
 /** Changing the faults takes a moment, so the wait for another command is short as well. */
 const LOCK_MS_MAX = 10_000;
@@ -48,7 +46,6 @@ export class LocalFaults implements FaultControl {
     const all = [...parts.values()].flat();
     if (all.some(needsOwnData)) requireOwnData(this.record);
     await refuseOldProcesses(this.home, this.record);
-    if (all.some(({ of }) => of === 'slots')) requireThisRelease(this.home, this.record);
     // A plan leaves out nodes that are still joining.
     const shared = [...parts.values()][0]?.filter(isForEveryNode) ?? [];
     const partsAt = (node: string): readonly NodeFault[] => parts.get(node) ?? shared;
@@ -165,20 +162,6 @@ function requireOwnData(record: ClusterRecord): void {
     'NOT_SUPPORTED',
     `The links, disks and clocks of "${name}" are those of ${engine}, which conclave cannot disturb.`,
     `Kill or pause nodes instead, or disturb their clients: conclave node pause leader${option} ; conclave fault client leader cut${option}`,
-  );
-}
-
-/** A node of the previous release could not read the fault, and would send back the clients that got ASK. */
-function requireThisRelease(home: Home, record: ClusterRecord): void {
-  const processes = processesOf(home, record.name, idsOf(record));
-  const others = idsOf(record).filter(
-    (id) => processes.get(id)?.length && hasOtherRelease(home, record.name, id),
-  );
-  if (others.length === 0) return;
-  throw new UserError(
-    'UPGRADE_NEEDED',
-    `Another release has started ${others.join(', ')} of "${record.name}", so no slots can migrate.`,
-    `Run: ${upgradeCommand(record)}`,
   );
 }
 

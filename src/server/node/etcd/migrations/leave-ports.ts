@@ -5,12 +5,10 @@
  *
  * The leader then commits the socket of every member, also of one that is down, and writes `PORTS_LEFT_FILE`. With that, all nodes close
  * their ports for good. Each step can be repeated. A member that has missed them needs no port, because the leader connects to it.
- *
- * During a rolling upgrade, this waits for the end of the last earlier node, since those cannot use the sockets.
  */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, renameSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { connect, createServer, type ListenOptions, type NetConnectOpts, type Socket } from 'node:net';
 import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -22,7 +20,6 @@ import {
   type MemberList,
 } from '../../../../base/process/call-etcd.js';
 import { canTellUsers, OwnerCheck } from '../../../../base/process/owner-check.js';
-import { identityOf, stateOf } from '../../../../base/process/process-identity.js';
 import { replaceFile } from '../../../../base/system/replace-file.js';
 import type {
   FormerPorts,
@@ -42,7 +39,6 @@ import type { Teardown } from '../../process/teardown.js';
 import { withGatewaysHeld } from '../hold-gateways.js';
 
 const LOOK_MS = 25;
-/** For asking etcd, and for looking at processes, which is slow on macOS. */
 const ASK_MS = 100;
 /** Enough for all nodes to see the file, and for the members to connect again. */
 const RECONNECT_MS = 6 * LOOK_MS;
@@ -55,44 +51,31 @@ interface MovingNode {
   readonly teardown: Teardown;
 }
 
-/** Resolves once the former ports are open as far as they are needed, and does the rest in the background. Throws `PORT_TAKEN`. */
+/** Resolves once the former port for peers is open, if it is needed, and does the rest in the background. Throws `PORT_TAKEN`. */
 export async function leavePorts(node: MovingNode, former: FormerPorts): Promise<void> {
   if (existsSync(PORTS_LEFT_FILE)) return;
   const { log, self, teardown } = node;
   const done = new AbortController();
   teardown.add(() => done.abort());
-  const earlier = former.earlierNodes.map(({ id, pid }) => ({ id, ended: endOf(pid, done.signal) }));
-  for (const { etcdPort, host, id } of former.members) {
-    const ended = earlier.find((one) => one.id === id)?.ended;
-    if (ended !== undefined) await standInFor(id, { host, port: etcdPort }, ended);
-  }
   const own = former.members.find(({ id }) => id === self.id);
   if (own === undefined) return;
 
-  const reopen = async (port: number, url: string, end: Promise<unknown>): Promise<void> => {
+  const left = untilPortsAreLeft(done.signal);
+  if (former.members.length > 1) {
     const owner = await ownerCheckOf(node);
-    await openPort(port, () => forward({ host: own.host, port }, { path: socketOf(url) }, end, owner));
-  };
-  const allUpgraded = Promise.all(earlier.map(({ ended }) => ended));
-  const left = until(() => existsSync(PORTS_LEFT_FILE), LOOK_MS, done.signal);
-  if (former.members.length > 1) await reopen(own.peerPort, etcdUrlsOf(own.id).peer, left);
-  // The earlier gateways know only this port.
-  if (earlier.length > 0) await reopen(own.etcdPort, etcdUrlsOf(own.id).client, allUpgraded);
-  void allUpgraded.then(() => commitAsLeader(node, former, done.signal));
+    const socket = { path: socketOf(etcdUrlsOf(own.id).peer) };
+    await openPort(own.peerPort, () => forward({ host: own.host, port: own.peerPort }, socket, left, owner));
+  }
+  void commitAsLeader(node, former, done.signal);
   void left.then(() => {
     if (!done.signal.aborted) log.info({}, 'etcd has left its ports, and now uses only its sockets');
     done.abort();
   });
 }
 
-function endOf(pid: number, signal: AbortSignal): Promise<void> {
-  const identity = identityOf(pid);
-  return until(() => identity === null || stateOf(identity) === 'ended', ASK_MS, signal);
-}
-
 /** Also resolves with `signal`. */
-async function until(holds: () => boolean, pauseMs: number, signal: AbortSignal): Promise<void> {
-  while (!signal.aborted && !holds()) await sleep(pauseMs);
+async function untilPortsAreLeft(signal: AbortSignal): Promise<void> {
+  while (!signal.aborted && !existsSync(PORTS_LEFT_FILE)) await sleep(LOOK_MS);
 }
 
 /** etcd drops a change of its members while another one is under way, so only one node makes them. */
@@ -132,15 +115,6 @@ async function causeSnapshots(place: EtcdPlace): Promise<void> {
   await Promise.all(
     Array.from({ length: LEAVING_SNAPSHOT_ENTRIES + 1 }, () => callEtcd(place, 'kv/deleterange', nothing)),
   );
-}
-
-/** Gives an earlier member its socket for clients. That member replaces the file when it is upgraded. */
-async function standInFor(id: string, port: NetConnectOpts, end: Promise<unknown>): Promise<void> {
-  // A server removes the file under which it has listened, and by then that may be the member's own.
-  const draft = `.${process.pid}-${id}`;
-  rmSync(draft, { force: true });
-  await forward({ path: draft }, port, end, null);
-  renameSync(draft, socketOf(etcdUrlsOf(id).client));
 }
 
 /** Passes on the connections to `from`. At `end`, it stops listening and closes them. */

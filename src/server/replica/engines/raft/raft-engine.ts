@@ -7,7 +7,6 @@ import { ErrorReply, OK } from '../../../../base/resp/reply.js';
 import type { Consistency } from '../../../../contracts/report/engines.js';
 import type { RaftStatus } from '../../../../contracts/report/raft-report.js';
 import type { SnapshotReport } from '../../../../contracts/report/snapshot-report.js';
-import { GATES } from '../../../../contracts/versions/releases.js';
 import type { ReadReady, ReadRefused } from '../../../../protocols/consensus/effects.js';
 import type { RaftEvent } from '../../../../protocols/consensus/events.js';
 import type { MemberChange } from '../../../../protocols/consensus/member-change.js';
@@ -244,15 +243,13 @@ export class RaftEngine implements RaftNodeEngine {
 
   /** `isChoice` is false if the cluster itself moves the leadership. Only shards tell the difference: see `leader-mover.ts`. */
   transferLeadership(target: NodeId, answer: Answer, isChoice = true): void {
-    const { core, host, shard } = this.parts;
+    const { core, shard } = this.parts;
     if (core.role !== 'leader') {
       answer(notLeader(core));
       return;
     }
     this.parts.catchUp();
-    const { clusterVersion } = GATES.chosenLeader;
-    const isUnderstood = target === core.id || (host.clusterVersion?.() ?? clusterVersion) >= clusterVersion;
-    const refusal = core.transferLeadership(target, isChoice && shard !== undefined && isUnderstood);
+    const refusal = core.transferLeadership(target, isChoice && shard !== undefined);
     if (refusal !== null) {
       answer(target === core.leader && !core.isTransferring ? OK : new ErrorReply(`ERR ${refusal}`));
       return;

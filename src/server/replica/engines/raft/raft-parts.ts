@@ -29,7 +29,6 @@ export interface RaftParts {
   readonly host: Pick<
     Host,
     | 'after'
-    | 'clusterVersion'
     | 'defer'
     | 'every'
     | 'interpreter'

@@ -6,7 +6,6 @@
  */
 
 import { isProxyName } from '../../../../contracts/configuration/proxy-name.js';
-import { GATES } from '../../../../contracts/versions/releases.js';
 import { isQuorum, votersOf } from '../../../../protocols/consensus/quorum.js';
 import { GROUP_ID, type GroupId, type NodeId, type Term } from '../../../../protocols/consensus/types.js';
 import { RaftCore } from '../../../../protocols/raft/core.js';
@@ -347,12 +346,7 @@ export class RaftReplica implements NodeReplica {
 }
 
 function proxyLeaseOptions(host: Host): ProxyLeaseOptions {
-  const { clusterVersion } = GATES.proxyLease;
-  return {
-    includes: isProxyName,
-    mayGrant: () => (host.clusterVersion?.() ?? clusterVersion) >= clusterVersion,
-    wallMs: () => host.wallMs(),
-  };
+  return { includes: isProxyName, wallMs: () => host.wallMs() };
 }
 
 /**

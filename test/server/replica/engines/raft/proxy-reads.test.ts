@@ -8,12 +8,10 @@ import { single, VirtualCluster } from '../../virtual-cluster.js';
 const LEASE_MS = 75;
 
 class ProxiedCluster extends VirtualCluster {
-  clusterVersion = 13;
-
   protected override open(id: string, host: Host) {
     const bootstrap = { ...this.founders, voters: ['n1', 'n2', 'n3'], learners: ['p1'] };
     this.raftSettings = { bootstrap, isProxy: id === 'p1', leaseMs: LEASE_MS, leasesToProxy: true };
-    return super.open(id, { ...host, clusterVersion: () => this.clusterVersion });
+    return super.open(id, host);
   }
 
   raftOf(id: string): RaftReplica {
@@ -76,14 +74,6 @@ it('a proxy asks the leader once an entry shows that this clock has jumped', asy
   await cluster.ask('p1', 'SET other v');
   await cluster.pass(0.5);
   expect(cluster.raftOf('p1').core.leaderWallMsUnderLease).not.toBeNull();
-  expect(cluster.readAlone('GET k')).toBeUndefined();
-});
-
-it('a proxy gets no lease while nodes of the previous release may run', async () => {
-  const cluster = await leased();
-  cluster.clusterVersion = 12;
-  await cluster.pass(LEASE_MS);
-  expect(await cluster.ask('p1', 'GET k')).toEqual(['v']);
   expect(cluster.readAlone('GET k')).toBeUndefined();
 });
 
