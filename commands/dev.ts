@@ -30,7 +30,7 @@ export default class Dev extends StartCommand {
   static override description =
     `Starts the cluster if needed, and runs everything after "--" with REDIS_URL and the other variables of "conclave env". Without a command, stays in the foreground and prints the events of the cluster, as a Procfile needs it.
 
-A cluster that "dev" started stops when its last user has ended, even by SIGKILL. Its users are "dev", a daemon of your command that is connected to it, and the commands on its data, which start it again. After "conclave up", it keeps running. A new cluster gets a standalone endpoint, or a plain one with shards, unless you choose otherwise. "conclave init" gives each checkout a cluster of its own.
+A cluster that "dev" started stops when its last user has ended, even by SIGKILL. Its users are "dev", a daemon of your command that is connected to it, and the commands on its data, which start it again. After "conclave up", it keeps running. "conclave init" gives each checkout a cluster of its own.
 
 Prints a note if a launcher would drop the variables, if a variable still points to another local Redis, if a process of the command connects to another local Redis, if a client sends a Redis command that the cluster does not support, if the cluster fails a client without an injected fault, if the command ends and no client has come, and once if writes wait for a slow disk. To turn these off: conclave config set dev-notes off
 

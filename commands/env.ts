@@ -25,7 +25,7 @@ const LOOK_MS = 100;
 export default class Env extends BaseCommand {
   static override summary = 'Print environment variables with the addresses of a cluster.';
   static override description =
-    'Prints commands for your shell that set the variables of "conclave run": REDIS_URL, REDIS_HOST, REDIS_PORT and REDIS_PASSWORD for Redis clients (the endpoint if the cluster has one, else its first node), CONCLAVE_NODES with the addresses of all nodes, and CONCLAVE_CLUSTER and CONCLAVE_HOME for later conclave commands. If there is a password and the output goes to a file, it makes the file readable only by its owner.\n\nIn a project, it also sets the variables of "env" in conclave.config.json. Before the first start there, it reserves the address that the cluster will get.';
+    'Prints commands for your shell that set the variables of "conclave run": REDIS_URL, REDIS_HOST, REDIS_PORT and REDIS_PASSWORD for Redis clients (the endpoint, or after --no-endpoint the first node), CONCLAVE_NODES with the addresses of all nodes, and CONCLAVE_CLUSTER and CONCLAVE_HOME for later conclave commands. If there is a password and the output goes to a file, it makes the file readable only by its owner.\n\nIn a project, it also sets the variables of "env" in conclave.config.json. Before the first start there, it reserves the address that the cluster will get.';
   static override examples = [
     'eval "$(<%= config.bin %> env)"',
     '<%= config.bin %> env --shell fish | source',
@@ -65,7 +65,7 @@ export default class Env extends BaseCommand {
       throw usageError(
         'USAGE',
         '--host needs the endpoint, because the nodes listen only on loopback.',
-        'Add it: conclave up --standalone',
+        `Add it: conclave up --${backend?.sharding ? 'endpoint' : 'standalone'}${backend ? clusterOption(backend) : ''}`,
       );
     const seen = flags.host === undefined ? address : withHost(address, flags.host);
     const variables = environmentOf(seen, this.clusters.files.folder, project?.env);

@@ -51,12 +51,7 @@ Exits with code 1 if there is a finding that is not accepted, or if nothing was 
     checkCommand(command);
     checkExploreFlags(flags);
     const stdio = inheritedDescriptors();
-    const wanted = await this.wanted(flags, {
-      nodes: 1,
-      endpoint: true,
-      standalone: true,
-      isExploring: true,
-    });
+    const wanted = await this.wanted(flags, { nodes: 1, isExploring: true });
     const timeoutMs = this.timeoutMs(flags);
     await this.withNotes(flags, command, async (notes) => {
       const setup = { context, command, stdio, ...wanted, faults: flags.fault ?? [], timeoutMs, notes };

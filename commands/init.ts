@@ -66,7 +66,7 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
     const content = {
       ...(existsSync(SCHEMA) && { $schema: SCHEMA }),
       nodes: 3,
-      ...(survey.cluster === null ? { standalone: true } : CLUSTER_LAYOUT),
+      ...(survey.cluster !== null && CLUSTER_LAYOUT),
       data: [],
       ...additions,
     };

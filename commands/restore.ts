@@ -22,7 +22,6 @@ Returns when the cluster has all keys; connect applications only then. After a f
 If the backup lacks the content of some keys, it names them, restores the others, and exits with code 1.`;
   static override examples = [
     '<%= config.bin %> restore monday.backup --cluster monday',
-    '<%= config.bin %> restore monday.backup --cluster monday --standalone',
     '<%= config.bin %> restore - --cluster monday < monday.backup',
     '<%= config.bin %> restore monday.backup --cluster big --nodes 5',
     '<%= config.bin %> restore monday.backup --cluster split --nodes 5 --shards 16',

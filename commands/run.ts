@@ -15,25 +15,25 @@ export default class Run extends TemporaryCommand {
   static override description =
     `Starts a temporary cluster, runs everything after "--", and deletes the cluster when the command ends, or if conclave itself is killed.
 
-The command finds the cluster in its environment: REDIS_URL, or REDIS_HOST, REDIS_PORT and REDIS_PASSWORD, have the endpoint or else the first node, and CONCLAVE_NODES lists all of them as HOST:PORT,HOST:PORT. Every conclave command that it runs works on this cluster. If it sends a Redis command that the cluster does not support, or the cluster fails it without an injected fault, a note says so, unless the setting dev-notes is off.
+The command finds the cluster in its environment: REDIS_URL, or REDIS_HOST, REDIS_PORT and REDIS_PASSWORD, name its endpoint, and CONCLAVE_NODES lists the nodes as HOST:PORT,HOST:PORT. Every conclave command that it runs works on this cluster. If it sends a Redis command that the cluster does not support, or the cluster fails it without an injected fault, a note says so, unless the setting dev-notes is off.
 
-With --standalone, the command sees one ordinary Redis that survives the loss of a node. With --chaos or --schedule, faults strike while the command runs. If it fails, conclave prints the faults and the command that repeats them, and keeps the schedule and the logs of the nodes. With any faults, the caches of Go, Nx, Turborepo and Wireit are off, so that the tests really run.
+Without shards, the command sees one ordinary Redis that survives the loss of a node. With --chaos or --schedule, faults strike while the command runs. If it fails, conclave prints the faults and the command that repeats them, and keeps the schedule and the logs of the nodes. With any faults, the caches of Go, Nx, Turborepo and Wireit are off, so that the tests really run.
 
---explore works like "conclave explore", but counts the whole command as one test, and lets no injected error excuse a failure. --explore implies --standalone, unless there are shards or you give --endpoint or --no-endpoint.
+--explore works like "conclave explore", but counts the whole command as one test, and lets no injected error excuse a failure.
 
 Exits with the code of the command, with 128 plus the number of the signal that ended it, or with 127 if it does not exist. With --explore, exits with code 1 if a run failed or hung, also the one without faults. With --json, the report of --explore and errors of conclave are JSON.`;
   static override examples = [
     '<%= config.bin %> run --project -- npm test',
-    '<%= config.bin %> run --standalone -- npm test',
-    '<%= config.bin %> run --standalone --port 6379 -- pytest',
+    '<%= config.bin %> run -- npm test',
+    '<%= config.bin %> run --port 6379 -- pytest',
     '<%= config.bin %> run --explore -- ./check-orders',
-    '<%= config.bin %> run --standalone --chaos --runs 20 --shrink -- npm test',
-    '<%= config.bin %> run --standalone --chaos --like redis -- npm test',
+    '<%= config.bin %> run --chaos --runs 20 --shrink -- npm test',
+    '<%= config.bin %> run --chaos --like redis -- npm test',
     '<%= config.bin %> run --schedule outage.txt -- npm test',
     '<%= config.bin %> run --nodes 5 --engine paxos -- pytest',
     '<%= config.bin %> run --nodes 5 --shards 16 --redirects -- npm test',
     '<%= config.bin %> run --fault "delay 10ms" --fault "drop --probability 0.01" -- go test ./...',
-    "<%= config.bin %> run --standalone -- sh -c 'conclave node kill leader && redis-cli -u $REDIS_URL set a 1'",
+    "<%= config.bin %> run -- sh -c 'conclave node kill leader && redis-cli -u $REDIS_URL set a 1'",
   ];
 
   static override needsProcess = true;
@@ -66,11 +66,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     const stdio = inheritedDescriptors();
     checkRunExploreFlags(flags);
     const isExploring = flags.explore === true;
-    const wanted = await this.wanted(flags, {
-      endpoint: flags.chaos || flags.schedule !== undefined || isExploring,
-      standalone: isExploring,
-      isExploring,
-    });
+    const wanted = await this.wanted(flags, { isExploring });
     const schedules = await schedulesOf(flags, wanted.cluster.engine ?? 'raft', context);
     const timeoutMs = this.timeoutMs(flags);
     await this.withNotes(flags, args.command, async (notes) => {

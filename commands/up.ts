@@ -15,19 +15,18 @@ export default class Up extends StartCommand {
   static override description =
     `Creates a cluster, restarts a stopped one with its data, or starts the missing nodes of a running one. The nodes are processes that keep running after this command. Returns when the cluster is ready: it has a leader, with shards one for each, or, under Paxos, every node reaches a majority. Of a cluster that was attached with --gateway, it starts the gateway.
 
-For an application that is written for a single Redis, use --standalone: one port for the whole cluster, which answers as an ordinary Redis. In a project, conclave.config.json sets these flags: see "conclave init".
+Applications connect to the endpoint: one port for the whole cluster, which answers as an ordinary Redis, or with shards as a node of a Redis Cluster. The cluster remembers --no-endpoint and --no-standalone. In a project, conclave.config.json sets these flags: see "conclave init".
 
 Nodes that cannot start are reported, and the others keep running. Exits with code 1 only if those are not a majority, of the cluster or of a shard. After any other failure or an interruption, everything that was started is rolled back.`;
 
   static override examples = [
-    '<%= config.bin %> up --standalone',
     '<%= config.bin %> up',
-    '<%= config.bin %> up --standalone --port 6379',
-    '<%= config.bin %> up --standalone --keep-connections',
-    '<%= config.bin %> up --standalone --data fixtures/keys.redis',
-    '<%= config.bin %> up --standalone --bind 0.0.0.0 --password-file secret.txt',
+    '<%= config.bin %> up --port 6379',
+    '<%= config.bin %> up --no-standalone',
+    '<%= config.bin %> up --data fixtures/keys.redis',
+    '<%= config.bin %> up --bind 0.0.0.0 --password-file secret.txt',
     '<%= config.bin %> up --nodes 5 --cluster big',
-    '<%= config.bin %> up --nodes 5 --shards 16 --endpoint',
+    '<%= config.bin %> up --nodes 5 --shards 16',
     '<%= config.bin %> up --engine paxos --cluster leaderless',
     '<%= config.bin %> up --engine etcd --cluster store',
     '<%= config.bin %> up --tempo slow',

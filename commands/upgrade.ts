@@ -24,7 +24,11 @@ Safe to interrupt: run it again to finish. An upgraded cluster cannot go back.`;
       controlOf(backend).upgrade({ timeoutMs, signal }, (step) => this.print(`${step}\n`)),
     );
     this.print(`Cluster "${result.cluster}" ${OUTCOMES[result.outcome]} conclave ${result.version}.\n`);
-    const mode = describeMode(backend.mode, backend.engine, backend.endpointPort !== null);
+    const { endpointPort, engine, isAttached } = backend;
+    const lacking = endpointPort === null && !isAttached ? 'no endpoint' : '';
+    const mode = [lacking, describeMode(backend.mode, engine, endpointPort !== null)]
+      .filter(Boolean)
+      .join(', ');
     if (result.outcome === 'upgraded' && mode !== '')
       this.remark(
         `It keeps its mode: ${mode}.\nTo get the defaults for all that you have not chosen, run: conclave down${clusterOption(backend)} && conclave up${clusterOption(backend)}\n`,

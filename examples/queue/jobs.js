@@ -1,7 +1,7 @@
 // Adds 10,000 jobs to a BullMQ queue while workers run them. Exits with code 1 if an acknowledged job is lost.
 //
 //   npm install --prefix examples/queue
-//   conclave run --standalone --chaos -- node examples/queue/jobs.js [JOBS]
+//   conclave run --chaos -- node examples/queue/jobs.js [JOBS]
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Queue, Worker } from 'bullmq';
 

@@ -3,8 +3,8 @@
 //
 //   conclave explore -- node examples/retry/shop.js --short
 //   conclave explore -- node examples/retry/shop.js --short --fixed
-//   conclave run --standalone --chaos --runs 20 --shrink -- node examples/retry/shop.js
-//   conclave run --standalone --chaos --runs 20 -- node examples/retry/shop.js --fixed
+//   conclave run --chaos --runs 20 --shrink -- node examples/retry/shop.js
+//   conclave run --chaos --runs 20 -- node examples/retry/shop.js --fixed
 import { Redis } from 'ioredis';
 import { addSale, addSaleOnce, retry } from './till.js';
 

@@ -1,10 +1,11 @@
 /**
  * Runs commands on real clusters in a temporary home folder. `remove` kills all their nodes. A cluster that `up` creates here gets a
- * timing at which a busy machine causes no election, unless the test asks for another.
+ * timing at which a busy machine causes no election, unless the test asks for another. Outside a project, it has no
+ * endpoint unless the test asks for one, with a flag or with `endpoint: 'default'`.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,6 +14,7 @@ import { findNodeProcesses } from '../../src/cluster/local/processes/process-tab
 import { realHome } from '../../src/cluster/local/real-machine/real-machine.js';
 import { eventually } from '../eventually.js';
 import { runInProcess } from '../ui/cli/commands-in-process.js';
+import { isNewCluster, withNodesOnly } from './nodes-only.js';
 
 const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
 /** A killed process ends at once, unless it waits for a disk. */
@@ -27,6 +29,8 @@ export interface ConclaveOptions {
   readonly program?: string | undefined;
   /** `default` is the product's own timing. Use it only if the test is about that, or has to wait for elections. */
   readonly timing?: 'steady' | 'default' | undefined;
+  /** `default` leaves it to the product whether a new cluster gets an endpoint. */
+  readonly endpoint?: 'on request' | 'default' | undefined;
 }
 
 export interface Outcome {
@@ -57,10 +61,12 @@ export class Conclave {
   readonly home = realHome(realpathSync(mkdtempSync(join(tmpdir(), 'conclave-cli-'))));
   private readonly program: string;
   private readonly isSteady: boolean;
+  private readonly hasNodesOnly: boolean;
 
-  constructor({ program = RUN, timing = 'steady' }: ConclaveOptions = {}) {
+  constructor({ program = RUN, timing = 'steady', endpoint = 'on request' }: ConclaveOptions = {}) {
     this.program = program;
     this.isSteady = timing === 'steady';
+    this.hasNodesOnly = endpoint === 'on request';
   }
 
   /** Starts a command as a process and collects its output in `outcome`. */
@@ -74,7 +80,7 @@ export class Conclave {
     const command = [
       ...(options.wrapper === undefined ? [] : [process.execPath]),
       this.program,
-      ...this.timed(args),
+      ...this.completed(args, options),
     ];
     const child = spawn(program, [...before, ...command], {
       env: { ...inherited, CONCLAVE_HOME: this.home.folder, ...options.env },
@@ -106,7 +112,7 @@ export class Conclave {
    */
   async run(args: readonly string[], options: RunOptions = {}): Promise<Outcome> {
     const isOwnProcess = Object.keys(options).length > 0 || this.program !== RUN;
-    const outcome = isOwnProcess ? null : await runInProcess(this.home, this.timed(args));
+    const outcome = isOwnProcess ? null : await runInProcess(this.home, this.completed(args, options));
     if (outcome === null) return this.start(args, options).outcome;
     return { ...outcome, stdout: outcome.stdout.toString('latin1') };
   }
@@ -140,11 +146,15 @@ export class Conclave {
     return { exit: code, ...error };
   }
 
+  /** A folder of its own may be a project, whose file a flag would override. */
+  private completed(args: readonly string[], { cwd }: RunOptions): readonly string[] {
+    return this.timed(this.hasNodesOnly && cwd === undefined ? withNodesOnly(this.home, args) : args);
+  }
+
   /** An existing cluster keeps its timing. */
   private timed(args: readonly string[]): readonly string[] {
     if (!this.isSteady || args[0] !== 'up' || args.some((word) => TIMING_FLAG.test(word))) return args;
-    const name = args.find((_, at) => ['-c', '--cluster'].includes(args[at - 1] ?? '')) ?? 'default';
-    return existsSync(this.home.recordFile(name)) ? args : ['up', ...STEADY_LEADER, ...args.slice(1)];
+    return isNewCluster(this.home, args) ? ['up', ...STEADY_LEADER, ...args.slice(1)] : args;
   }
 
   pids(): number[] {

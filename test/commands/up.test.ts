@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { ENDPOINT } from '../../src/cluster/local/registry/endpoint-file.js';
 import { certify, saveCertified } from '../certificates.js';
 import { dies, hangs, isDeaf, once } from '../cluster/local/memory/behaviours.js';
-import { Desk, deskAfter } from '../cluster/local/memory/desk.js';
+import { Desk, deskAfter, plainDeskAfter } from '../cluster/local/memory/desk.js';
 import { temporaryFolder } from '../temporary-folder.js';
 import { testFlagCoverage } from './flag-coverage.js';
 import { testOperationFlags } from './operation-flags.js';
@@ -98,6 +98,49 @@ test('up says once that a setting has no effect on the engine', async () => {
   const desk = new Desk();
   expect((await desk.type('up --nodes 1 --engine paxos --lease-reads')).stderr).toContain('has no effect');
   expect((await desk.type('up --lease-reads')).stderr).toBe('');
+});
+
+test.for([
+  ['', true],
+  [' --nodes 1', true],
+  [' --engine paxos', true],
+  [' --tempo slow', true],
+  [' --base-port 9000', true],
+  [' --shards 4', undefined],
+] as const)(
+  'after up%s, REDIS_URL names an endpoint that keeps its connections',
+  async ([flags, standalone]) => {
+    const desk = await plainDeskAfter();
+    const { endpoint } = await desk.json(`up${flags}`);
+    expect([endpoint?.reachable, endpoint?.standalone, endpoint?.proxy?.process]).toEqual([
+      true,
+      standalone,
+      'running',
+    ]);
+    expect(await desk.json('env')).toMatchObject({ REDIS_URL: `redis://127.0.0.1:${endpoint?.port}` });
+  },
+);
+
+test('a cluster remembers --no-endpoint and --no-standalone, also when its record is lost', async () => {
+  const desk = await plainDeskAfter('up --nodes 1 --no-endpoint', 'down', 'up');
+  expect(desk.running()).toEqual(['n1']);
+  desk.files.remove(desk.home.recordFile('default'));
+  await desk.findings('doctor --fix');
+  expect((await desk.json('up')).endpoint).toBeUndefined();
+  await desk.output('up --standalone', 'up --no-standalone', 'down');
+  const { endpoint } = await desk.json('up');
+  expect([endpoint?.reachable, endpoint?.standalone]).toEqual([true, undefined]);
+  await desk.output('up --no-endpoint', 'down', 'up');
+  expect(desk.running()).toEqual(['n1']);
+});
+
+test('up --no-wait does not wait for the proxy, and says how to get it', async () => {
+  const desk = await plainDeskAfter();
+  const { stderr, tookMs } = await desk.type('up --no-wait --tempo slow');
+  expect(tookMs).toBeLessThan(desk.record().electionTimeoutMs);
+  expect(stderr).toContain('keeps its connections only after: conclave up\n');
+  expect(desk.running()).toEqual([ENDPOINT, 'n1', 'n2', 'n3']);
+  expect(await desk.output('up')).toContain('now has a proxy');
 });
 
 test('up --endpoint, --port and --standalone change the endpoint until --no-endpoint', async () => {

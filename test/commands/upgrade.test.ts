@@ -69,6 +69,12 @@ test('upgrade says that a restart brings the defaults which a cluster lacks', as
   expect(await desk.output('status')).toContain('\nmode background sync, no kept connections\n');
 });
 
+test('upgrade adds no endpoint, and says that the cluster lacks one', async () => {
+  const desk = await clusterOf(EARLIER, 'up --nodes 1');
+  expect((await desk.type('upgrade')).stderr).toContain('It keeps its mode: no endpoint.');
+  expect(desk.running()).toEqual(['n1']);
+});
+
 test('upgrade does not begin while a node is paused or cut off', async () => {
   const desk = await clusterOf(EARLIER, 'up', 'node pause n3');
   const pids = desk.pids();

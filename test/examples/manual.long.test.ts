@@ -127,7 +127,7 @@ function openShell(): (
   step: Step,
   meanwhile?: () => Promise<void>,
 ) => Promise<{ code: number | null; output: string }> {
-  const conclave = new Conclave();
+  const conclave = new Conclave({ endpoint: 'default' });
   onTestFinished(() => conclave.remove());
   const project = join(conclave.home.folder, 'project');
   const bin = join(project, 'bin');

@@ -44,6 +44,11 @@ const STATUS = {
     leaseReads: true,
     adaptiveHeartbeat: true,
   },
+  keepConnections: true,
+  endpoint: {
+    ...{ host: '127.0.0.1', port: 7404, standalone: true, process: 'running', reachable: true, pid: 4244 },
+    proxy: { id: 'p1', process: 'running', reachable: true, role: 'learner', leader: 'n1', faults: [] },
+  },
   nodes: [1, 2, 3].map((number) => ({
     ...{ id: `n${number}`, process: 'running', reachable: true, role: number === 1 ? 'leader' : 'follower' },
     ...{ term: 1, leader: 'n1', commitIndex: 1, lastApplied: 1, lastLogIndex: 1, lag: 0, faults: [] },

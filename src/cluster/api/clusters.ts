@@ -68,11 +68,8 @@ export interface UpRequest {
   readonly operation?: Operation;
   /** The values of `usedKeys` in this request come from the project's file, so an existing cluster need not match them. */
   readonly project?: { readonly summary: ProjectSummary; readonly usedKeys: readonly string[] };
-  /**
-   * By default the cluster runs until `down`. For `dev` and `wake`, it runs while it has users, and `dev` gives a new one an endpoint.
-   * `restore` does so in a project. `wake` and `recover` load no data.
-   */
-  readonly purpose?: 'dev' | 'wake' | 'recover' | 'restore';
+  /** By default the cluster runs until `down`. For `dev` and `wake`, it runs while it has users. `wake` and `recover` load no data. */
+  readonly purpose?: 'dev' | 'wake' | 'recover';
   /** False: return as soon as the processes have started. */
   readonly wait: boolean;
   /** False: keep everything after a failure, for inspection. */

@@ -8,7 +8,7 @@ export type Spelling = (name: string, value?: boolean | number | string) => stri
 export const asFlag: Spelling = (name, value = true) =>
   typeof value === 'boolean' ? `--${value ? '' : 'no-'}${name}` : `--${name} ${value}`;
 
-/** What is undefined does not change. `port`, `bind` and a true `standalone` also add the endpoint. */
+/** What is undefined does not change. */
 export type EndpointChoice = Pick<ClusterSettings, 'endpoint' | 'standalone' | 'port' | 'bind'> & {
   /** The endpoint gives up its port for one that conclave chooses. */
   readonly takesFreePort?: true;
@@ -17,6 +17,7 @@ export type EndpointChoice = Pick<ClusterSettings, 'endpoint' | 'standalone' | '
 /** The proxy is reached through the endpoint. */
 type WithProxy = EndpointChoice & Pick<ClusterSettings, 'keep-connections'>;
 
+/** Such a choice brings back an endpoint that was turned off. */
 export function asksForEndpoint(choice: WithProxy): boolean {
   const { bind, endpoint, port, standalone } = choice;
   return (
@@ -46,7 +47,7 @@ export function checkEndpointChoice(choice: WithProxy, hasShards: boolean, writt
     throw usageError(
       'USAGE',
       'A cluster with shards cannot be standalone: a single Redis combines any keys in a command, transaction or script, and shards cannot combine keys of several slots.',
-      `Use ${written('endpoint', true)} instead of ${written('standalone', true)}, or a cluster without shards.`,
+      `Leave out ${written('standalone', true)}, or use a cluster without shards.`,
     );
   }
   if (endpoint === false) {

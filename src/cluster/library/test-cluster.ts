@@ -4,11 +4,14 @@ import type { EngineName } from '../../contracts/report/engines.js';
 import type { ClusterAccess } from './client.js';
 
 export interface ClusterOptions {
-  /** Adds one address that survives the loss of any node; `url` and `environment` then name it. Default: false. */
+  /**
+   * By default, `url` and `environment` name the endpoint, one address that survives the loss of any node. With false, they name the first
+   * node. With true and without `standalone`, the endpoint answers as a node of a Redis Cluster.
+   */
   readonly endpoint?: boolean;
-  /** Adds the endpoint, which then answers as one Redis without cluster support. Not with `shards`. Default: false. */
+  /** The endpoint answers as one Redis, and not as a node of a Redis Cluster. Not with `shards`. Default: true without them. */
   readonly standalone?: boolean | undefined;
-  /** Adds the endpoint, and keeps its connections open while a majority of the nodes lives, or of each shard's replicas. Default: false. */
+  /** The endpoint keeps its connections open while a majority of the nodes lives, or of each shard's replicas. Default: false. */
   readonly keepConnections?: boolean | undefined;
   /** Sync each write to disk before acknowledging it. Without this, writes survive killed nodes but not a power failure. */
   readonly sync?: boolean | undefined;
@@ -16,9 +19,9 @@ export interface ClusterOptions {
   readonly leaseReads?: boolean | undefined;
   /** Fewer heartbeats while nothing happens, and a quicker failover after a kill. Ignored except under Raft. Default: true, except in slow motion. */
   readonly adaptiveHeartbeat?: boolean | undefined;
-  /** Adds the endpoint, on this port of `localhost`. If the port is taken, the start fails with `PORT_TAKEN`. By default a free one. */
+  /** The port of the endpoint on `localhost`. If the port is taken, the start fails with `PORT_TAKEN`. By default a free one. */
   readonly port?: number | undefined;
-  /** Adds the endpoint, which also listens on this IP address, such as `'0.0.0.0'`. Beyond loopback, it needs `password`. */
+  /** The endpoint also listens on this IP address, such as `'0.0.0.0'`. Beyond loopback, it needs `password`. */
   readonly bind?: string | undefined;
   /** What clients must send; `url` and `environment` contain it. By default there is none. */
   readonly password?: string | undefined;
@@ -156,7 +159,7 @@ export interface TestNode {
  */
 export interface TestCluster extends ClusterAccess {
   readonly nodes: readonly TestNode[];
-  /** Of the endpoint or else the first node, for any Redis client. Every node accepts every command. */
+  /** The address of the endpoint, for any Redis client. With `endpoint: false`, it is that of the first node. */
   readonly url: string;
   /** `REDIS_URL` and more, for programs that the test starts: the variables of `conclave run`. */
   readonly environment: Readonly<Record<string, string>>;

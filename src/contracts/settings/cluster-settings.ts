@@ -136,42 +136,38 @@ const TABLE = {
   standalone: {
     value: { type: 'switch', isNegatable: true },
     description:
-      'Add the endpoint, and let it answer as one ordinary Redis, for clients that are not written for a cluster. It stays until --no-standalone. Not with --shards.',
-    descriptionFor: {
-      run: 'Give the command the endpoint, and let it answer as one ordinary Redis, for clients that are not written for a cluster. Not with --shards.',
-    },
+      'Let the endpoint answer as one ordinary Redis (default without shards). If this is off, it answers as a node of a Redis Cluster, for cluster and Sentinel clients.',
     changes: 'at once',
   },
   endpoint: {
     value: { type: 'switch', isNegatable: true },
     description:
-      'Add one port for the whole cluster, which passes each connection to a node that can serve. It stays until --no-endpoint.',
-    descriptionFor: {
-      run: 'Give the command one address that survives the loss of a node (default: only with --chaos or --schedule, and for exploring).',
-    },
+      'Every cluster has an endpoint, one address that survives the loss of a node. Turn this off to leave it out, so that REDIS_URL names the first node. If you turn it on without "standalone", a new endpoint answers as a node of a Redis Cluster.',
+    default: true,
     changes: 'at once',
+    field: 'hasEndpoint',
   },
   port: {
     value: PORT,
     description:
-      'Add the endpoint, on this port of localhost, such as 6379. It is an error if the port is taken (default: a free port).',
+      'Port of the endpoint on localhost, such as 6379. It is an error if the port is taken (default: a free port).',
     changes: 'at once',
   },
   bind: {
     value: { type: 'address' },
     description:
-      'Add the endpoint, and let it also listen on this IP address, such as 0.0.0.0 for applications in containers. Beyond loopback, it needs a password.',
+      'Let the endpoint also listen on this IP address, such as 0.0.0.0 for applications in containers. Beyond loopback, it needs a password.',
     descriptionFor: {
-      file: 'Add the endpoint, and let it also listen on this IP address, such as 0.0.0.0 for applications in containers. Beyond loopback, it needs "conclave trust", and the cluster gets a generated password.',
+      file: 'Let the endpoint also listen on this IP address, such as 0.0.0.0 for applications in containers. Beyond loopback, it needs "conclave trust", and the cluster gets a generated password.',
     },
     changes: 'at once',
   },
   'keep-connections': {
     value: { type: 'switch', isNegatable: true },
-    description: `Let the endpoint keep its connections, ${KEPT_WHILE} (default with an endpoint). The flag also adds the endpoint.`,
+    description: `Let the endpoint keep its connections, ${KEPT_WHILE} (default).`,
     descriptionFor: {
-      file: `Let the endpoint keep its connections, ${KEPT_WHILE} (default with an endpoint: true).`,
-      run: `Add the endpoint, and let it keep its connections, ${KEPT_WHILE} (default: a node that fails closes them, as Redis does).`,
+      file: `Let the endpoint keep its connections, ${KEPT_WHILE} (default: true).`,
+      run: `Let the endpoint keep its connections, ${KEPT_WHILE} (default: a node that fails closes them, as Redis does).`,
     },
     default: true,
     temporaryDefault: false,

@@ -88,15 +88,9 @@ export function clusterWords({
   env,
   faults,
 }: Pick<TrialSetup, 'cluster' | 'env' | 'faults'>): readonly string[] {
-  const { endpoint = false, standalone, sync } = cluster;
   return [
     ...(env === undefined ? [] : ['--project']),
-    ...settingWords({
-      ...cluster,
-      sync: sync || undefined,
-      standalone: standalone || undefined,
-      endpoint: standalone ? undefined : endpoint,
-    }),
+    ...settingWords({ ...cluster, sync: cluster.sync || undefined }),
     ...faults.map((fault) => `--fault ${shellWord(faultValueOf(fault))}`),
   ];
 }

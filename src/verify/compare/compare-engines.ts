@@ -35,7 +35,15 @@ function runEngine(engine: EngineName, request: CompareRequest): Promise<EngineR
   return clusters.withTemporary(`compare-${engine}`, async (start) => {
     onProgress('starting');
     const backend = await start(
-      { ...CLASSIC_RAFT, engine, nodes: plan.nodes, ...zoneFlagsOf(plan), sync: true, wait: true },
+      {
+        ...CLASSIC_RAFT,
+        endpoint: false,
+        engine,
+        nodes: plan.nodes,
+        ...zoneFlagsOf(plan),
+        sync: true,
+        wait: true,
+      },
       signal,
     );
     await backend.waitFor(parseCondition('healthy'), { timeoutMs: HEALTHY_MS_MAX, signal });

@@ -9,7 +9,7 @@ export const WITHOUT_PROXY = ['--endpoint', '--no-keep-connections'];
 
 export class EndpointCluster extends Conclave {
   constructor() {
-    super({ timing: 'default' });
+    super({ timing: 'default', endpoint: 'default' });
     onTestFinished(() => this.remove());
   }
 

@@ -7,8 +7,8 @@ test.each(['basePort', 'port'])(
   async (option) => {
     const port = Number(process.env.CONCLAVE_BASE_PORT);
     const cluster = await startLocalCluster({ nodes: 1, [option]: port });
-    const { url } = cluster;
+    const { nodes, url } = cluster;
     await cluster.stop();
-    expect(new URL(url).port).toBe(String(port));
+    expect(option === 'port' ? Number(new URL(url).port) : nodes[0]?.port).toBe(port);
   },
 );

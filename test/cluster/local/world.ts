@@ -41,7 +41,7 @@ export class World {
   ): Promise<StartedCluster> {
     return bringUp(
       { home: this.home, backendOf: (record) => new LocalBackend(this.home, record) },
-      { name, password, rollback, settings, wait },
+      { name, password, rollback, settings: { endpoint: false, ...settings }, wait },
       { timeoutMs: 10_000, isPatient: false, ...options },
     );
   }

@@ -15,7 +15,7 @@ socket.on('data', () => socket.destroy()).on('error', () => {}).write('SET k v\\
 
 /** `program`: bin/run.js of another copy of conclave. */
 export async function outputFacts(lines: readonly string[], program?: string): Promise<readonly string[]> {
-  const conclave = new Conclave({ program, timing: 'default' });
+  const conclave = new Conclave({ program, timing: 'default', endpoint: 'default' });
   const folder = mkdtempSync(join(tmpdir(), 'conclave-surface-'));
   try {
     writeFileSync(join(folder, 'ok.ndjson'), historyOfRead(null));

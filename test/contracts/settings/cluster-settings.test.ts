@@ -31,7 +31,7 @@ test('the public type of the options has every setting', () => {
 test('the line that repeats a run has every setting that was given', () => {
   const cluster = { nodes: 1, 'election-timeout': 900, data: ['a b', 'c'], password: 'secret', wait: true };
   expect(clusterWords({ cluster, faults: [] }).join(' ')).toBe(
-    "--nodes 1 --no-endpoint --election-timeout 900 --data 'a b' --data c",
+    "--nodes 1 --election-timeout 900 --data 'a b' --data c",
   );
 });
 

@@ -42,7 +42,7 @@ async function upWithRelease({ env }: Site): Promise<void> {
   await execa(process.execPath, [program, 'up', '--nodes', '2', ...ENGINE.split(' ')], { env });
 }
 
-const up = (site: Site): Promise<unknown> => site.run('up');
+const up = (site: Site): Promise<unknown> => site.run('up --no-endpoint');
 
 const CASES: readonly Case[] = [
   {
@@ -74,7 +74,7 @@ const CASES: readonly Case[] = [
   },
   {
     kind: 'restore',
-    line: ({ backup }) => `restore ${backup} --nodes 1 ${ENGINE}`,
+    line: ({ backup }) => `restore ${backup} --nodes 1 --no-endpoint ${ENGINE}`,
     prepare: source,
     nodes: ['n1'],
   },

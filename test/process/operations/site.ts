@@ -13,6 +13,7 @@ import type { ClusterStatus } from '../../../src/cluster/api/status.js';
 import { LocalClusters } from '../../../src/cluster/local/local-clusters.js';
 import { findNodeProcesses } from '../../../src/cluster/local/processes/process-table.js';
 import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
+import { withNodesOnly } from '../../commands/nodes-only.js';
 import { runInProcess } from '../../ui/cli/commands-in-process.js';
 
 export const RUN = fileURLToPath(new URL('../../../bin/run.js', import.meta.url));
@@ -39,7 +40,10 @@ export class Site {
   async run(...lines: readonly string[]): Promise<string> {
     let output = '';
     for (const line of lines) {
-      const { code, stderr, stdout } = (await runInProcess(this.home, line.split(' ')))!;
+      const { code, stderr, stdout } = (await runInProcess(
+        this.home,
+        withNodesOnly(this.home, line.split(' ')),
+      ))!;
       output = `${stdout}${stderr}`;
       expect(code, `${line}: ${output}`).toBe(0);
     }

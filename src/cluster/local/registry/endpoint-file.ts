@@ -11,7 +11,7 @@ import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { NamedCluster } from '../../api/backend.js';
 import { clusterOption } from '../../api/clusters.js';
-import { asksForEndpoint, type EndpointChoice } from '../../api/endpoint.js';
+import type { EndpointChoice } from '../../api/endpoint.js';
 import type { Home } from './home.js';
 import { LOOPBACK } from './node-ports.js';
 import { writeJson } from './write-whole.js';
@@ -37,7 +37,7 @@ export function endpointAfter(
   present: EndpointSettings | null,
   choice: EndpointChoice,
 ): (Omit<EndpointSettings, 'port'> & Pick<EndpointChoice, 'port'>) | null {
-  if (choice.endpoint === false || (present === null && !asksForEndpoint(choice))) return null;
+  if (choice.endpoint === false || (present === null && !choice.endpoint)) return null;
   const keptPort = choice.takesFreePort ? undefined : present?.port;
   const { bind = present?.bind, port = keptPort, standalone = present?.standalone ?? false } = choice;
   return { port, standalone, bind: bind === LOOPBACK ? undefined : bind };

@@ -36,8 +36,7 @@ export async function withAddress(home: Home, request: UpRequest, observed: Obse
     (mayNeedOne ? await passwordForLackOfUsers(home, request, reservation) : undefined);
   const isUsable = reservation !== null && settings.endpoint !== false && settings.port === undefined;
   if (!isUsable || !(await home.machine.isPortFree(reservation.port))) return { ...request, password };
-  const { standalone = settings.endpoint === undefined && settings.shards === undefined } = settings;
-  return { ...request, password, settings: { ...settings, port: reservation.port, standalone } };
+  return { ...request, password, settings: { ...settings, port: reservation.port } };
 }
 
 /** Returns the port that `env` has printed, if it has reserved an address. */

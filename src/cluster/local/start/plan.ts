@@ -31,7 +31,7 @@ interface NodesPlan {
   readonly outcome: UpResult['outcome'];
   /** What changes in the record before the nodes start. */
   readonly changes: RecordChanges;
-  /** The names of the settings in `changes`. */
+  /** The names of the settings in `changes`, except that of the endpoint, which has steps of its own. */
   readonly changedKeys: readonly string[];
   /** The nodes to start. */
   readonly nodes: readonly string[];
@@ -107,7 +107,7 @@ export function planStart(request: UpRequest, observed: Observed): StartPlan {
       ...changes,
       ...projectAfter(request, observed),
       isResting: undefined,
-      ...((purpose === undefined || purpose === 'restore') && { dev: undefined }),
+      ...(purpose === undefined && { dev: undefined }),
       ...(!isWaking && { hasLostPower: undefined }),
     },
     endsRecovery: request.wait,
@@ -152,7 +152,7 @@ function planChanges(
     changedKeys: [
       ...applied.flatMap((aspect) => (givenOf(aspect).length > 0 ? givenOf(aspect) : aspect.keys[0])),
       ...(settings['etcd-binary'] === undefined ? [] : ['etcd-binary']),
-    ],
+    ].filter((key) => key !== 'endpoint'),
     nodes: down,
     data: isLoading ? (settings.data ?? record.data ?? []) : null,
     refused,

@@ -14,7 +14,7 @@ import {
 import { DEFAULT_REPLICAS } from '../../../contracts/shards/slots.js';
 import { longestDelayMs } from '../../../contracts/zones/zone-delay.js';
 import type { Difference, UpRequest } from '../../api/clusters.js';
-import { checkEndpointChoice, type EndpointChoice } from '../../api/endpoint.js';
+import { asksForEndpoint, checkEndpointChoice, type EndpointChoice } from '../../api/endpoint.js';
 import { shardingOf } from '../../api/sharding.js';
 import { tlsAfter } from '../../api/tls.js';
 import { checkZones } from '../../api/zones.js';
@@ -83,7 +83,7 @@ export function resolveSettings(request: UpRequest, observed: Observed): Resolve
     password: fields.includes('password') ? undefined : request.password,
   };
   const endpoint = wantedEndpoint(usable, observed, possible);
-  const shape = withProxyDefault(possible, request, observed, endpoint);
+  const shape = withEndpoint(possible, request, observed, endpoint);
   check(usable.settings, observed, { ...shape, engine }, endpoint);
   return { shape, endpoint, marks: projectMarks(usable, record), lacking, unapplied };
 }
@@ -146,17 +146,22 @@ function withRaftDefaults(
   return { ...shape, ...Object.fromEntries(fields) };
 }
 
-/** The endpoint keeps its connections unless the user has turned that off. The proxy goes with the endpoint, but that choice stays. */
-function withProxyDefault(
-  shape: Shape,
-  { purpose, wait }: UpRequest,
+/**
+ * The cluster remembers that its user wants no endpoint. An endpoint keeps its connections unless the user has turned that off. The proxy
+ * goes with the endpoint, but that choice stays.
+ */
+function withEndpoint(
+  chosen: Shape,
+  { purpose, settings, wait }: UpRequest,
   { endpoint, hasOtherRelease }: Observed,
   choice: EndpointChoice,
 ): Shape {
-  if (endpointAfter(endpoint, choice) === null)
-    return shape.keepsConnections ? { ...shape, keepsConnections: undefined } : shape;
-  // A proxy joins only with a majority, for which a start that just brings nodes back need not wait.
-  if (purpose === 'wake' || hasOtherRelease || (!wait && endpoint !== null)) return shape;
+  if (choice.endpoint === false)
+    return { ...chosen, hasEndpoint: false, ...(chosen.keepsConnections && { keepsConnections: undefined }) };
+  const { hasEndpoint: _, ...shape } = chosen;
+  // A proxy joins only with a majority. Whoever does not want to wait for one does so only for an endpoint that they have asked for.
+  const mayWait = wait || (endpoint === null && (asksForEndpoint(settings) || settings.data?.length));
+  if (purpose === 'wake' || hasOtherRelease || !mayWait) return shape;
   return {
     ...shape,
     keepsConnections: shape.keepsConnections ?? CLUSTER_SETTINGS['keep-connections'].default,

@@ -80,7 +80,7 @@ export async function runRestore(
       backup: `${archive.cluster} ${archive.savedAt} ${archive.keys}`,
     };
     const start = (creation: Pick<UpRequest, 'isNew' | 'operation'>): Promise<UpResult> =>
-      request.up({ ...request.cluster, ...creation, purpose: 'restore', wait: true, rollback: true });
+      request.up({ ...request.cluster, ...creation, wait: true, rollback: true });
     const load = async (backend: Backend, up: UpResult): Promise<Restored> => {
       const counts = new LoadCounts();
       const sync = (): Promise<void> => syncWrites(backend, { signal, timeoutMs: request.timeoutMs });

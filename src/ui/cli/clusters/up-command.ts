@@ -76,6 +76,12 @@ export abstract class StartCommand extends BaseCommand {
       this.warning(
         'The machine went down while the cluster ran with "sync" off. The writes of its last moments may be missing; all earlier ones are intact.',
       );
+    const { endpoint } = result.status;
+    const wantsProxy = result.outcome === 'created' && request.settings['keep-connections'] !== false;
+    if (wantsProxy && endpoint !== undefined && endpoint.proxy === undefined)
+      this.remark(
+        `With --no-wait, the endpoint keeps its connections only after: conclave up${this.optionFor(request, flags)}\n`,
+      );
     if (result.exposesPassword) this.warning(READABLE_PASSWORD);
     if (result.hasOtherAddress)
       this.warning(

@@ -56,7 +56,7 @@ export function notOverridden(
     ...Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [name])),
     ...settings.list().flatMap(({ name, source }) => (source === 'environment' ? [name] : [])),
     ...(flags.endpoint === false ? ['standalone', 'port', 'bind', 'keep-connections'] : []),
-    ...(asksForEndpoint(flags) ? ['endpoint'] : []),
+    ...(asksForEndpoint(flags) && ofFile.endpoint === false ? ['endpoint'] : []),
     ...(flags.shards === undefined ? [] : ['standalone']),
     ...(flags.standalone || !canShard(flags.engine ?? 'raft') ? ['shards', 'replicas', 'redirects'] : []),
     ...(flags.tempo === undefined ? [] : ['heartbeat', 'election-timeout']),

@@ -234,7 +234,7 @@ function repeatLine(setup: Setup, flags: ExploreFlags, tests: readonly NamedTest
   const isPlain = (name: string): boolean => visible(name) === name && !/^["-]|[\n\t]/.test(name);
   return [
     'conclave explore',
-    ...(isUsual ? words.slice(2) : words).filter((one) => one !== '--standalone'),
+    ...(isUsual ? words.slice(2) : words),
     ...(flags.adapters === false ? ['--no-adapters'] : []),
     ...(flags['keep-going'] ? ['--keep-going'] : []),
     ...(flags['time-limit'] === undefined ? [] : ['--time-limit', formatDuration(flags['time-limit'])]),

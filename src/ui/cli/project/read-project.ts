@@ -20,7 +20,7 @@ import { checkTemplate, checkVariableName } from './project-env.js';
 import { PROJECT_KEYS, type ProjectContent, REFUSED_KEYS } from './project-keys.js';
 
 const CODE = 'BAD_PROJECT_FILE';
-const EXAMPLE = 'Example: { "nodes": 3, "standalone": true }';
+const EXAMPLE = 'Example: { "nodes": 3, "port": 6379 }';
 const PATH_HINT = 'Name a file within the project, relative to its folder.';
 
 /** Throws a usage error that names the line of the first mistake. */

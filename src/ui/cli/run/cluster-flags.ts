@@ -3,7 +3,6 @@
 import { boolean, custom } from '@oclif/core/flags';
 import { attempt, usageError } from '../../../base/errors/user-error.js';
 import { checkProtected, isBeyondLoopback } from '../../../base/system/bind-address.js';
-import { asksForEndpoint } from '../../../cluster/api/endpoint.js';
 import {
   describeUnusable,
   PROJECT_FILE,
@@ -53,9 +52,6 @@ export const clusterFlags = {
 interface ClusterDefaults {
   /** Without it, the `nodes` setting applies. */
   readonly nodes?: number;
-  readonly endpoint: boolean;
-  /** It applies unless there are shards, or `--endpoint` or `--no-endpoint` is given. */
-  readonly standalone: boolean;
   /** Many of the faults of exploring close a connection. */
   readonly isExploring: boolean;
 }
@@ -83,7 +79,7 @@ export abstract class TemporaryCommand extends BaseCommand {
       this.warning('Exploring needs connections that close, so it ignores "keep-connections".');
     const given: ClusterSettings = defaults.isExploring ? others : chosen;
     const { engine = own.value('engine'), nodes = defaults.nodes ?? own.value('nodes') } = given;
-    const { bind, endpoint, 'password-file': passwordFile, shards } = given;
+    const { bind, 'password-file': passwordFile } = given;
     checkSettings({ ...given, engine, nodes });
     checkProtected(bind, flags['password-file'] !== undefined);
     if (isBeyondLoopback(bind) && !tlsAfter({}, given).tls) this.warning(READABLE_PASSWORD);
@@ -93,22 +89,7 @@ export abstract class TemporaryCommand extends BaseCommand {
       passwordFile === undefined ? undefined : await readGivenPassword(passwordFile, this.context);
     const warning = warnOfReaders(flags['password-file']);
     if (warning !== '') this.context.writeMessage(warning);
-    // With --project, the application gets what `dev` would give it.
-    const isLikeDev = project !== null;
-    const {
-      standalone = (defaults.standalone || isLikeDev) && endpoint === undefined && shards === undefined,
-    } = given;
-    const hasEndpoint = endpoint ?? (standalone || defaults.endpoint || isLikeDev || asksForEndpoint(given));
-    const cluster = {
-      ...given,
-      engine,
-      nodes,
-      standalone,
-      endpoint: hasEndpoint,
-      password,
-      wait: true,
-    };
-    return { cluster, env: project?.env };
+    return { cluster: { ...given, engine, nodes, password, wait: true }, env: project?.env };
   }
 
   /** The runs of `work` get the notes on unsupported commands and incidents, and with `--project` the other checks of `dev` too. */

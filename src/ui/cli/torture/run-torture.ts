@@ -89,6 +89,7 @@ function record(request: TortureRequest, signal: AbortSignal): Promise<Recording
         backgroundSync,
         'lease-reads': leaseReads === true,
         'adaptive-heartbeat': adaptiveHeartbeat === true,
+        endpoint: keepConnections === true,
         'keep-connections': keepConnections === true,
         wait: true,
       },

@@ -37,7 +37,7 @@ async function perform(
   );
   const startedMs = performance.now();
   const backend = await start(
-    { ...CLASSIC_RAFT, sync: true, ...plan, ...plan.sharding, nodes, wait: true },
+    { ...CLASSIC_RAFT, endpoint: false, sync: true, ...plan, ...plan.sharding, nodes, wait: true },
     signal,
   );
   for (const node of (await backend.describe(TIMEOUT_MS)).nodes) {

@@ -29,7 +29,15 @@ export function runTour(
 ): Promise<NodeJS.Signals | null> {
   return clusters.withTemporary('demo', async (start) => {
     const backend = await start(
-      { ...CLASSIC_RAFT, sync: true, ...plan, ...plan.sharding, nodes: nodesFor(plan), wait: false },
+      {
+        ...CLASSIC_RAFT,
+        endpoint: false,
+        sync: true,
+        ...plan,
+        ...plan.sharding,
+        nodes: nodesFor(plan),
+        wait: false,
+      },
       signal,
     );
     // Nodes that are still starting would look like an outage on the first screen.

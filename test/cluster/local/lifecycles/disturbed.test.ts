@@ -40,7 +40,7 @@ test('under Paxos, an addition that was killed before its node started can be fi
 
 test('a record that cannot be read for a moment is not replaced by an older one', async () => {
   const { clusters, home } = new Computer();
-  await up(clusters, PATIENCE, { nodes: 1 });
+  await up(clusters, PATIENCE, { nodes: 1, endpoint: false });
   const older = requireClusterRecord(home, 'default');
   await ADDITION.run(clusters, PATIENCE, {});
   const failing = new Home(home.folder, { ...home.machine, readJson: unreadable });

@@ -14,6 +14,7 @@ import {
 } from '../../../../src/cluster/local/registry/cluster-record.js';
 import type { NodeActionOutput } from '../../../../src/ui/cli/clusters/node-action-command.js';
 import type { CommandContext } from '../../../../src/ui/cli/command-context.js';
+import { withNodesOnly } from '../../../commands/nodes-only.js';
 import { collectingContext, commandsInProcess } from '../../../ui/cli/commands-in-process.js';
 import { Computer } from './computer.js';
 import { type MemoryNode, nodesIn } from './node.js';
@@ -30,8 +31,18 @@ export async function deskAfter(...lines: readonly string[]): Promise<Desk> {
   return desk;
 }
 
+/** Like `deskAfter`, but every command runs exactly as it is typed, so a new cluster has an endpoint. */
+export async function plainDeskAfter(...lines: readonly string[]): Promise<Desk> {
+  const desk = new Desk();
+  desk.hasNodesOnly = false;
+  await desk.output(...lines);
+  return desk;
+}
+
 export class Desk extends Computer {
   readonly files = this.system.disk.files;
+  /** A new cluster gets no endpoint unless a flag asks for one. */
+  hasNodesOnly = true;
 
   constructor() {
     super(SEED, join(tmpdir(), `conclave-memory-${randomUUID()}`));
@@ -44,7 +55,7 @@ export class Desk extends Computer {
 
   /** `tookMs` is virtual time. */
   async type(line: string, changes: Partial<CommandContext> = {}) {
-    const words = line.split(' ');
+    const words = this.hasNodesOnly ? [...withNodesOnly(this.home, line.split(' '))] : line.split(' ');
     const name = words.splice(0, /^(node|leader) /.test(line) ? 2 : 1).join(' ');
     const { context, outcome } = collectingContext(this.clusters);
     const startedMs = this.system.queue.nowMs;

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { UpRequest } from '../../../../src/cluster/api/clusters.js';
 import type { ClusterRecord } from '../../../../src/cluster/local/registry/cluster-record.js';
+import type { EndpointSettings } from '../../../../src/cluster/local/registry/endpoint-file.js';
 import { describePlan } from '../../../../src/cluster/local/start/describe-plan.js';
 import { planStart } from '../../../../src/cluster/local/start/plan.js';
 import {
@@ -27,10 +28,11 @@ function planOf(
   state: 'new' | 'running' | 'stopped',
   request: Partial<UpRequest>,
   record: Partial<ClusterRecord> = {},
+  endpoint: EndpointSettings | null = { port: 7404, standalone: false, bind: undefined },
 ) {
   const observed = {
     record: state === 'new' ? null : clusterRecord(MEMBERS, { ...DEFAULTS, ...record }),
-    endpoint: state === 'new' ? null : { port: 7404, standalone: false, bind: undefined },
+    endpoint: state === 'new' ? null : endpoint,
     isEndpointRunning: state === 'running',
     down: state === 'stopped' ? IDS : [],
     isStopped: state !== 'running',
@@ -58,7 +60,6 @@ const CHANGES: Record<string, Change> = {
   replicas: { settings: { shards: 16, replicas: 5 }, record: SHARDED, says: 'have 3 replicas, not 5' },
   redirects: { settings: { shards: 16, redirects: true }, record: SHARDED, says: 'does not redirect' },
   standalone: { settings: { standalone: true }, says: 'Restart the standalone endpoint on port 7404.' },
-  endpoint: { settings: { endpoint: false }, says: 'Remove the endpoint.' },
   port: { settings: { port: 6379 }, says: 'Restart the endpoint on port 6379.' },
   bind: { settings: { bind: '127.0.0.2' }, says: 'Restart the endpoint on port 7404, also at 127.0.0.2.' },
   ephemeral: { settings: { ephemeral: true }, says: 'it is not ephemeral' },
@@ -124,6 +125,11 @@ const CHANGES: Record<string, Change> = {
     record: { zones: 'a,b,c' },
     says: 'running with no delay between its zones',
     changes: { zoneDelay: '70ms', heartbeatMs: 50, electionTimeoutMs: 700 },
+  },
+  endpoint: {
+    settings: { endpoint: false },
+    says: 'Remove the endpoint.',
+    changes: { hasEndpoint: false, keepsConnections: undefined },
   },
   'keep-connections': {
     settings: { 'keep-connections': false },
@@ -281,15 +287,13 @@ describe('defaults', () => {
     [{ engine: 'etcd' }, { keepsConnections: true }],
     [{ tempo: 'slow' }, { keepsConnections: true }],
   ] as const)('a new cluster with %j syncs, and gets what its engine has', (settings, expected) => {
-    const { adaptiveHeartbeat, keepsConnections, leaseReads, sync } = planOf('new', {
-      settings: { ...settings, endpoint: true },
-    }).shape;
+    const { adaptiveHeartbeat, keepsConnections, leaseReads, sync } = planOf('new', { settings }).shape;
     expect({ adaptiveHeartbeat, keepsConnections, leaseReads, sync }).toEqual(expected);
   });
 
   test('a cluster without an endpoint gets no proxy', () => {
-    expect(planOf('new', {})).toMatchObject({
-      endpoint: {},
+    expect(planOf('new', { settings: { endpoint: false } })).toMatchObject({
+      endpoint: { endpoint: false },
       texts: [expect.anything(), 'Start n1, n2, n3.'],
     });
   });
@@ -418,13 +422,78 @@ test('dev gives a new cluster its endpoint after the data', () => {
   ]);
 });
 
-test('a restore gives the endpoint only to a project that does not refuse it', () => {
-  const project = { summary: { folder: '/shop', keys: [], data: [] }, usedKeys: [] };
-  const lastStep = (request: object) => planOf('new', { purpose: 'restore', ...request }).texts.at(-1);
-  expect(lastStep({ project })).toBe('Add the standalone endpoint on a free port.');
-  expect(lastStep({ project, settings: { shards: 2 } })).toBe('Add the endpoint on a free port.');
-  expect(lastStep({ project, settings: { endpoint: false } })).not.toContain('endpoint');
-  expect(lastStep({})).not.toContain('endpoint');
+describe('the endpoint', () => {
+  const [STANDALONE, OF_CLUSTER] = ['Add the standalone endpoint on', 'Add the endpoint on'];
+  const DECLINED = { hasEndpoint: false, keepsConnections: undefined };
+  const afterRemoval = (key: string) =>
+    [{ project: { summary: SUMMARY, usedKeys: [] } }, { project: { ...SUMMARY, keys: [key] } }] as const;
+
+  test.each([
+    [{}, STANDALONE],
+    [{ port: 6379 }, STANDALONE],
+    [{ 'keep-connections': false }, STANDALONE],
+    [{ endpoint: true, standalone: true }, STANDALONE],
+    [{ endpoint: true }, OF_CLUSTER],
+    [{ standalone: false }, OF_CLUSTER],
+    [{ shards: 2 }, OF_CLUSTER],
+  ])('of a new cluster with %j', (settings, step) => {
+    expect(planOf('new', { settings }).texts.at(-1)).toContain(step);
+  });
+
+  test.each(['running', 'stopped'] as const)(
+    'comes with its proxy to a %s cluster that has none',
+    (state) => {
+      const plan = planOf(state, {}, UNDECIDED, null);
+      expect([plan.texts.at(-1), plan.changes.keepsConnections]).toEqual([
+        `${STANDALONE} a free port.`,
+        true,
+      ]);
+      expect(planOf(state, {}, SHARDED, null).texts.at(-1)).toContain(OF_CLUSTER);
+    },
+  );
+
+  test.each([{}, { purpose: 'dev' }, { purpose: 'recover' }, { settings: { standalone: false } }] as const)(
+    'stays away from a cluster that has declined it, at a start with %j',
+    (request) => {
+      const { shape, texts } = planOf('stopped', request, DECLINED, null);
+      expect([shape.hasEndpoint, shape.keepsConnections, texts]).toEqual([
+        false,
+        undefined,
+        ['Start n1, n2, n3.'],
+      ]);
+    },
+  );
+
+  test.each([{ standalone: true }, { port: 6379 }, { 'keep-connections': true }])(
+    'returns with %j',
+    (settings) => {
+      const { changes, texts } = planOf('stopped', { settings }, DECLINED, null);
+      expect(changes).toStrictEqual({ hasEndpoint: undefined, keepsConnections: true });
+      expect(texts.at(-1)).toContain(STANDALONE);
+    },
+  );
+
+  test('stays if a record that was restored from the nodes says otherwise', () => {
+    expect(planOf('stopped', {}, DECLINED).texts.at(-1)).toBe('Start the endpoint on port 7404.');
+  });
+
+  test('returns when "endpoint": false leaves the file', () => {
+    const [request, record] = afterRemoval('endpoint');
+    expect(planOf('running', request, { ...record, ...DECLINED }, null).texts.at(-1)).toContain(STANDALONE);
+  });
+
+  test.each(['endpoint', 'standalone'])('becomes standalone when "%s" leaves the file', (key) => {
+    const [request, record] = afterRemoval(key);
+    expect(planOf('running', request, record).texts).toEqual([
+      'Restart the standalone endpoint on port 7404.',
+    ]);
+    expect(planOf('running', request, { ...record, ...SHARDED }).texts).toEqual([]);
+  });
+
+  test('is the one that an unfinished load was to add', () => {
+    const operations = [{ kind: 'load', command: 'conclave up', endpoint: { endpoint: true } }] as const;
+    expect(planOf('stopped', {}, { operations }, null).texts.at(-1)).toContain(OF_CLUSTER);
+  });
 });
 
 test('a flag opens no endpoint with a password that once came from the project', () => {
