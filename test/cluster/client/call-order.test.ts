@@ -53,9 +53,7 @@ async function start(given: Partial<ClusterClientOptions> = { runsRaft: true }) 
       id,
       greeting((request, socket) => {
         if (request[1] === 'STATUS') {
-          const own = [
-            ['writenumbermin', cluster.numberMin],
-          ] as const;
+          const own = [['writenumbermin', cluster.numberMin]] as const;
           return new MapReply([...raftStatus().entries, ...own]);
         }
         if (request[0] === 'SHARD' || request[0] === 'PING') return OK;
@@ -334,6 +332,15 @@ describe('the id of a write', () => {
     const cluster = await start();
     await cluster.call('SET k 1');
     expect(cluster.identified[0]?.[1]).toSatisfy((number) => number >= 5000 && number < 1e9);
+  });
+
+  it('catches up with the numbers of its node, on the same connection', async () => {
+    const cluster = await start();
+    await cluster.call('SET k 1');
+    cluster.numberMin = 1e12;
+    passMs(10_000);
+    await cluster.call('SET k 2');
+    expect(cluster.identified[1]?.[1]).toBeGreaterThanOrEqual(1e12);
   });
 
   it.each([
