@@ -31,9 +31,6 @@ const LAYERS = {
     journal: NODE,
     liveness: NODE,
     draining: PURE,
-    handover: PURE,
-    partners: NODE,
-    tls: nodeWith('@peculiar/asn1-schema', '@peculiar/asn1-x509'),
     recording: PURE,
     report: PURE,
     trace: PURE,
@@ -44,6 +41,13 @@ const LAYERS = {
     shards: PURE,
     zones: PURE,
     etcd: pureWith('protobufjs'),
+  },
+  door: {
+    admission: PURE,
+    handover: PURE,
+    owner: NODE,
+    partners: NODE,
+    tls: nodeWith('@peculiar/asn1-schema', '@peculiar/asn1-x509'),
   },
   server: {
     store: PURE,

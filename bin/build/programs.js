@@ -26,7 +26,7 @@ export const SERVERS = {
 };
 
 /** Only a process that issues a certificate loads it. */
-export const SIGNING = { signing: 'src/contracts/tls/signing.ts' };
+export const SIGNING = { signing: 'src/door/tls/signing.ts' };
 
 /** By the name of the built file, without its ending. */
 export const PROGRAMS = { ...WORKERS, ...SIMULATOR, ...HELPERS, ...SERVERS, ...SIGNING };

@@ -10,7 +10,7 @@ import { FOUNDATIONS, MODULES } from '../../lint/layers.js';
 const project = resolve(import.meta.dirname, '../..');
 const modules = [...MODULES];
 const pureModules = modules.filter(([, { isPure }]) => isPure).map(([name]) => name);
-const BOTTOM_UP = ['base', 'protocols', 'contracts', 'server', 'cluster', 'verify', 'ui', 'commands'];
+const BOTTOM_UP = ['base', 'protocols', 'contracts', 'door', 'server', 'cluster', 'verify', 'ui', 'commands'];
 
 const folderOf = (module: string): string => (module === 'commands' ? 'commands' : `src/${module}`);
 const levelOf = (module: string): number => BOTTOM_UP.indexOf(module.split('/')[0]!);

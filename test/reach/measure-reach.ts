@@ -18,6 +18,8 @@ const MODULES = [
   'server/wal',
   'server/peers',
   'server/past',
+  'door/admission',
+  'door/handover',
   'cluster/endpoint',
   'cluster/client',
 ];

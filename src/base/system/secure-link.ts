@@ -8,9 +8,13 @@ import type { LinkTarget } from '../host/link.js';
 import { createHmac } from './late-crypto.js';
 
 /** A server finds this in the first bytes of a handshake. With its spaces, it cannot be a part of a host name. */
-export const KEY_IDENTITY = 'conclave shared key';
+const KEY_IDENTITY = 'conclave shared key';
 
 let withoutAuthorities: SecureContext | undefined;
+
+export function offersSharedKey(first: Buffer): boolean {
+  return first.includes(KEY_IDENTITY);
+}
 
 export function sharedKeyOf(secret: string): Buffer {
   return createHmac('sha256', secret).update('tls').digest();

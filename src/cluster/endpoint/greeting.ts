@@ -1,47 +1,27 @@
-/** What the endpoint tells a node ahead of the requests of a client. The client never sees the replies. */
+/** The greeting of a client that is relayed: commands that the endpoint sends ahead of its requests. The client never sees the replies. */
 
 import { encodeRequest } from '../../base/resp/encode-request.js';
 import { TOO_MANY_CLIENTS } from '../../base/resp/error-code.js';
+import type { Greeting } from '../../door/handover/handover.js';
 
 const LINE_FEED = 10;
 const REFUSALS = [`-${TOO_MANY_CLIENTS}`, '-DENIED '];
 
-export interface GreetingSettings {
-  readonly port: number;
-  /** Its clients see one Redis without cluster support. */
-  readonly standalone: boolean;
-  isLoopback(host: string): boolean;
-}
-
-/**
- * With shards, the clients of the endpoint see one server with all keys: it selects all shards for them, which also ends `MOVED`.
- * `host` is the address to which the client has connected.
- */
-export function greetingOf(
-  { isLoopback, port, standalone }: GreetingSettings,
-  hasShards: boolean,
-  host: string | undefined,
+/** The generation comes first, so that a node runs nothing of a connection that is fenced. The proof spares it the lookup of the endpoint's user. */
+export function greetingRequests(
+  { endpoint: { host, isStandalone, port }, hasShards }: Greeting,
+  generation: number | null,
+  proof: string | undefined,
 ): readonly Buffer[] {
-  const kind = ['ENDPOINT', standalone ? 'STANDALONE' : 'CLUSTER', String(port)];
   return [
-    ...(hasShards ? [['SHARD', 'DEFAULT', 'ALL']] : []),
-    host === undefined || isLoopback(host) ? kind : [...kind, host],
-  ].map((words) => encodeRequest(words));
+    generation !== null && ['ENDPOINT', 'GENERATION', String(generation)],
+    proof !== undefined && ['ENDPOINT', 'PROOF', proof],
+    hasShards && ['SHARD', 'DEFAULT', 'ALL'],
+    ['ENDPOINT', isStandalone ? 'STANDALONE' : 'CLUSTER', String(port), ...(host ? [host] : [])],
+  ].flatMap((words) => (words ? [encodeRequest(words)] : []));
 }
 
-/** It comes first, so that a node runs nothing of a connection that is fenced. */
-export function withGeneration(greeting: readonly Buffer[], generation: number | null): readonly Buffer[] {
-  return generation === null
-    ? greeting
-    : [encodeRequest(['ENDPOINT', 'GENERATION', String(generation)]), ...greeting];
-}
-
-/** The node then need not look up the endpoint's user. */
-export function withProof(greeting: readonly Buffer[], proof: string | undefined): readonly Buffer[] {
-  return proof === undefined ? greeting : [encodeRequest(['ENDPOINT', 'PROOF', proof]), ...greeting];
-}
-
-/** Each reply is one line. During an upgrade, it may be the error of a node that does not know the command yet. */
+/** Each reply is one line. */
 export class GreetingReplies {
   private line = '';
 

@@ -37,7 +37,7 @@ export interface ServedCluster extends ClusterIdentity {
 /** All times are on the monotonic clock. */
 export class NodeCheck {
   /** When the last successful check began. */
-  servedMs = Number.NEGATIVE_INFINITY;
+  private servedMs = Number.NEGATIVE_INFINITY;
   /** When the first check after that began; null if none has. */
   doubtedMs: number | null = null;
   /** When the node was first sent a greeting that it has not answered; null if it has. */
@@ -89,10 +89,19 @@ export class NodeCheck {
     if (this.isClosed) this.close();
   }
 
-  /** Has the node end the connections that have come through the endpoint. False if it is too old for that. */
-  async drain(): Promise<boolean> {
-    const reply = await this.connection?.call(['DRAIN', 'ENDPOINT'], DRAIN_TIMES.totalMs).catch(unanswered);
-    return !(reply instanceof ErrorReply);
+  /** Whether it has passed a check that began at this time or later, and has not closed its connection since. */
+  hasServedSince(sinceMs: number): boolean {
+    return this.servedMs >= sinceMs && this.connection?.isOpen === true;
+  }
+
+  /** The node has ended a connection, and may be leaving. So its last check no longer counts for a new client. */
+  expire(): void {
+    this.servedMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /** Has the node end the connections that have come through the endpoint. */
+  async drain(): Promise<void> {
+    await this.connection?.call(['DRAIN', 'ENDPOINT'], DRAIN_TIMES.totalMs).catch(unanswered);
   }
 
   close(): void {

@@ -4,8 +4,6 @@ import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Log } from '../../base/host/log.js';
 import { SerialQueue } from '../../base/host/serial-queue.js';
-import type { OwnerCheck } from '../../base/process/owner-check.js';
-import type { TlsAcceptor } from '../../contracts/tls/tls-acceptor.js';
 import type { ListeningPort } from '../redis/connections/client-server.js';
 
 const BACKLOG = 1024;
@@ -20,13 +18,11 @@ export class ClientPort implements ListeningPort {
   /** Attempts to open the port follow each other. */
   private readonly attempts = new SerialQueue();
 
-  /** Without `owners`, every connection is accepted. */
   constructor(
     private readonly address: { readonly host: string; readonly port: number },
     private readonly accept: (socket: Socket) => void,
     private readonly log: Log,
-    private readonly owners: OwnerCheck | null = null,
-    private readonly tls: TlsAcceptor | null = null,
+    private readonly opened?: () => void,
   ) {}
 
   /** Does nothing if the port is open. Rejects with the error of `listen`, such as EADDRINUSE. */
@@ -54,21 +50,12 @@ export class ClientPort implements ListeningPort {
     this.server = null;
   }
 
-  /** The handshake comes first, so that a client can read why it is refused. */
-  private async admit(accepted: Socket): Promise<void> {
-    const socket = this.tls === null ? accepted : await this.tls.accept(accepted);
-    if (socket !== null && (this.owners === null || (await this.owners.admitsUnread(socket))))
-      this.accept(socket.resume());
-  }
-
   private async listen(): Promise<void> {
     if (!this.isWanted || this.server !== null) return;
     // Half open: a client may send its requests, close its side and still wait for the replies.
-    const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) =>
-      this.owners === null && this.tls === null ? this.accept(socket) : void this.admit(socket),
-    );
+    const server = createServer({ allowHalfOpen: true, noDelay: true }, this.accept);
     await once(server.listen({ ...this.address, backlog: BACKLOG }), 'listening');
-    this.owners?.noteListening();
+    this.opened?.();
     // It may have been closed in the meantime.
     if (this.isWanted) this.server = server;
     else server.close();

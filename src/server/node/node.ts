@@ -3,7 +3,6 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { OwnerCheck } from '../../base/process/owner-check.js';
 import { onProgress } from '../../base/progress/work-meter.js';
 import { deniedLine } from '../../base/resp/error-code.js';
 import { packageVersion } from '../../base/system/package-version.js';
@@ -18,9 +17,12 @@ import { certificateFaultIn } from '../../contracts/faults/saved-fault.js';
 import { IncidentFile } from '../../contracts/journal/incident-file.js';
 import { ClusterWitness } from '../../contracts/liveness/cluster-witness.js';
 import { removeScriptFiles } from '../../contracts/liveness/script-files.js';
-import type { Peer } from '../../contracts/partners/partner.js';
 import { ENGINES } from '../../contracts/report/engines.js';
-import { TlsAcceptor } from '../../contracts/tls/tls-acceptor.js';
+import { Admission } from '../../door/admission/admission.js';
+import { Refusals } from '../../door/admission/refusals.js';
+import { SystemOwners } from '../../door/owner/system-owners.js';
+import type { Peer } from '../../door/partners/partner.js';
+import { TlsAcceptor } from '../../door/tls/tls-acceptor.js';
 import { ClientServer } from '../redis/connections/client-server.js';
 import { stopServing } from '../redis/stop-serving.js';
 import { lockFolder } from '../wal/files/folder-lock.js';
@@ -50,10 +52,10 @@ export class ClusterNode {
   /** Whether this node has learned that it is no member any more. */
   isRemoved = false;
   private readonly runtime: Runtime;
+  /** Undefined until the data is loaded. */
+  private clients: ClientServer | undefined;
   private isStarted = false;
   private isStopAnnounced = false;
-  /** An order that arrives before the front end exists is not lost, because the start reads it. */
-  private updateRecording = (): void => undefined;
 
   /**
    * `folder` has the other files of the node, see `FAULTS_FOLDER` and `ETCD_FILE`. `failed` is called when the node cannot
@@ -74,7 +76,8 @@ export class ClusterNode {
   /** Reads the injected faults again, and whether to record. */
   updateFaults(): void {
     this.runtime.faults.update();
-    this.updateRecording();
+    // An order that arrives before the front end exists is not lost, because the start reads it.
+    this.clients?.updateRecording();
   }
 
   /** Resolves once both ports are open, or once it has given up because of `stop`. Throws `FatalError` and the errors of the disk. */
@@ -105,11 +108,10 @@ export class ClusterNode {
     const lock = await lockFolder(dataFolder);
     teardown.add(() => lock.release());
     removeScriptFiles(folder);
-    // The manager may ask for an endpoint while the data loads. No socket comes before the port is open.
-    const tls = tlsOf(runtime);
-    teardown.add(
-      joinEndpoint(configuration, folder, this.endpoint, tls, (...given) => clients.takeOver(...given)),
-    );
+    const owners = new SystemOwners(clusterFolder, () => configuration);
+    const admission = admissionOf(runtime, owners, () => this.clients?.countRefusal());
+    // The manager may ask for an endpoint while the data loads.
+    teardown.add(joinEndpoint(configuration, folder, this.endpoint, admission, () => this.clients));
     onProgress(lifeSigns.progressed);
     teardown.add(() => onProgress(null));
     const faultsOf = (peer: string): readonly LinkFault[] =>
@@ -126,20 +128,21 @@ export class ClusterNode {
     keepClockNotes(member.replica.engine, runtime);
     faults.subscribe(() => member.replica.clockChanged?.());
     const clients = createClients(runtime, member, scripting);
+    this.clients = clients;
     teardown.add(() => this.leave(member, clients));
     scripting.connect(clients);
     faults.subscribe((inForce) => clients.setFaults(inForce));
-    this.updateRecording = () => clients.updateRecording();
-    this.updateRecording();
+    clients.updateRecording();
 
     await member.listen(() => this.noteRemoval());
     teardown.throwIfBegun();
     const port = new ClientPort(
       { host: self.host, port: self.clientPort },
-      (link) => clients.accept(link),
+      (socket) => void admission.admit(socket).then((link) => link && clients.accept(link)),
       log,
-      ownerCheckOf(runtime),
-      tls,
+      () => {
+        owners.listeningSinceMs = Date.now();
+      },
     );
     await openPort(self.clientPort, () => clients.listen(port));
     teardown.add(await watchFolder(dataFolder, failed));
@@ -178,27 +181,28 @@ export class ClusterNode {
   }
 }
 
-function tlsOf({ clusterFolder, configuration, faults, log }: Runtime): TlsAcceptor | null {
-  if (!configuration.tls) return null;
+function admissionOf(runtime: Runtime, owners: SystemOwners, refused: () => void): Admission {
+  const { clusterFolder, configuration, faults } = runtime;
+  const log = (message: string): void => runtime.log.warn({}, message);
+  const refusals = new Refusals(processScheduler, log, refused);
   const incidents = new IncidentFile(clusterFolder, Date.now);
-  return new TlsAcceptor({
-    settings: configuration,
-    clusterFolder,
-    secret: configuration.clusterSecret,
-    fault: () => certificateFaultIn(faults.inForce),
-    report: (mistake) => incidents.report('tls', mistake),
-    log: (message) => log.warn({}, message),
-  });
-}
-
-/** With a password, the password decides. */
-function ownerCheckOf({ clusterFolder, configuration, log }: Runtime): OwnerCheck | null {
-  if (configuration.password !== null) return null;
-  return new OwnerCheck({
-    folder: clusterFolder,
-    secret: () => configuration.clusterSecret,
-    refusal: (reason) => deniedLine(reason, isAttached(configuration)),
-    log: (message) => log.warn({}, message),
+  const tls = configuration.tls
+    ? new TlsAcceptor({
+        settings: configuration,
+        clusterFolder,
+        secret: configuration.clusterSecret,
+        refusals,
+        fault: () => certificateFaultIn(faults.inForce),
+        report: (mistake) => incidents.report('tls', mistake),
+        log,
+      })
+    : null;
+  return new Admission({
+    scheduler: processScheduler,
+    refusals,
+    owners: () => (configuration.password === null ? owners : null),
+    tls: () => tls,
+    deniedLine: (reason) => deniedLine(reason, isAttached(configuration)),
   });
 }
 

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { TOO_MANY_CLIENTS } from '../../../src/base/resp/error-code.js';
-import { isLoopback } from '../../../src/base/system/loopback.js';
-import { GreetingReplies, greetingOf } from '../../../src/cluster/endpoint/greeting.js';
+import { GreetingReplies, greetingRequests } from '../../../src/cluster/endpoint/greeting.js';
 
 const REFUSAL = `-${TOO_MANY_CLIENTS}\r\n`;
 
@@ -17,8 +16,17 @@ test.for([
   }
 });
 
-test('a node learns the address that a client has used only if it is beyond loopback', () => {
-  const isTold = (host: string) =>
-    greetingOf({ port: 7404, standalone: false, isLoopback }, false, host).join().includes(host);
-  expect(['127.0.0.1', '::1', '192.0.2.1'].filter(isTold)).toEqual(['192.0.2.1']);
+test('the generation comes first, so that nothing of a fenced connection runs', () => {
+  const greeting = { endpoint: { isStandalone: false, port: 7404, host: '192.0.2.1' }, hasShards: true };
+  const words = (request: Buffer) =>
+    String(request)
+      .replace(/[*$]\d+\r\n/g, '')
+      .trim()
+      .replaceAll('\r\n', ' ');
+  expect(greetingRequests(greeting, 7, 'word').map(words)).toEqual([
+    'ENDPOINT GENERATION 7',
+    'ENDPOINT PROOF word',
+    'SHARD DEFAULT ALL',
+    'ENDPOINT CLUSTER 7404 192.0.2.1',
+  ]);
 });

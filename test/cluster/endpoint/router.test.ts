@@ -1,11 +1,11 @@
 /** The endpoint closes the connections of a node that has failed, and keeps those of one that is slow. */
 
-import { Socket } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { SELF, Timeouts, type Witness } from '../../../src/base/progress/timeouts.js';
 import { ErrorReply, MapReply } from '../../../src/base/resp/reply.js';
 import { processHost } from '../../../src/base/system/process-host.js';
 import { timeouts } from '../../../src/base/system/process-timeouts.js';
+import type { Route } from '../../../src/cluster/endpoint/route.js';
 import { Router } from '../../../src/cluster/endpoint/router.js';
 import { DRAINING } from '../../../src/contracts/draining/draining.js';
 import { greeting, ListeningNode } from '../client/listening-node.js';
@@ -22,6 +22,37 @@ type Phase = {
   keepaliveSeconds?: number;
   evidence?: Record<string, ReturnType<Witness['look']>>;
 };
+
+class Client {
+  isGone = false;
+  route: Route | null = null;
+  readonly probeAfter = vi.fn();
+
+  get hasLeft(): boolean {
+    return this.isGone;
+  }
+
+  /** Resolves with its node. */
+  arriveAt(router: Router): Promise<string | null> {
+    return new Promise((resolve) =>
+      router.assign(this, new Set(), (route) => {
+        this.route = route;
+        route?.take(this);
+        resolve(route?.address.id ?? null);
+      }),
+    );
+  }
+
+  leave(): void {
+    this.route?.release(this);
+    this.route = null;
+  }
+
+  cutOff(): void {
+    this.isGone = true;
+    this.leave();
+  }
+}
 
 /** Connects a client to n1. The result lets time pass, and says whether the client is still connected. Its `arrive` brings another client. */
 async function connected(proxy?: 'n1') {
@@ -57,8 +88,7 @@ async function connected(proxy?: 'n1') {
     .mockImplementation(() => (phase.hasTime ? performance.now() : 0));
   /** Each new generation, and whether the first client was still connected then. */
   const generations: [node: string, isConnected: boolean][] = [];
-  const client = new Socket();
-  const setKeepAlive = vi.spyOn(client, 'setKeepAlive');
+  const client = new Client();
   const cluster = {
     ...({
       clusterId: 'c0ffee',
@@ -70,7 +100,7 @@ async function connected(proxy?: 'n1') {
     // Without a proxy, the first node that serves would get the clients.
     nodes: (proxy ? nodes.toReversed() : nodes).map(({ address }) => address),
     proxy,
-    beginGeneration: (id: string) => generations.push([id, !client.destroyed]),
+    beginGeneration: (id: string) => generations.push([id, !client.isGone]),
     isRestarting: () => phase.isRestarting === true,
     refusesClients: () => phase.refusesClients === true,
     progressedAtMs: (id: string) => (phase.evidence?.[id] === 'work' ? Date.now() : 0),
@@ -83,22 +113,21 @@ async function connected(proxy?: 'n1') {
     vi.useRealTimers();
     await Promise.all(nodes.map((node) => node.stop()));
   });
-  const [route] = await Promise.all([router.assign(client, new Set()), pass(1000)]);
-  expect(route?.check.address.id).toBe('n1');
+  expect(await Promise.all([client.arriveAt(router), pass(1000)])).toEqual(['n1', undefined]);
   expect(generations.splice(0).map(([id]) => id)).toEqual(['n2', 'n1']);
   const staysFor = async (durationMs: number, next: Phase) => {
     phase = next;
     router.checkRoutinely();
     await pass(durationMs);
-    return !client.destroyed;
+    return !client.isGone;
   };
   const arrive = (next: Phase) => {
     phase = next;
     const given: (string | null)[] = [];
-    void router.assign(new Socket(), new Set()).then((route) => given.push(route?.check.address.id ?? null));
+    void new Client().arriveAt(router).then((node) => given.push(node));
     return given;
   };
-  const leave = () => route?.clients.delete(client);
+  const leave = () => client.leave();
   return Object.assign(staysFor, {
     arrive,
     client,
@@ -107,7 +136,6 @@ async function connected(proxy?: 'n1') {
     leave,
     nodes,
     router,
-    setKeepAlive,
   });
 }
 
@@ -148,12 +176,23 @@ it('closes those of a node that has the time to serve, on a busy machine, once a
 it('has its clients probed as their node would', async () => {
   const staysFor = await connected();
   for (const keepaliveSeconds of [3, 3, 100_000, 0]) await staysFor(200, { n1: 'serves', keepaliveSeconds });
-  expect(staysFor.setKeepAlive.mock.calls).toEqual([
-    [true, 300_000],
-    [true, 3000],
-    [true, 32_767_000],
-    [false, 0],
-  ]);
+  expect(staysFor.client.probeAfter.mock.calls).toEqual([[3], [100_000], [0]]);
+});
+
+it('gives a client its node without a check only just after one, and not if that node has ended since', async () => {
+  const staysFor = await connected();
+  const arrivesAtOnce = () => {
+    const client = new Client();
+    void client.arriveAt(staysFor.router);
+    return client.route !== null;
+  };
+  const first = staysFor.arrive({ n1: 'serves' });
+  // Time stands still meanwhile.
+  while (first.length === 0) await new Promise(setImmediate);
+  expect(arrivesAtOnce()).toBe(true);
+  await staysFor.nodes[0]?.stop();
+  while (staysFor.client.route?.check.hasServedSince(0)) await new Promise(setImmediate);
+  expect(arrivesAtOnce()).toBe(false);
 });
 
 it('gives a follower time to catch up after the long work of its leader', async () => {
@@ -191,7 +230,7 @@ it('fences the connections to a node before it closes them, and only once', asyn
 
 it('fences a client that has left by itself only when another one gets another node', async () => {
   const staysFor = await connected();
-  staysFor.client.destroy();
+  staysFor.client.isGone = true;
   await staysFor(1300, { n1: 'is silent' });
   expect(staysFor.generations).toEqual([]);
   const given = staysFor.arrive({ n1: 'is silent' });

@@ -81,7 +81,7 @@ async function readUsers(
 }
 
 /** A socket that its process has closed has no inode, and shows the uid of root whoever has made it. */
-function userOf(uid: number, inode: number): number | null {
+export function userOf(uid: number, inode: number): number | null {
   if (unmappedUid === undefined) unmappedUid = readUnmappedUid();
   return inode === 0 || uid === unmappedUid ? null : uid;
 }
@@ -102,7 +102,7 @@ function isIpv4({ remoteAddress }: TcpConnection): boolean {
 /** The row of the other end has our remote address as its local one. */
 function rowKeyOf(connection: TcpConnection, table: Table): string {
   const written = (address: string, port: number): string => {
-    const bytes = bytesOf(table === 'tcp6' && isIpv4(connection) ? `::ffff:${address}` : address);
+    const bytes = addressBytes(table === 'tcp6' && isIpv4(connection) ? `::ffff:${address}` : address);
     if (endianness() === 'LE') bytes.swap32();
     return `${bytes.toString('hex')}:${port.toString(16).padStart(4, '0')}`.toUpperCase();
   };
@@ -110,10 +110,10 @@ function rowKeyOf(connection: TcpConnection, table: Table): string {
   return `${written(remoteAddress, remotePort)} ${written(localAddress, localPort)}`;
 }
 
-function bytesOf(address: string): Buffer {
+export function addressBytes(address: string): Buffer {
   if (!address.includes(':')) return Buffer.from(address.split('.').map(Number));
   const hexOf = (group: string): string =>
-    group.includes('.') ? bytesOf(group).toString('hex') : group.padStart(4, '0');
+    group.includes('.') ? addressBytes(group).toString('hex') : group.padStart(4, '0');
   const [head = '', tail = ''] = address.split('::').map((half) => half.split(':').map(hexOf).join(''));
   return Buffer.from(head + tail.padStart(32 - head.length, '0'), 'hex');
 }

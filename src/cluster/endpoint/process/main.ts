@@ -3,13 +3,11 @@
  * prints `LISTENING`, or the code of the error that prevents that, and logs to standard error.
  */
 
-import { createServer, type Server, type Socket } from 'node:net';
+import { createServer, type Server } from 'node:net';
 import { basename, dirname, resolve } from 'node:path';
 import { attempt, errorMessage, systemErrorCode, UserError } from '../../../base/errors/user-error.js';
 import { closeLeakedDescriptors } from '../../../base/process/inherited-descriptors.js';
-import { OwnerCheck } from '../../../base/process/owner-check.js';
 import { takeSocketLock } from '../../../base/process/socket-lock.js';
-import { deniedLine } from '../../../base/resp/error-code.js';
 import { isExposed } from '../../../base/system/bind-address.js';
 import { FileChanges } from '../../../base/system/file-changes.js';
 import { isLoopback } from '../../../base/system/loopback.js';
@@ -19,10 +17,15 @@ import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import { progressedAtMs, witnessCluster } from '../../../contracts/liveness/cluster-witness.js';
 import { beginGeneration } from '../../../contracts/liveness/generations.js';
 import { killScripts, longScriptsIn } from '../../../contracts/liveness/script-files.js';
-import { startPartners } from '../../../contracts/partners/partner.js';
-import { nodeCommand, type ServerCommand } from '../../../contracts/partners/server-commands.js';
 import type { TlsSettings } from '../../../contracts/settings/cluster-settings.js';
-import { TlsAcceptor } from '../../../contracts/tls/tls-acceptor.js';
+import { HELD_BYTES_MAX } from '../../../door/admission/first-bytes.js';
+import { Refusals } from '../../../door/admission/refusals.js';
+import type { ToEndpoint } from '../../../door/handover/handover.js';
+import { Sender } from '../../../door/handover/sender.js';
+import { SystemOwners } from '../../../door/owner/system-owners.js';
+import { channelTo, type Introduction, type Peer, startPartners } from '../../../door/partners/partner.js';
+import { nodeCommand, type ServerCommand } from '../../../door/partners/server-commands.js';
+import { TlsAcceptor } from '../../../door/tls/tls-acceptor.js';
 import { TLS_FIELDS } from '../../api/tls.js';
 import {
   clientPassword,
@@ -39,9 +42,7 @@ import {
   settledMembersOf,
 } from '../../local/for-endpoint.js';
 import { Endpoint } from '../endpoint.js';
-import { HELD_BYTES_MAX } from '../first-bytes.js';
 import type { ServedCluster } from '../node-check.js';
-import { Channels } from './channels.js';
 
 closeLeakedDescriptors();
 const clusterFolder = resolve(process.argv[2] ?? '', '../..');
@@ -50,13 +51,8 @@ const home = realHome(resolve(clusterFolder, '../..'));
 const settings = readEndpoint(home, name) ?? process.exit(1);
 const { bind, port } = settings;
 let cluster = readCluster();
-const owners = new OwnerCheck({
-  folder: clusterFolder,
-  secret: () => cluster.clusterSecret,
-  refusal: deniedLine,
-  log,
-});
-const channels = new Channels();
+const owners = new SystemOwners(clusterFolder, () => cluster);
+const refusals = new Refusals(processHost, log);
 const incidents = new IncidentFile(clusterFolder, Date.now);
 let tls: { readonly key: string; readonly acceptor: TlsAcceptor } | undefined;
 const endpoint = new Endpoint(processHost, cluster, {
@@ -67,20 +63,20 @@ const endpoint = new Endpoint(processHost, cluster, {
   refresh,
   killScripts: () => killScripts(clusterFolder),
   hasLongScripts: () => longScriptsIn(clusterFolder).length > 0,
-  admits: (client, first, secure) => owners.admits(client, first, secure),
-  secure: (client) => acceptor().accept(client as Socket),
-  channelTo: channels.to,
+  owners,
+  refusals,
+  tls: () => (cluster.tls ? acceptor() : null),
 });
 const files = new FileChanges([endpointFile(home, name), home.recordFile(name)]);
 const listeners: Server[] = [];
 
 witnessCluster(clusterFolder);
 
-if (process.connected) channels.add(process);
+if (process.connected) meet(process);
 // An endpoint that cannot listen must end.
 process.channel?.unref();
 // The system also sends this when a child is paused, which then cannot report the requests that wait for it.
-process.on('SIGCHLD', () => endpoint.checkNodes());
+process.on('SIGCHLD', () => endpoint.router.checkRoutinely());
 
 // Neither a full disk nor the end of the command that started it may stop the endpoint.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
@@ -90,7 +86,7 @@ lockFolder()
   .then(
     (servers) => {
       listeners.push(...servers);
-      owners.noteListening();
+      owners.listeningSinceMs = Date.now();
       for (const server of servers) server.on('error', (error) => log(error.message));
       log(`listening on port ${port} of localhost${bind === undefined ? '' : ` and ${bind}`}`);
       process.stdout.write(LISTENING);
@@ -107,7 +103,7 @@ async function lockFolder(): Promise<void> {
   const folder = dirname(endpointFile(home, name));
   const lock = await takeSocketLock(folder);
   if (lock === null) throw new Error('another process is the endpoint of this cluster');
-  const partners = startPartners(folder, commandFor, channels.add);
+  const partners = startPartners(folder, commandFor, meet);
   process.on('exit', () => {
     partners?.close();
     lock.close();
@@ -115,6 +111,17 @@ async function lockFolder(): Promise<void> {
   process.on('SIGTERM', () => {
     for (const server of listeners.splice(0)) server.close();
     void endpoint.stop().then(() => process.exit(0));
+  });
+}
+
+/** `node` has started this process, or the other way round. */
+function meet(node: Peer): void {
+  node.once('message', (introduction: Introduction) => {
+    const sender = new Sender(channelTo(node), processHost);
+    node
+      .on('message', (message: ToEndpoint) => sender.receive(message))
+      .on('disconnect', () => sender.close());
+    endpoint.router.addSender(introduction.node, sender);
   });
 }
 
@@ -137,7 +144,7 @@ function refresh(): void {
   try {
     if (readEndpoint(home, name)?.port !== port) process.exit(0);
     cluster = readCluster();
-    endpoint.update(cluster);
+    endpoint.router.update(cluster);
   } catch (error) {
     // The nodes keep serving while a file is damaged or cannot be opened, so the endpoint does too.
     if (!(error instanceof UserError) && systemErrorCode(error) === null) throw error;
@@ -157,6 +164,7 @@ function acceptor(): TlsAcceptor {
     // Every node has this fault.
     fault: () =>
       attempt(() => certificateFaultIn(readFaults(home, name, cluster.nodes[0]?.id ?? ''))) ?? undefined,
+    refusals,
     report,
     log,
   };

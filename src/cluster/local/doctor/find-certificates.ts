@@ -1,5 +1,5 @@
 /** Finds the user's certificates that have expired or cannot be used. */
-import { readGivenCertificates } from '../../../contracts/tls/given-certificates.js';
+import { readGivenCertificates } from '../../../door/tls/given-certificates.js';
 import { readableRecords } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { type Problem, problemOfError } from './findings.js';

@@ -4,7 +4,7 @@ import { hasCode } from '../../../base/errors/user-error.js';
 import type { ProcessIdentity } from '../../../base/process/process-identity.js';
 import { packageVersion } from '../../../base/system/package-version.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
-import type { Partner } from '../../../contracts/partners/ask-partner.js';
+import type { Partner } from '../../../door/partners/ask-partner.js';
 import type { NodeOrder, StartedProcess } from '../machine.js';
 import { formerPortsOf } from '../processes/migrations/former-ports.js';
 import { readIfAllowed, writeNodeConfiguration, writeNodeProcess } from '../processes/node-files.js';
@@ -47,7 +47,7 @@ function getsSockets(record: ClusterRecord, id: string): boolean {
   return id === record.proxy || (kindOf(record).ownsNodes && !record.formed && !record.keepsConnections);
 }
 
-/** The process of `id`, if it can start another one: see `contracts/partners/partner.ts`. */
+/** The process of `id`, if it can start another one: see `door/partners/partner.ts`. */
 export function partnerIn(home: Home, cluster: string, id: string): Partner | undefined {
   const identity = readIfAllowed(home, cluster, id);
   if (identity?.release !== packageVersion() || identity.isStopping) return undefined;

@@ -5,7 +5,6 @@ import { homedir, tmpdir, userInfo } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
 import { namespaceOf } from '../../../base/process/namespaces.js';
-import { canTellUsers } from '../../../base/process/owner-check.js';
 import {
   isEnding,
   maySignal,
@@ -18,6 +17,7 @@ import { isTableRefused } from '../../../base/process/table/system-table.js';
 import { randomUUID } from '../../../base/system/late-crypto.js';
 import { systemClock, waitingOn } from '../../../base/system/poll.js';
 import { processHost } from '../../../base/system/process-host.js';
+import { canTellUsers } from '../../../door/owner/system-owners.js';
 import { isLocked } from '../../../server/wal/files/folder-lock.js';
 import { connectToNode } from '../../client/connect-to-node.js';
 import type { Machine } from '../machine.js';

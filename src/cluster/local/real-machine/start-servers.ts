@@ -7,14 +7,14 @@ import { startOwnProcess } from '../../../base/process/own-process.js';
 import { stateOf } from '../../../base/process/process-identity.js';
 import { SLOW_MACHINE, type Timeout } from '../../../base/progress/timeouts.js';
 import { timeouts } from '../../../base/system/process-timeouts.js';
-import { askPartner, type Partner, type StartedServer } from '../../../contracts/partners/ask-partner.js';
+import { askPartner, type Partner, type StartedServer } from '../../../door/partners/ask-partner.js';
 import {
   answerOf,
   endpointCommand,
   nodeCommand,
   type ServerCommand,
   withLog,
-} from '../../../contracts/partners/server-commands.js';
+} from '../../../door/partners/server-commands.js';
 import type { NodeOrder, StartedEndpoint, StartedProcess } from '../machine.js';
 
 const ENDPOINT_START_MS_MAX = 30_000;

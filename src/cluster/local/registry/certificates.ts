@@ -6,7 +6,7 @@ import { readUserFile } from '../../../base/input/user-file.js';
 import { ALL_ADDRESSES, ALL_IPV4_ADDRESSES, isBeyondLoopback } from '../../../base/system/bind-address.js';
 import { createHash } from '../../../base/system/late-crypto.js';
 import type { TlsSettings } from '../../../contracts/settings/cluster-settings.js';
-import { CA_FILE, covers, OwnCertificates, TLS_FOLDER } from '../../../contracts/tls/own-certificates.js';
+import { CA_FILE, covers, OwnCertificates, TLS_FOLDER } from '../../../door/tls/own-certificates.js';
 import type { TlsAddress } from '../../api/tls.js';
 import type { Home } from './home.js';
 import { LOOPBACK } from './node-ports.js';

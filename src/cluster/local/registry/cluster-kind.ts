@@ -2,9 +2,9 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import type { NodeConfiguration } from '../../../contracts/configuration/configuration.js';
-import type { NodeProgram } from '../../../contracts/partners/server-commands.js';
 import { ENGINES, type EngineTraits } from '../../../contracts/report/engines.js';
 import { groupOf, type Sharding, shardIds } from '../../../contracts/shards/slots.js';
+import type { NodeProgram } from '../../../door/partners/server-commands.js';
 import { GROUP_ID, type GroupId } from '../../../protocols/consensus/types.js';
 import { clusterOption } from '../../api/clusters.js';
 import { type AttachedRecord, type ClusterRecord, idsOf, votingMembersOf } from './cluster-record.js';

@@ -1,7 +1,7 @@
 /** Starts a cluster, for `up`, `dev`, `restore` and temporary clusters alike: observe what exists, plan, and apply. */
 
 import { usageError } from '../../../base/errors/user-error.js';
-import { readGivenCertificates } from '../../../contracts/tls/given-certificates.js';
+import { readGivenCertificates } from '../../../door/tls/given-certificates.js';
 import { checkClusterName, type UpOptions, type UpPlan, type UpRequest } from '../../api/clusters.js';
 import { checkEndpointPlace } from '../endpoint/endpoint-process.js';
 import { warnOfEarlierData } from '../launch/migrations/earlier-data.js';

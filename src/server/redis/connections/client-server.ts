@@ -4,14 +4,17 @@ import { KEEPALIVE_SECONDS } from '../../../base/host/keepalive.js';
 import type { Link } from '../../../base/host/link.js';
 import type { Cancel } from '../../../base/host/scheduler.js';
 import { sleep, type TimeLimit } from '../../../base/host/waiting.js';
-import { OWN_STALLS } from '../../../base/progress/timeouts.js';
+import { OWN_STALLS, SLOW_MACHINE } from '../../../base/progress/timeouts.js';
 import { TOO_MANY_CLIENTS } from '../../../base/resp/error-code.js';
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { isAttached } from '../../../contracts/configuration/configuration.js';
 import { DRAIN_TIMES, type DrainTimes } from '../../../contracts/draining/draining.js';
 import { awaitReaders, type Reader } from '../../../contracts/draining/unread-replies.js';
 import type { FaultInForce } from '../../../contracts/faults/saved-fault.js';
-import type { Handover } from '../../../contracts/handover/handover.js';
+import { TOOL_NAME } from '../../../contracts/faults/tool-commands.js';
+import { closeGently } from '../../../door/admission/close-gently.js';
+import { FirstBytes } from '../../../door/admission/first-bytes.js';
+import type { Clients, Lifeline } from '../../../door/handover/receiver.js';
 import { BlockedClients } from '../../replica/services/blocking/blocked-clients.js';
 import { DEFAULT_KEYS_MAX } from '../../replica/services/tracking/tracked-keys.js';
 import { Tracking } from '../../replica/services/tracking/tracking.js';
@@ -57,7 +60,6 @@ import { SlotChannels } from '../shards/slot-channels.js';
 import { Topology } from '../shards/topology.js';
 import { ClientDrains } from './client-drains.js';
 import type { DrainClock } from './connection-drain.js';
-import type { RequestReports } from './lifeline.js';
 import { Session } from './session.js';
 
 const SWEEP_MS = 250;
@@ -67,8 +69,10 @@ const IDLE_COMMANDS_PER_SECOND = 5;
 /** How long a node that has drained waits for the last replies, and for idle clients to close their side. */
 const CLOSE_MS = 500;
 const POLL_MS = 5;
-/** How long a rejected client may take to read the error. */
-const REFUSAL_MS = 1000;
+/** conclave's own programs may open this many connections beyond the limit, so that applications cannot lock them out. */
+const RESERVED_CONNECTIONS = 128;
+/** How long a connection beyond the limit has to show that it is one of those. */
+const GREETING_MS = 250;
 const REJECTION = `-${TOO_MANY_CLIENTS}\r\n`;
 
 /** Where clients connect. Injected faults may close it for a while; open connections are not affected. */
@@ -110,7 +114,7 @@ function observersOf(
   return { ...named, incidents, observers: new AllObservers(named) };
 }
 
-export class ClientServer {
+export class ClientServer implements Clients {
   /** Null before `listen` and after `stopListening`. */
   private port: ListeningPort | null = null;
   private readonly sessions = new Set<Session>();
@@ -120,7 +124,6 @@ export class ClientServer {
   private readonly context: ServerContext;
   private cancelSweep: Cancel | undefined;
   private accepted = 0;
-  private readonly reports: RequestReports = { latestMs: Number.NEGATIVE_INFINITY };
   private isClosed = false;
   private readonly recorder: TrafficRecorder;
   readonly withSightings: WithSightings;
@@ -213,6 +216,10 @@ export class ClientServer {
     return this.sessions.size;
   }
 
+  get isListening(): boolean {
+    return this.port !== null && !this.context.clientFaults.refuses;
+  }
+
   /** Since the start. */
   get connectionsReceived(): number {
     return this.accepted;
@@ -297,31 +304,47 @@ export class ClientServer {
     return session.interceptor;
   }
 
-  accept(link: Link): void {
-    // The check of a connection's user can outlast the port.
-    if (this.isClosed) {
-      link.destroy();
-      return;
-    }
+  /** Takes a link that has passed the admission. It has a `lifeline` if the endpoint has handed it over. */
+  accept(link: Link, lifeline?: Lifeline): void {
     const { statistics, configuration } = this.context;
-    statistics.connectionsReceived += 1;
-    if (this.sessions.size >= configuration.limits.connectionsMax) {
-      statistics.connectionsRejected += 1;
-      this.context.incidents.limitReached(
-        null,
-        `refused a connection, because ${this.sessions.size} are open`,
-      );
-      link.on('error', () => link.destroy());
-      link.resume();
-      link.end(REJECTION);
-      link.setTimeout(REFUSAL_MS).on('timeout', () => link.destroy());
-      return;
-    }
+    const replaced = lifeline?.handover.replaces;
+    if (replaced === undefined) statistics.connectionsReceived += 1;
+    else
+      this.sessions
+        .values()
+        .find(({ address }) => address === replaced)
+        ?.release();
+    if (this.sessions.size < configuration.limits.connectionsMax) this.open(link, lifeline);
+    else void this.acceptBeyondLimit(link, lifeline);
+  }
+
+  countRefusal(): void {
+    this.context.statistics.connectionsRejected += 1;
+  }
+
+  private async acceptBeyondLimit(link: Link, lifeline?: Lifeline): Promise<void> {
+    const { configuration, incidents, scheduler } = this.context;
+    const first = new FirstBytes(
+      link.on('error', () => undefined),
+      scheduler,
+    );
+    const isTool = (await first.within(GREETING_MS, SLOW_MACHINE))?.includes(TOOL_NAME) === true;
+    first.stop();
+    const connectionsMax = configuration.limits.connectionsMax + (isTool ? RESERVED_CONNECTIONS : 0);
+    if (link.destroyed || this.sessions.size < connectionsMax) return this.open(link, lifeline);
+    this.countRefusal();
+    incidents.limitReached(null, `refused a connection, because ${this.sessions.size} are open`);
+    closeGently(link, scheduler, REJECTION);
+  }
+
+  private open(link: Link, lifeline?: Lifeline): void {
+    // The admission can outlast the port.
+    if (this.isClosed || link.destroyed) return void link.destroy();
     // A failover that has happened by now does not concern this connection.
     this.context.redisFaults.catchUp();
     this.accepted += 1;
     const id = clientId(this.accepted, this.context.information.address.clientPort);
-    const session: Session = new Session(id, this.context, link, () => {
+    const session: Session = new Session(id, this.context, link, lifeline, () => {
       this.sessions.delete(session);
       this.drains.closed(session);
       // A connection without a command has only checked the port.
@@ -332,14 +355,7 @@ export class ClientServer {
     this.sessions.add(session);
     this.drains.opened(session);
     this.intercept(session);
-  }
-
-  /** Moves a session to the socket of its client. Without a socket, the hand-over has failed, unless it is done already. */
-  takeOver(handover: Handover, socket: Link | undefined): void {
-    const session = this.sessions.values().find((one) => one.awaits(handover));
-    if (session === undefined) socket?.destroy();
-    else if (socket === undefined) session.destroy();
-    else session.takeOver(socket, Buffer.from(handover.first, 'latin1'), this.reports);
+    link.resume();
   }
 
   /** Incomplete requests and unread replies hold memory and connections that others may need. */

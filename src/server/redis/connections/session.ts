@@ -6,8 +6,10 @@
 import { probeAfter } from '../../../base/host/keepalive.js';
 import type { Link } from '../../../base/host/link.js';
 import { ErrorReply, PushReply, type Reply } from '../../../base/resp/reply.js';
+import { DRAIN_TIMES } from '../../../contracts/draining/draining.js';
 import type { Reader } from '../../../contracts/draining/unread-replies.js';
-import type { Handover } from '../../../contracts/handover/handover.js';
+import type { Ending } from '../../../door/handover/handover.js';
+import type { Lifeline } from '../../../door/handover/receiver.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import { ClientCache } from '../context/client-cache.js';
 import { ClientData } from '../context/client-data.js';
@@ -23,7 +25,6 @@ import { RequestRunner } from '../requests/request-runner.js';
 import { ClientInput } from './client-input.js';
 import type { ConnectionDrain } from './connection-drain.js';
 import { Gates } from './gates.js';
-import { Lifeline, type RequestReports } from './lifeline.js';
 
 /** If a request has to wait and more than this many bytes follow it, reading stops. */
 const WAITING_BYTES_PAUSE = 64 * 1024;
@@ -33,6 +34,10 @@ const READ_AHEAD_BYTES_MAX = 32 * 1024 * 1024;
 const TOO_MUCH_UNFINISHED = new ErrorReply(
   'ERR unfinished requests and transactions take too much memory on this node, and this connection holds the most; send less at a time',
 );
+
+function addressOf(host: string | undefined, port: number | undefined): string {
+  return host?.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+}
 
 export class Session extends ClientData implements Client, MemoryHolder {
   state: ConnectionState = 'reading';
@@ -56,15 +61,14 @@ export class Session extends ClientData implements Client, MemoryHolder {
   blockedAtMs = 0;
   /** The bytes of this connection that are counted in the memory of all connections. */
   private notedInputBytes = 0;
-  /** Null unless the endpoint has handed the client's socket over. */
-  private lifeline: Lifeline | null = null;
-  /** The bytes that `link` has not counted, because they came before the hand-over. */
-  private earlierBytes = { bytesRead: 0, bytesWritten: 0 };
+  private isReset = false;
 
+  /** It has a `lifeline` if the endpoint has handed its socket over. */
   constructor(
     readonly id: number,
     readonly server: ServerContext,
-    private link: Link,
+    private readonly link: Link,
+    private readonly lifeline: Lifeline | undefined,
     private readonly ended: () => void,
   ) {
     super();
@@ -74,46 +78,33 @@ export class Session extends ClientData implements Client, MemoryHolder {
     this.openedAtMs = server.scheduler.wallMs();
     this.input.receivedMs = this.connectedMs;
     this.interpreter = new RequestInterpreter(this);
-    this.output = new ClientOutput(link, server, this);
+    this.output = new ClientOutput(link, server, this, lifeline !== undefined);
     this.runner = new RequestRunner(this, this.output, this.interpreter.consumers, () => this.note());
     this.gates = new Gates(this, this.runner);
     this.feeds = new FollowedFeeds((items) =>
       this.output.push('push', new PushReply(items), this.protocol, null),
     );
-    this.address = `${link.remoteAddress}:${link.remotePort}`;
-    this.localAddress = `${link.localAddress}:${link.localPort}`;
-    this.listen();
-  }
-
-  private listen(): void {
-    const { link } = this;
+    this.address = addressOf(link.remoteAddress, link.remotePort);
+    this.localAddress = addressOf(link.localAddress, link.localPort);
     link.on('data', (chunk: Buffer) => this.receive(chunk));
     link.on('end', () => this.endInput());
     link.on('error', () => link.destroy());
-    link.on('close', () => link === this.link && this.cleanUp());
-    this.probeAfter(this.server.keepalive.seconds);
+    link.on('close', () => this.cleanUp());
+    this.probeAfter(server.keepalive.seconds);
+    if (lifeline === undefined) return;
+    // A relayed client gets the same from the commands of its greeting.
+    const { endpoint, generation, hasShards } = lifeline.handover;
+    this.endpoint = endpoint;
+    this.generation = generation;
+    this.shardScope = this.defaultShardScope = hasShards ? 'ALL' : 'LED';
+    lifeline.ending = () => this.ending;
   }
 
-  /** Whether this session waits for that hand-over. One that is closing does not: the endpoint learns of that, and closes the socket. */
-  awaits({ address, generation }: Handover): boolean {
-    return (
-      this.address === address && this.generation === generation && this.lifeline === null && !this.isClosing
-    );
-  }
-
-  /** Continues on the client's own socket, from which the endpoint has read `first`. */
-  takeOver(socket: Link, first: Buffer, reports: RequestReports): void {
-    const { bytesRead, bytesWritten } = this.link;
-    const lifeline = new Lifeline(this.link, socket, reports);
-    this.earlierBytes = { bytesRead: bytesRead + first.length, bytesWritten };
-    this.lifeline = lifeline;
-    this.link = socket;
-    this.output.takeOver(socket);
-    socket.on('close', () =>
-      lifeline.end(this.inputEnded, this.server.scheduler.nowMs() - this.output.sentMs),
-    );
-    this.listen();
-    if (first.length > 0) this.receive(first);
+  private get ending(): Ending {
+    if (this.isReset) return 'reset';
+    if (this.inputEnded) return 'left';
+    const replyAgeMs = Math.min(this.server.scheduler.nowMs() - this.output.sentMs, DRAIN_TIMES.readMs);
+    return { replyAgeMs, mayBeLeaving: this.drain !== null };
   }
 
   probeAfter(seconds: number): void {
@@ -263,6 +254,7 @@ export class Session extends ClientData implements Client, MemoryHolder {
   }
 
   reset(): void {
+    this.isReset = true;
     this.link.resetAndDestroy();
     this.cleanUp();
   }
@@ -273,7 +265,7 @@ export class Session extends ClientData implements Client, MemoryHolder {
 
   /** Ends the session, but leaves its link open for the replies that it has been passed. */
   release(): Reader {
-    this.link.end(() => this.lifeline !== null && this.link.destroy());
+    this.link.end(() => this.lifeline !== undefined && this.link.destroy());
     this.cleanUp();
     return { socket: this.link, sentMs: this.output.sentMs };
   }
@@ -353,10 +345,9 @@ export class Session extends ClientData implements Client, MemoryHolder {
   }
 
   get totals(): Client['totals'] {
-    const { earlierBytes, link } = this;
     return {
-      bytesIn: earlierBytes.bytesRead + link.bytesRead,
-      bytesOut: earlierBytes.bytesWritten + link.bytesWritten,
+      bytesIn: this.input.totalBytes,
+      bytesOut: this.link.bytesWritten,
       commands: this.runner.answeredCount,
     };
   }

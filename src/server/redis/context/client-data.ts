@@ -3,6 +3,7 @@
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../base/resp/reply-writer.js';
 import type { ShardScope } from '../../../contracts/shards/slots.js';
+import type { Greeting } from '../../../door/handover/handover.js';
 import type { PieceSource, Shard, WriteHold } from '../../replica/contract/engine.js';
 import type { Requester } from '../../store/command.js';
 import { ReplyMode } from '../replies/reply-mode.js';
@@ -25,8 +26,8 @@ export class ClientData {
   stale = false;
   /** Its last request was ASKING. */
   hasSentAsking = false;
-  /** Null unless the connection has come through the endpoint. `host` is where a client from beyond loopback has reached it. */
-  endpoint: Readonly<{ isStandalone: boolean; port: number; host: string | undefined }> | null = null;
+  /** Null unless the connection has come through the endpoint. */
+  endpoint: Greeting['endpoint'] | null = null;
   generation: Requester['generation'] = undefined;
   /** What commands without a key cover (SHARD SELECT). */
   shardScope: ShardScope = 'LED';

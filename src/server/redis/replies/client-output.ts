@@ -5,11 +5,12 @@
 
 import type { Link } from '../../../base/host/link.js';
 import type { Scheduler } from '../../../base/host/scheduler.js';
-import { SLOW_MACHINE, type Timeout } from '../../../base/progress/timeouts.js';
+import { SLOW_MACHINE } from '../../../base/progress/timeouts.js';
 import type { Reply } from '../../../base/resp/reply.js';
 import { replyBytes } from '../../../base/resp/reply-size.js';
 import { bytesOf, type Piece, type ProtocolVersion } from '../../../base/resp/reply-writer.js';
 import type { NodeConfiguration } from '../../../contracts/configuration/configuration.js';
+import { closeGently } from '../../../door/admission/close-gently.js';
 import type { BugLog } from '../../store/request-bugs.js';
 import { type ClientMemory, type OutputHolder, OWN_BYTES } from '../limits/client-memory.js';
 import { ReplyQueue, type ReplySlot, type Withhold } from './reply-queue.js';
@@ -20,8 +21,6 @@ const MEBIBYTE = 1024 * 1024;
 const UNREAD_BYTES_PAUSE = MEBIBYTE;
 /** The most that is passed to the socket at once. */
 const PIECE_BYTES_MAX = 256 * 1024;
-/** How long a client may take to close its side after the last reply. */
-const LINGER_MS = 1000;
 
 /** Which replies a message may overtake: see `ReplyQueue`. */
 export type PushOrder = 'push' | 'pushInOrder' | 'pushBehindReplies';
@@ -74,17 +73,16 @@ export class ClientOutput implements OutputHolder {
   private unsent: Buffer | null = null;
   private unsentBytes = 0;
   private flushIsDue = false;
-  private lingerTimer: Timeout | null = null;
   /** Since when the client is expected to read, and for how long it may read nothing. */
   private awaited = { sinceMs: 0, timeoutMs: 0 };
   private closed = false;
-  /** The endpoint has a copy of the socket, and keeps that open for the client's last reads. */
-  private isShared = false;
 
+  /** `isShared`: the endpoint has a copy of the socket, and keeps that open for the client's last reads. */
   constructor(
-    private link: Link,
+    private readonly link: Link,
     private readonly server: OutputContext,
     private readonly owner: OutputOwner,
+    private readonly isShared = false,
   ) {
     const { outputBytesMax } = server.configuration.limits;
     this.replies = new ReplyQueue(
@@ -103,18 +101,6 @@ export class ClientOutput implements OutputHolder {
       },
     );
     this.spool = new ReplySpool(server.memory, server.scheduler, () => this.flushSoon());
-    this.listen();
-  }
-
-  /** Continues on a socket that the endpoint has handed over. All earlier replies must have left. */
-  takeOver(socket: Link): void {
-    this.link = socket;
-    this.isShared = true;
-    this.listen();
-  }
-
-  private listen(): void {
-    const { link, server } = this;
     link.on('drain', () => {
       link.setTimeout(0);
       this.isHurried = false;
@@ -237,18 +223,11 @@ export class ClientOutput implements OutputHolder {
   }
 
   /** `last` follows all replies. The client may then take `lingerMs` to close its side. */
-  end(last = '', lingerMs = LINGER_MS): void {
-    if (this.link.writableEnded) return;
-    this.link.end(last, () => {
-      if (this.isShared) this.link.destroy();
-      else if (!this.closed)
-        this.lingerTimer = this.server.scheduler.timeouts.start(lingerMs, () => this.link.destroy(), {
-          excuses: SLOW_MACHINE,
-        });
-    });
-    // Further input is read and dropped: closing with unread bytes would reset the connection, and the client
-    // might never see its last reply.
-    this.link.resume();
+  end(last = '', lingerMs?: number): void {
+    const { link } = this;
+    if (link.writableEnded) return;
+    if (this.isShared) link.end(last, () => link.destroy()).resume();
+    else closeGently(link, this.server.scheduler, last, lingerMs);
   }
 
   close(): void {
@@ -259,7 +238,6 @@ export class ClientOutput implements OutputHolder {
     this.unsentBytes = 0;
     this.note();
     this.server.memory.forget(this);
-    this.lingerTimer?.cancel();
   }
 
   private readonly flushNow = (): void => {

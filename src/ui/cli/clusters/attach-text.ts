@@ -8,7 +8,7 @@ import type { Paint } from '../../../base/text/paint.js';
 import type { AttachRequest, AttachResult } from '../../../cluster/api/clusters.js';
 import { schemeOf, type TLS_KEYS, tlsAfter } from '../../../cluster/api/tls.js';
 import type { ClusterSettings } from '../../../contracts/settings/cluster-settings.js';
-import { readGivenCertificates } from '../../../contracts/tls/given-certificates.js';
+import { readGivenCertificates } from '../../../door/tls/given-certificates.js';
 import type { CommandContext } from '../command-context.js';
 import { formatAdvice } from './findings-text.js';
 import { readGivenPassword, warnOfReaders } from './given-password.js';

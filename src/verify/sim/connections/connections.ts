@@ -73,7 +73,7 @@ export class Connections {
     this.endpoint = new EndpointProcess(
       this.machine,
       () => promises.losesNoReply && !this.areNodesServing,
-      (id) => this.servers.get(id)?.channel,
+      this.servers,
     );
     const world: ClientWorld = {
       ...this.machine,

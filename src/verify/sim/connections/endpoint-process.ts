@@ -1,8 +1,10 @@
 /** The real endpoint in a simulated process, which is stopped or killed from time to time. */
 
-import { Endpoint, type EndpointOptions } from '../../../cluster/endpoint/endpoint.js';
+import { Endpoint } from '../../../cluster/endpoint/endpoint.js';
 import type { ServedCluster } from '../../../cluster/endpoint/node-check.js';
-import { CLUSTER_ID, deployedAddressesOf, ENDPOINT_PORT, type Machine, Program } from './machine.js';
+import { Refusals } from '../../../door/admission/refusals.js';
+import { CLUSTER_ID, deployedAddressesOf, ENDPOINT_PORT, type Machine, OWNERS, Program } from './machine.js';
+import type { NodeServer } from './node-server.js';
 
 const RESTART_MS = 100;
 
@@ -15,7 +17,7 @@ export class EndpointProcess {
   constructor(
     private readonly machine: Machine,
     private readonly isRestarting: () => boolean,
-    private readonly channelTo: EndpointOptions['channelTo'],
+    private readonly servers: ReadonlyMap<string, NodeServer>,
   ) {
     this.start();
     for (const { atMs, isKill } of machine.connections.endpointStops)
@@ -34,7 +36,13 @@ export class EndpointProcess {
 
   /** As when the manager has changed the files of the cluster. */
   refresh(): void {
-    this.running?.endpoint.update(this.cluster);
+    if (this.running === null) return;
+    const { endpoint, program } = this.running;
+    endpoint.router.update(this.cluster);
+    for (const [id, server] of this.servers) {
+      const channel = server.meet(program.process);
+      if (channel !== undefined) endpoint.router.addSender(id, channel.sender);
+    }
   }
 
   retire(): void {
@@ -51,10 +59,12 @@ export class EndpointProcess {
       isLoopback: () => true,
       incidents: { report: () => {}, wakeReader: () => {} },
       log: () => {},
-      refresh: () => endpoint.update(this.cluster),
+      refresh: () => this.refresh(),
       killScripts: async () => false,
-      admits: async () => true,
-      channelTo: this.channelTo,
+      hasLongScripts: () => false,
+      owners: OWNERS,
+      refusals: new Refusals(program.host, () => {}),
+      tls: () => null,
     });
     this.machine.loopback.listen(ENDPOINT_PORT, program.process, (link) => {
       endpoint.accept(link).catch(program.failed);
@@ -68,6 +78,7 @@ export class EndpointProcess {
     const { endpoint, program } = this.running;
     const exit = (): void => {
       program.end();
+      for (const server of this.servers.values()) server.endpointEnded();
       this.machine.queue.after(RESTART_MS, () => this.start());
     };
     this.running = null;

@@ -3,6 +3,7 @@
 import type { ClientHost } from '../../../base/host/client-host.js';
 import type { Scheduler } from '../../../base/host/scheduler.js';
 import { ANY_DELAY, Timeouts } from '../../../base/progress/timeouts.js';
+import type { Owners } from '../../../door/admission/owner-check.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
 import { type ConnectionPlan, nodeZonesOf, type Plan } from '../plan.js';
 import { ViolationError } from '../violation.js';
@@ -18,6 +19,13 @@ export const ENDPOINT_PORT = 7400;
 const PEER_PORT = 7500;
 /** The delay of `defer`. */
 const TURN_MS = 0.02;
+
+/** Only the user 0 gets in. Nothing is signed, so conclave's own programs are looked up too. */
+export const OWNERS: Owners = {
+  users: new Set([0]),
+  userAt: async (link) => (link as SimulatedLink).otherUser,
+  isProof: () => false,
+};
 
 export interface Machine extends ClientPorts {
   readonly plan: Plan;
@@ -50,6 +58,7 @@ export function deployedAddressesOf({ nodes, plan }: Machine): readonly MemberAd
 export class SimulatedProcess implements LinkOwner {
   readonly links = new Set<SimulatedLink>();
   readonly scheduler: Scheduler;
+  user = 0;
 
   constructor(
     readonly turns: ProcessTurns,

@@ -3,10 +3,13 @@
 import { EventLoop } from '../../../base/host/event-loop.js';
 import { pollUntil, type TimeLimit } from '../../../base/host/waiting.js';
 import type { Timeouts } from '../../../base/progress/timeouts.js';
+import { deniedLine } from '../../../base/resp/error-code.js';
 import { REPLY_BYTES_MAX, REQUEST_BYTES_MAX } from '../../../base/resp/limits.js';
 import type { NodeConfiguration } from '../../../contracts/configuration/configuration.js';
-import type { Channel } from '../../../contracts/handover/handover.js';
 import { PeerTraffic } from '../../../contracts/report/peer-traffic.js';
+import { Admission } from '../../../door/admission/admission.js';
+import { Refusals } from '../../../door/admission/refusals.js';
+import { Receiver } from '../../../door/handover/receiver.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
 import { OWN_OFFER } from '../../../server/peers/handshake/offer.js';
@@ -27,15 +30,13 @@ import { simulatedMachineDisk } from '../world/disk/machine-disk.js';
 import type { NodeProcess, Server } from '../world/node-process.js';
 import type { SimulatedReplica } from '../world/replicas.js';
 import type { SimulatedNode } from '../world/simulated-node.js';
-import { SimulatedLink } from './links/simulated-link.js';
-import { addressesOf, CLUSTER_ID, type Machine, SimulatedProcess } from './machine.js';
+import { addressesOf, CLUSTER_ID, type Machine, OWNERS, SimulatedProcess } from './machine.js';
 import { NodePeers } from './peers/node-peers.js';
 import type { PeerNetwork } from './peers/peer-network.js';
+import { SimulatedChannel } from './simulated-channel.js';
 
 const HALF_REQUEST_MS = 30_000;
 const CONNECTIONS_MAX = 4096;
-/** A socket may wait behind many others, so its session can have ended meanwhile. */
-const HANDOVER_MS = [0.1, 0.1, 2, 200];
 
 const SYSTEM: SystemFacts = {
   pid: 0,
@@ -58,8 +59,10 @@ export class NodeServer implements Server {
   readonly host: Host;
   readonly process: SimulatedProcess;
   readonly peers: NodePeers | undefined;
-  /** Undefined if this process is no partner of the endpoint, which then relays. */
-  readonly channel: Channel | undefined;
+  /** Whether the endpoint hands sockets to this process. Otherwise it relays. */
+  private readonly isPartner: boolean;
+  private channel: SimulatedChannel | undefined;
+  private readonly admission: Admission;
   /** Null until the replica has started. */
   clients: ClientServer | null = null;
   stage: 'starting' | 'serving' | 'draining' | 'drained' | 'ended' = 'starting';
@@ -82,8 +85,16 @@ export class NodeServer implements Server {
       new SimulatedProcess(own, node.clock, host.timeouts ?? missing('witness'));
     this.process = newProcess();
     const { handoverChance = 0 } = connections;
-    if (handoverChance > 0 && machine.random.of('partners').chance(handoverChance))
-      this.channel = this.openChannel();
+    this.isPartner = handoverChance > 0 && machine.random.of('partners').chance(handoverChance);
+    const { scheduler } = this.process;
+    const refusals = new Refusals(scheduler, () => {});
+    this.admission = new Admission({
+      scheduler,
+      refusals,
+      owners: () => OWNERS,
+      tls: () => null,
+      deniedLine,
+    });
     // Virtual time otherwise stands still during a turn, so no turn would ever be used up.
     this.loop = new EventLoop(this.process.scheduler.defer, () => {
       queue.standStill(connections.workMs);
@@ -111,7 +122,12 @@ export class NodeServer implements Server {
     this.peers?.listen(replica);
     const clients = new ClientServer(this.optionsFor(replica));
     const open = (): void =>
-      machine.loopback.listen(address.clientPort, process, (link) => clients.accept(link));
+      machine.loopback.listen(address.clientPort, process, (link) => {
+        this.admission
+          .admit(link)
+          .then((admitted) => admitted && clients.accept(admitted))
+          .catch(this.host.failed);
+      });
     const close = (): void => machine.loopback.close(address.clientPort, process);
     void clients.listen({ open: async () => open(), reopen: open, close });
     this.clients = clients;
@@ -142,22 +158,26 @@ export class NodeServer implements Server {
     this.stage = 'ended';
     this.machine.loopback.close(this.address.clientPort, this.process);
     this.process.closeLinks();
+    this.channel?.close();
     this.peers?.ended();
   }
 
-  private openChannel(): Channel {
-    const { machine, process } = this;
-    const isOpen = (): boolean => this.stage !== 'ended';
-    return {
-      get isOpen(): boolean {
-        return isOpen();
-      },
-      send: (handover, link) => {
-        if (!(link instanceof SimulatedLink)) missing('real sockets');
-        const delayMs = machine.random.of('partners').pick(HANDOVER_MS);
-        link.sendTo(process, delayMs, (copy) => this.clients?.takeOver(handover, copy));
-      },
-    };
+  /** Returns a channel to this process of the endpoint, unless it has one already or can have none. */
+  meet(endpoint: SimulatedProcess): SimulatedChannel | undefined {
+    const { admission, host, machine, process } = this;
+    if (!this.isPartner || this.stage === 'ended' || this.channel?.endpoint === endpoint) return undefined;
+    this.channel = new SimulatedChannel(
+      endpoint,
+      process,
+      machine.random.of('partners'),
+      host.failed,
+      (channel) => new Receiver(channel, process.scheduler, admission, () => this.clients ?? undefined),
+    );
+    return this.channel;
+  }
+
+  endpointEnded(): void {
+    this.channel?.close();
   }
 
   private async awaitOtherDrains(limit: TimeLimit): Promise<readonly NodeId[]> {

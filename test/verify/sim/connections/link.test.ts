@@ -8,7 +8,7 @@ import { Loopback } from '../../../../src/verify/sim/connections/links/loopback.
 import type { LinkOwner } from '../../../../src/verify/sim/connections/links/simulated-link.js';
 import { EventQueue } from '../../../../src/verify/sim/world/event-queue.js';
 import { RandomStreams } from '../../../../src/verify/sim/world/random-streams.js';
-import { SECRET, securePort } from '../../../contracts/tls/secure-port.js';
+import { SECRET, securePort } from '../../../door/tls/secure-port.js';
 import { TEST_SEED } from '../../../seed.js';
 
 interface Medium {

@@ -19,7 +19,7 @@ import {
   isEtcdLeader,
   type MemberList,
 } from '../../../../base/process/call-etcd.js';
-import { canTellUsers, OwnerCheck } from '../../../../base/process/owner-check.js';
+import { processScheduler } from '../../../../base/system/process-timeouts.js';
 import { replaceFile } from '../../../../base/system/replace-file.js';
 import type {
   FormerPorts,
@@ -33,6 +33,9 @@ import {
   PORTS_LEFT_FILE,
   socketOf,
 } from '../../../../contracts/configuration/etcd-sockets.js';
+import { Admission } from '../../../../door/admission/admission.js';
+import { Refusals } from '../../../../door/admission/refusals.js';
+import { canTellUsers, SystemOwners } from '../../../../door/owner/system-owners.js';
 import { openPort } from '../../process/fatal-error.js';
 import type { NodeLog } from '../../process/node-log.js';
 import type { Teardown } from '../../process/teardown.js';
@@ -62,9 +65,11 @@ export async function leavePorts(node: MovingNode, former: FormerPorts): Promise
 
   const left = untilPortsAreLeft(done.signal);
   if (former.members.length > 1) {
-    const owner = await ownerCheckOf(node);
+    const admission = await admissionOf(node);
     const socket = { path: socketOf(etcdUrlsOf(own.id).peer) };
-    await openPort(own.peerPort, () => forward({ host: own.host, port: own.peerPort }, socket, left, owner));
+    await openPort(own.peerPort, () =>
+      forward({ host: own.host, port: own.peerPort }, socket, left, admission),
+    );
   }
   void commitAsLeader(node, former, done.signal);
   void left.then(() => {
@@ -122,12 +127,12 @@ async function forward(
   from: ListenOptions,
   to: NetConnectOpts,
   end: Promise<unknown>,
-  owner: OwnerCheck | null,
+  admission: Admission | null,
 ): Promise<void> {
   const open = new Set<Socket>();
   const server = createServer({ noDelay: true }, async (socket) => {
     open.add(socket.on('error', () => undefined).once('close', () => open.delete(socket)));
-    if (owner !== null && !(await owner.admitsUnread(socket))) return;
+    if (admission !== null && (await admission.admit(socket)) === null) return;
     pipeline(socket, connect({ ...to, noDelay: true }), socket, () => undefined);
   });
   await once(server.listen({ ...from, exclusive: true }), 'listening');
@@ -138,12 +143,14 @@ async function forward(
 }
 
 /** Without a majority, the port stays open. Where the system cannot tell users apart, the members could otherwise never meet. */
-async function ownerCheckOf({ clusterFolder, configuration, log }: MovingNode): Promise<OwnerCheck | null> {
+async function admissionOf({ clusterFolder, configuration, log }: MovingNode): Promise<Admission | null> {
   if (!(await canTellUsers())) return null;
-  return new OwnerCheck({
-    folder: clusterFolder,
-    secret: () => configuration.clusterSecret,
-    refusal: () => '',
-    log: (message) => log.warn({}, `the former port of etcd ${message}`),
+  const owners = new SystemOwners(clusterFolder, () => ({ clusterSecret: configuration.clusterSecret }));
+  return new Admission({
+    scheduler: processScheduler,
+    refusals: new Refusals(processScheduler, (message) => log.warn({}, `the former port of etcd ${message}`)),
+    owners: () => owners,
+    tls: () => null,
+    deniedLine: () => '',
   });
 }

@@ -15,6 +15,7 @@ const READ_BYTES_MAX = 64 * 1024;
 export interface LinkOwner {
   /** The open ones, which close when the process ends. */
   readonly links: Set<SimulatedLink>;
+  readonly user?: number;
   plan(delayMs: number, action: () => void): void;
   soon(action: () => void): void;
 }
@@ -80,6 +81,16 @@ export class SimulatedLink implements Link, SocketUser {
     return !this.readableEnded && !this.destroyed;
   }
 
+  get user(): number {
+    return this.owner.user ?? 0;
+  }
+
+  /** As on Linux, it is null once nobody has the other end open. */
+  get otherUser(): number | null {
+    const [other] = this.socket.peer?.users ?? [];
+    return other?.user ?? null;
+  }
+
   get hasEndedAtBothSides(): boolean {
     return this.destroyed && this.socket.peer?.isClosed !== false;
   }
@@ -136,7 +147,7 @@ export class SimulatedLink implements Link, SocketUser {
 
   end(last?: string | (() => void), sent?: () => void): this {
     const callback = typeof last === 'function' ? last : sent;
-    if (typeof last === 'string') this.write(last);
+    if (typeof last === 'string' && last !== '') this.write(last);
     if (this.destroyed || this.hasSentEnd) {
       if (callback !== undefined) this.owner.soon(callback);
       return this;

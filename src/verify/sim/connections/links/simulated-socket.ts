@@ -21,6 +21,7 @@ interface Segment {
 }
 
 export interface SocketUser {
+  readonly user: number;
   planRead(): void;
   /** There may be room for its unsent bytes, or the connection was reset. */
   planSend(cause: 'room' | 'reset'): void;

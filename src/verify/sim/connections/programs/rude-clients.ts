@@ -56,7 +56,19 @@ export function startRudeClients(world: ClientWorld): readonly Client[] {
       await expectReplies(actor, address, requestText(['INCR', `rude:${rounds}`]) + input, reply, ':1');
     }
   });
-  return [actor];
+  return [actor, startOtherUser(world)];
+}
+
+/** It may not write, whether it waits for the refusal or closes at once. */
+function startOtherUser(world: ClientWorld): Client {
+  const actor = new Actor(world, 'other user');
+  actor.program.process.user = 1;
+  return actor.repeat(PAUSE_MS_MAX, async () => {
+    const address = actor.random.pick([ENDPOINT, actor.random.pick(actor.access.members)]);
+    if (actor.random.chance(0.5)) return expectReplies(actor, address, WRITE, '-DENIED');
+    const link = actor.host.connect({ host: address.host, port: address.clientPort });
+    link.on('error', () => {}).end(WRITE, () => link.destroy());
+  });
 }
 
 /** A transaction that never ends takes all the memory for requests. The node must close this connection, and no other. */

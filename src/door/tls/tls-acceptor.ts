@@ -5,33 +5,36 @@
 
 import type { Socket } from 'node:net';
 import type { SecureContextOptions, Server, TLSSocket, TlsOptions } from 'node:tls';
+import { MessageChannel } from 'node:worker_threads';
 import { SLOW_MACHINE } from '../../base/progress/timeouts.js';
 import { beginsTls } from '../../base/resp/protocol-error.js';
-import { timeouts } from '../../base/system/process-timeouts.js';
-import { KEY_IDENTITY, sharedKeyOf } from '../../base/system/secure-link.js';
-import type { CertificateFault } from '../faults/certificate-rule.js';
-import { HANDSHAKE_MS_MAX, type TlsMistake } from '../report/tls-mistakes.js';
-import type { TlsSettings } from '../settings/cluster-settings.js';
+import { processScheduler, timeouts } from '../../base/system/process-timeouts.js';
+import { offersSharedKey, sharedKeyOf } from '../../base/system/secure-link.js';
+import type { CertificateFault } from '../../contracts/faults/certificate-rule.js';
+import { HANDSHAKE_MS_MAX, type TlsMistake } from '../../contracts/report/tls-mistakes.js';
+import type { TlsSettings } from '../../contracts/settings/cluster-settings.js';
+import type { Handshakes } from '../admission/admission.js';
+import { closeGently } from '../admission/close-gently.js';
+import type { Refusals } from '../admission/refusals.js';
 import { PresentedCertificate } from './presented.js';
 
 /** Beyond this, the oldest is closed, so that stalled handshakes cannot keep others out. Each holds about 50 kB. */
 const HANDSHAKES_MAX = 2048;
 /** Each takes about a millisecond. */
 const HANDSHAKES_PER_TURN = 4;
-/** How long a client that speaks plain text may take to read its error. */
-const REFUSAL_MS = 1000;
 const PLAIN_TEXT = '-ERR this port speaks only TLS. Connect with rediss://, or with redis-cli --tls\r\n';
 
 export interface AcceptorOptions {
   readonly settings: TlsSettings;
   readonly clusterFolder: string;
   readonly secret: string;
+  readonly refusals: Refusals;
   fault(): CertificateFault | undefined;
   report(mistake: TlsMistake): void;
   log(message: string): void;
 }
 
-export class TlsAcceptor {
+export class TlsAcceptor implements Handshakes {
   private readonly certificate: PresentedCertificate;
   /** It never listens. A new certificate gets a new one, which also keeps clients from resuming their sessions. */
   private server: { readonly made: Server; readonly options: SecureContextOptions } | null = null;
@@ -45,15 +48,20 @@ export class TlsAcceptor {
   /** Their first bytes have arrived, and show whether they offer the shared key. */
   private readonly waiting = new Map<Socket, boolean>();
   private isTurnDue = false;
+  /**
+   * Handshakes begin at a message, which Node.js handles with other input. If one began in an immediate, a quick client's answer could be read
+   * before Node.js has completed its first write. It would then drop the alert with which it refuses that client.
+   */
+  private readonly turns = new MessageChannel();
 
   constructor(
     private readonly options: AcceptorOptions,
     private readonly limits = { handshakeMs: HANDSHAKE_MS_MAX, handshakes: HANDSHAKES_MAX },
   ) {
     this.certificate = new PresentedCertificate(options.settings, options.clusterFolder, options.log);
+    this.turns.port1.on('message', () => this.takeTurn()).unref();
   }
 
-  /** All input of `socket` must still be unread. Null: it has failed, and is closed here. */
   accept(socket: Socket): Promise<Socket | null> {
     const { limits, pending } = this;
     socket.on('error', () => undefined);
@@ -81,29 +89,30 @@ export class TlsAcceptor {
   private begin(socket: Socket, first: Buffer): void {
     if (!beginsTls(first)) {
       if (beginsRedisRequest(first)) this.options.report('plain text');
-      // Closing a socket that has unread input resets it, which can discard the error. So what still arrives is dropped.
-      socket.end(PLAIN_TEXT);
-      setTimeout(() => socket.destroy(), REFUSAL_MS).unref();
+      this.options.refusals.note('it does not speak TLS');
+      closeGently(socket, processScheduler, PLAIN_TEXT);
       return;
     }
     socket.pause().unshift(first);
     // Otherwise nothing would close a handshake whose client has left.
     socket.allowHalfOpen = false;
-    this.waiting.set(socket, first.includes(KEY_IDENTITY));
+    this.waiting.set(socket, offersSharedKey(first));
     this.awaitTurn();
   }
 
   private awaitTurn(): void {
     if (this.isTurnDue || this.waiting.size === 0) return;
     this.isTurnDue = true;
-    setImmediate(() => {
-      this.isTurnDue = false;
-      for (const [socket, offersKey] of this.waiting.entries().take(HANDSHAKES_PER_TURN).toArray()) {
-        this.waiting.delete(socket);
-        (offersKey ? this.serverWithKey() : this.currentServer()).emit('connection', socket);
-      }
-      this.awaitTurn();
-    });
+    setImmediate(() => this.turns.port2.postMessage(null));
+  }
+
+  private takeTurn(): void {
+    this.isTurnDue = false;
+    for (const [socket, offersKey] of this.waiting.entries().take(HANDSHAKES_PER_TURN).toArray()) {
+      this.waiting.delete(socket);
+      (offersKey ? this.serverWithKey() : this.currentServer()).emit('connection', socket);
+    }
+    this.awaitTurn();
   }
 
   /** Node.js refuses a shared key on a server that asks clients for certificates, so one server cannot do both. */
@@ -113,7 +122,7 @@ export class TlsAcceptor {
   }
 
   private currentServer(): Server {
-    const { fault, report, settings } = this.options;
+    const { fault, refusals, report, settings } = this.options;
     const injected = fault();
     const options = this.certificate.now(injected);
     if (this.server?.options === options) return this.server.made;
@@ -121,6 +130,11 @@ export class TlsAcceptor {
     made.prependListener('tlsClientError', (error: Error, link: TLSSocket) => {
       const mistake = mistakeBehind(error, link, injected);
       if (mistake !== null) report(mistake);
+      // Node.js checks a certificate only after the handshake, when it can no longer send an alert. So that client sees only the end.
+      if (link.authorizationError)
+        refusals.note(`its certificate is not accepted (${link.authorizationError})`);
+      else if (mistake === 'client certificate') refusals.note('it has no certificate');
+      else if (mistake === 'old protocol') refusals.note('it speaks a version of TLS before 1.2');
     });
     this.server = { made, options };
     return made;

@@ -19,6 +19,7 @@ import { listenIn, type SocketFile } from '../../base/process/socket-file.js';
 import { builtFile } from '../../base/system/built-file.js';
 import { packageVersion } from '../../base/system/package-version.js';
 import { tryParseJson } from '../../base/text/json.js';
+import type { Channel } from '../handover/handover.js';
 import { answerOf, type ServerCommand, withLog } from './server-commands.js';
 
 export const PARTNER_SOCKET = 'partner.socket';
@@ -36,6 +37,17 @@ export type Peer = NodeJS.EventEmitter & Pick<NodeJS.Process, 'connected' | 'sen
 /** The first message of a node to the endpoint. It says that this process has the node's folder, and takes sockets. */
 export interface Introduction {
   readonly node: string;
+}
+
+export function channelTo<Message extends object>(peer: Peer): Channel<Message> {
+  return {
+    get isOpen(): boolean {
+      return peer.connected;
+    },
+    // Sending fails only if the other process has ended, which closes the channel.
+    send: (message, socket, left) =>
+      peer.send?.(message, socket as Socket, { keepOpen: true }, () => left?.()),
+  };
 }
 
 /** All that must be equal for a start by the partner to be like one by the manager. */

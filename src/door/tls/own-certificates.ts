@@ -10,7 +10,7 @@ import { attempt } from '../../base/errors/user-error.js';
 import { builtFile } from '../../base/system/built-file.js';
 import { parseCertificate, parsePrivateKey } from '../../base/system/late-crypto.js';
 import { tryParseJson } from '../../base/text/json.js';
-import type { CertificateFault } from '../faults/certificate-rule.js';
+import type { CertificateFault } from '../../contracts/faults/certificate-rule.js';
 import type * as Signing from './signing.js';
 
 /** In the folder of the cluster. No node can have this name. */

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ownEnvironment } from '../../../src/base/process/own-environment.js';
 import { identityOf } from '../../../src/base/process/process-identity.js';
-import { askPartner } from '../../../src/contracts/partners/ask-partner.js';
-import { PARTNER_SOCKET, startPartners } from '../../../src/contracts/partners/partner.js';
+import { askPartner } from '../../../src/door/partners/ask-partner.js';
+import { PARTNER_SOCKET, startPartners } from '../../../src/door/partners/partner.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 
 function listening() {

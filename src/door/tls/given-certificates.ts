@@ -2,7 +2,7 @@
 import { type UserError, usageError } from '../../base/errors/user-error.js';
 import { readUserFile } from '../../base/input/user-file.js';
 import { parseCertificate, parsePrivateKey } from '../../base/system/late-crypto.js';
-import type { TlsSettings } from '../settings/cluster-settings.js';
+import type { TlsSettings } from '../../contracts/settings/cluster-settings.js';
 
 /** In the form of PEM, and under the names of Node's options. */
 export interface GivenCertificates {

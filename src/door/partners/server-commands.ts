@@ -35,8 +35,9 @@ export interface NodeProgram {
 const MEMORY_FLAGS = ['--min-semi-space-size=8', '--max-semi-space-size=8', '--initial-old-space-size=32'];
 /** Little survives in the young generation, so waiting for other threads takes longer than collecting it alone. */
 const COLLECTOR_FLAGS = ['--no-parallel-scavenge'];
-/** Warnings about the libraries of a node are of no interest to those who read its log. */
-const NODE_FLAGS = [...MEMORY_FLAGS, ...COLLECTOR_FLAGS, '--no-deprecation'];
+/** Warnings about libraries, and about `node:ffi`, are of no interest to those who read a log. */
+const QUIET_FLAGS = ['--no-deprecation', '--disable-warning=ExperimentalWarning'];
+const NODE_FLAGS = [...MEMORY_FLAGS, ...COLLECTOR_FLAGS, ...QUIET_FLAGS];
 /**
  * Only glibc reads these settings. Keys, logs and messages are outside the JavaScript heap. With huge pages they cause
  * fewer page faults, which are slow on virtual machines. Large buffers go back to the system when they are freed, while
@@ -78,7 +79,7 @@ export function endpointCommand(file: string, logFile: string): ServerCommand {
   // Huge pages would only waste memory in an endpoint that a node starts.
   const allocator = process.env.GLIBC_TUNABLES === ALLOCATOR_SETTINGS && { GLIBC_TUNABLES: undefined };
   return {
-    words: [builtFile('node', 'endpoint-main.js'), file],
+    words: [...QUIET_FLAGS, builtFile('node', 'endpoint-main.js'), file],
     cwd: '/',
     env: { ...WITHOUT_CERTIFICATES, ...allocator },
     logFile,

@@ -1,7 +1,9 @@
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type ConnectionOptions, connect as connectSecurely, createServer } from 'node:tls';
+import { promisify } from 'node:util';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { connectSocket } from '../../../src/base/system/secure-link.js';
 import { type Certified, certify } from '../../certificates.js';
@@ -147,13 +149,23 @@ describe.each(['TLSv1.2', 'TLSv1.3'] as const)('with an authority for clients, a
     ['a certificate of another one', pairOf(stranger), ''],
     ['an expired certificate', pairOf(certify('client', { issuer: clientAuthority, days: -1 })), ''],
   ] as const)('a client with %s is judged alike when it resumes its session', async ([, pair, answer]) => {
-    const { mistakes, port } = await securePort(greet, { ...PATIENT, clientAuthority });
+    const { logged, mistakes, port } = await securePort(greet, { ...PATIENT, clientAuthority });
     let session: Buffer | undefined;
     const first = application(port, { ...pair, maxVersion }).on('session', (given) => (session = given));
     expect(await received(first)).toBe(answer);
     expect(await received(application(port, { maxVersion, session }))).toBe(answer);
     await vi.waitFor(() => expect(mistakes).toEqual(answer ? [] : Array(2).fill('client certificate')), WAIT);
+    expect(logged[0]).toEqual(answer ? undefined : expect.stringMatching(/^refused .* certificate/));
   });
+});
+
+test('a client without a certificate gets its alert, also if it answers before this process runs again', async () => {
+  const stall = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+  const onHandshake = () => process.nextTick(() => process.nextTick(stall));
+  const { port } = await securePort(greet, { ...PATIENT, clientAuthority: certify('clients'), onHandshake });
+  const client = `tls.connect(${port}, '${host}', { rejectUnauthorized: false }).on('error', (e) => console.log(e.code)).resume()`;
+  const { stdout } = await promisify(execFile)(process.execPath, ['-e', client]);
+  expect(stdout).toContain('ALERT_CERTIFICATE_REQUIRED');
 });
 
 describe("conclave's own programs", () => {

@@ -3,13 +3,17 @@ import { chownSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { canTellUsers, OwnerCheck } from '../../../src/base/process/owner-check.js';
 import type { ProcessTable } from '../../../src/base/process/table/process-table.js';
 import { proofFor } from '../../../src/base/system/connection-proof.js';
+import { processScheduler } from '../../../src/base/system/process-timeouts.js';
+import { Refusals } from '../../../src/door/admission/refusals.js';
+import { SocketDiagnostics } from '../../../src/door/owner/socket-diagnostics.js';
+import { canTellUsers, SystemOwners } from '../../../src/door/owner/system-owners.js';
+import { HAS_PROGRAMS, psTableWith, TABLES } from '../../base/process/tables.js';
 import { eventually } from '../../eventually.js';
 import { CAN_BE_OTHER_USER, OTHER_UID, sendAndLeaveAsOtherUser, sendAsOtherUser } from '../../other-user.js';
 import { temporaryFolder } from '../../temporary-folder.js';
-import { HAS_PROGRAMS, psTableWith, TABLES } from './tables.js';
+import { admissionWith } from '../admission/admission-with.js';
 
 type Table = Pick<ProcessTable, 'usersAtOtherEnds'>;
 
@@ -22,19 +26,27 @@ const WAYS = [
 ] as const;
 const NOBODY: Table = { usersAtOtherEnds: async (connections) => connections.map(() => null) };
 
-/** It echoes what admitted clients send. */
-async function guardedServer(table: Table, host = '127.0.0.1', folder = temporaryFolder()) {
+const WITHOUT_DIAGNOSTICS = { isWorking: false, userAt: () => null };
+
+/** It echoes what admitted clients send. Given diagnostics, it has no table to fall back on. */
+async function guardedServer(
+  source: Table | SocketDiagnostics,
+  host = '127.0.0.1',
+  folder = temporaryFolder(),
+) {
   const [logged, verdicts, sockets]: [string[], boolean[], Socket[]] = [[], [], []];
-  const options = { folder, secret: () => SECRET, refusal: (reason: string) => `no: ${reason}` };
-  const owners = new OwnerCheck({ ...options, log: (message) => logged.push(message) }, table);
+  const [table, diagnostics] = 'userAt' in source ? [NOBODY, source] : [source, WITHOUT_DIAGNOSTICS];
+  const owners = new SystemOwners(folder, () => ({ clusterSecret: SECRET }), table, diagnostics);
+  const refusals = new Refusals(processScheduler, (message) => logged.push(message));
+  const admission = admissionWith({ owners: () => owners, refusals });
   const server = createServer({ allowHalfOpen: true }, async (socket) => {
     sockets.push(socket);
-    const isAdmitted = await owners.admitsUnread(socket);
+    const isAdmitted = (await admission.admit(socket)) !== null;
     verdicts.push(isAdmitted);
     if (isAdmitted) socket.pipe(socket);
   });
   await once(server.listen(0, host), 'listening');
-  owners.noteListening();
+  owners.listeningSinceMs = Date.now();
   onTestFinished(() => {
     for (const socket of sockets) socket.destroy();
     server.close();
@@ -49,7 +61,13 @@ async function exchange(port: number, textOf: (client: Socket) => string, host =
   return (await client.end(textOf(client)).toArray()).join('');
 }
 
-describe.for(TABLES)('with $name', ({ isAvailable, open }) => {
+const DIAGNOSTICS = {
+  name: 'netlink',
+  isAvailable: process.platform === 'linux',
+  open: () => new SocketDiagnostics(),
+};
+
+describe.for([DIAGNOSTICS, ...TABLES])('with $name', ({ isAvailable, open }) => {
   describe.runIf(isAvailable).for(WAYS)('at %s, reached as %s', ([host, target]) => {
     test('the owner is admitted with all input, even after closing the sending side', async () => {
       const { port } = await guardedServer(open(), host);
@@ -95,10 +113,19 @@ describe.for(TABLES)('with $name', ({ isAvailable, open }) => {
       { localPort: 1 },
       { remotePort: 1 },
     ];
-    const users = await open().usersAtOtherEnds([real, ...others.map((other) => ({ ...real, ...other }))]);
-    expect(users).toEqual([process.geteuid?.(), null, null, null, null]);
+    // Where there is no connection, Linux would name whoever listens on the port.
+    const asked = [
+      real,
+      ...[...others, { localPort: 1, remotePort: port }].map((other) => ({ ...real, ...other })),
+    ];
+    const source = open();
+    const users =
+      'userAt' in source ? asked.map((one) => source.userAt(one)) : await source.usersAtOtherEnds(asked);
+    expect(users).toEqual([process.geteuid?.(), null, null, null, null, null]);
   });
+});
 
+describe.for(TABLES)('with $name', ({ isAvailable, open }) => {
   test.runIf(isAvailable)('few lookups serve many connections', async () => {
     const table = open();
     const usersAtOtherEnds = vi.fn<Table['usersAtOtherEnds']>(async (connections) => {
@@ -114,6 +141,21 @@ describe.for(TABLES)('with $name', ({ isAvailable, open }) => {
   test.runIf(isAvailable)('the system can tell users', async () => {
     expect(await canTellUsers(open())).toBe(true);
   });
+});
+
+test('once Linux has answered, a failure refuses the client, and no table is read', async () => {
+  const usersAtOtherEnds = vi.fn(async () => [0]);
+  const failing = { isWorking: true, userAt: () => null };
+  const owners = new SystemOwners('/', () => ({ clusterSecret: SECRET }), { usersAtOtherEnds }, failing);
+  const link = { localAddress: '::1', localPort: 1, remoteAddress: '::1', remotePort: 2 } as Socket;
+  expect([await owners.userAt(link), usersAtOtherEnds.mock.calls]).toEqual([null, []]);
+});
+
+test('with TLS, only the offer of the shared key is a proof, and without TLS it is none', () => {
+  const isProof = (tls: boolean, first: string) =>
+    new SystemOwners('/', () => ({ clusterSecret: SECRET, tls })).isProof({} as Socket, Buffer.from(first));
+  const offer = '\x16 conclave shared key';
+  expect([isProof(true, offer), isProof(true, '\x16'), isProof(false, offer)]).toEqual([true, false, false]);
 });
 
 test('a system that shows no user cannot tell users', async () => {
@@ -171,7 +213,7 @@ test('a connection that is reset during its lookup is not admitted, whoever has 
   await eventually(() => expect(verdicts).toEqual([false]));
 });
 
-test('refusals are logged only now and then', async () => {
+test('the same refusal is logged only now and then', async () => {
   const { logged, port } = await guardedServer(NOBODY);
   for (let round = 0; round < 3; round += 1) await exchange(port, () => 'hello');
   expect(logged).toHaveLength(1);

@@ -8,10 +8,10 @@ import { connect, createServer, type SecureContextOptions } from 'node:tls';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
 import { arrangeCertificates, trustFileOf } from '../../../src/cluster/local/registry/certificates.js';
-import { readGivenCertificates } from '../../../src/contracts/tls/given-certificates.js';
-import { OwnCertificates, TLS_FOLDER } from '../../../src/contracts/tls/own-certificates.js';
-import { PresentedCertificate } from '../../../src/contracts/tls/presented.js';
-import { signServer } from '../../../src/contracts/tls/signing.js';
+import { readGivenCertificates } from '../../../src/door/tls/given-certificates.js';
+import { OwnCertificates, TLS_FOLDER } from '../../../src/door/tls/own-certificates.js';
+import { PresentedCertificate } from '../../../src/door/tls/presented.js';
+import { signServer } from '../../../src/door/tls/signing.js';
 import { certify, saveCertified } from '../../certificates.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 

@@ -3,11 +3,13 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
+import { processScheduler } from '../../../src/base/system/process-timeouts.js';
 import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
 import { arrangeCertificates } from '../../../src/cluster/local/registry/certificates.js';
 import type { CertificateFault } from '../../../src/contracts/faults/certificate-rule.js';
 import type { TlsMistake } from '../../../src/contracts/report/tls-mistakes.js';
-import { TlsAcceptor } from '../../../src/contracts/tls/tls-acceptor.js';
+import { Refusals } from '../../../src/door/admission/refusals.js';
+import { TlsAcceptor } from '../../../src/door/tls/tls-acceptor.js';
 import { type Certified, certify, saveCertified } from '../../certificates.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 
@@ -24,9 +26,10 @@ interface PortOptions {
   readonly limits?: ConstructorParameters<typeof TlsAcceptor>[1];
 }
 
-function newAcceptor(
+export function newAcceptor(
   { clientAuthority, fault, limits, onHandshake }: PortOptions = {},
   mistakes: TlsMistake[] = [],
+  logged: string[] = [],
 ) {
   const home = realHome(temporaryFolder());
   const clusterFolder = home.clusterFolder('default');
@@ -39,8 +42,9 @@ function newAcceptor(
     onHandshake?.();
     return fault;
   };
+  const refusals = new Refusals(processScheduler, (line) => logged.push(line));
   return new TlsAcceptor(
-    { settings, clusterFolder, secret: SECRET, fault: faultNow, report, log() {} },
+    { settings, clusterFolder, secret: SECRET, fault: faultNow, refusals, report, log() {} },
     limits,
   );
 }
@@ -48,9 +52,10 @@ function newAcceptor(
 /** `sockets` has all that were accepted, and `outcomes` what has become of each so far. */
 export async function securePort(accept: (link: Socket) => void, options?: PortOptions) {
   const mistakes: TlsMistake[] = [];
+  const logged: string[] = [];
   const sockets: Socket[] = [];
   const outcomes: (Socket | null)[] = [];
-  const acceptor = options?.acceptor ?? newAcceptor(options, mistakes);
+  const acceptor = options?.acceptor ?? newAcceptor(options, mistakes, logged);
   const server = createServer({ allowHalfOpen: true, noDelay: true }, async (socket) => {
     sockets.push(socket);
     const link = await acceptor.accept(socket);
@@ -63,5 +68,5 @@ export async function securePort(accept: (link: Socket) => void, options?: PortO
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
-  return { acceptor, port, mistakes, outcomes, sockets, close: () => void server.close() };
+  return { acceptor, port, logged, mistakes, outcomes, sockets, close: () => void server.close() };
 }

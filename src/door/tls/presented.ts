@@ -6,8 +6,8 @@ import type { SecureContextOptions } from 'node:tls';
 import { errorMessage } from '../../base/errors/user-error.js';
 import { FileChanges } from '../../base/system/file-changes.js';
 import { replaceFile } from '../../base/system/replace-file.js';
-import type { CertificateFault } from '../faults/certificate-rule.js';
-import type { TlsSettings } from '../settings/cluster-settings.js';
+import type { CertificateFault } from '../../contracts/faults/certificate-rule.js';
+import type { TlsSettings } from '../../contracts/settings/cluster-settings.js';
 import { readGivenCertificates } from './given-certificates.js';
 import { type CertificateFiles, OwnCertificates, SERVER_FILE, TLS_FOLDER } from './own-certificates.js';
 
