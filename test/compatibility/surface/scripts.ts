@@ -147,7 +147,7 @@ export const SCRIPTS: Readonly<Record<string, readonly string[]>> = {
     'down',
   ],
   coordination: [
-    '? up --nodes 1',
+    '? up --nodes 1 --no-endpoint',
     // The lines below name revisions, and the joining of the proxy takes one.
     '? exec -- HSET h field value',
     '? up --endpoint',

@@ -6,6 +6,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { identityOf, stateOf } from '../../../src/base/process/process-identity.js';
+import { packageVersion } from '../../../src/base/system/package-version.js';
 import type { AttachResult } from '../../../src/cluster/api/clusters.js';
 import type { ClusterStatus } from '../../../src/cluster/api/status.js';
 import { AttachedBackend } from '../../../src/cluster/local/attached/attached-backend.js';
@@ -238,9 +239,10 @@ describe.skipIf(!hasEtcd)('an etcd of three members', () => {
     const substitute = spawn(process.execPath, ['-e', 'setInterval(() => undefined, 1000)']);
     const identity = identityOf(substitute.pid ?? 0);
     if (identity === null) throw new Error('the process has ended');
-    writeNodeProcess(conclave.home, 'idle', 'gateway', identity);
+    const recorded = { ...identity, release: packageVersion() };
+    writeNodeProcess(conclave.home, 'idle', 'gateway', recorded);
     const server = createServer((socket) => {
-      writeNodeProcess(conclave.home, 'idle', 'gateway', { ...identity, isStopping: true });
+      writeNodeProcess(conclave.home, 'idle', 'gateway', { ...recorded, isStopping: true });
       socket.destroy();
       server.close();
       substitute.kill();
