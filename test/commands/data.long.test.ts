@@ -235,7 +235,7 @@ describe('on one node', () => {
 
   test('in a project, reset loads the files that its settings name now', async () => {
     const cwd = dirname(fileWith('SET from project'));
-    writeFileSync(join(cwd, 'conclave.config.json'), '{ "nodes": 1 }');
+    writeFileSync(join(cwd, 'conclave.config.json'), '{ "nodes": 1, "endpoint": false }');
     await conclave.run(['up'], { cwd });
     writeFileSync(join(cwd, 'conclave.config.json'), '{ "nodes": 1, "data": ["keys.redis"] }');
     await conclave.run(['reset', '--yes'], { cwd });
@@ -286,7 +286,7 @@ test('after SIGKILL during a load, an import or a reset, the next command explai
     expect(Number.parseInt(output, 10)).toBeLessThan(whole);
     expect(output).toMatch(new RegExp(`Warning: The ${kind} .* keys may be missing`));
   };
-  await killDuring(`up --nodes 1 --standalone --data ${file}`, 'load', 20_000);
+  await killDuring(`up --nodes 1 --data ${file}`, 'load', 20_000);
   expect((await site.json<ClusterStatus>('status')).endpoint).toBeUndefined();
   expect(await site.error(`import ${file}`)).toMatchObject({ code: 'UNFINISHED_OPERATION' });
   expect(await site.json('up')).toMatchObject({ endpoint: { standalone: true } });

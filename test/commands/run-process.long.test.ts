@@ -5,7 +5,7 @@ import { eventually } from '../eventually.js';
 import { ctrl, hasPseudoTerminal, PseudoTerminal } from '../ui/terminal/pseudo-terminal.js';
 import { Conclave } from './conclave.js';
 
-const RUN = ['run', '--nodes', '1', '--'];
+const RUN = ['run', '--nodes', '1', '--no-endpoint', '--'];
 const isLinux = process.platform === 'linux';
 const LISTENER = `
   const seen = [];

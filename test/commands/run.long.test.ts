@@ -7,6 +7,8 @@ import { Conclave, type Outcome } from './conclave.js';
 
 const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
 
+const ONE_NODE = ['--nodes', '1', '--no-endpoint'];
+
 let conclave: Conclave;
 
 beforeEach(() => {
@@ -20,9 +22,9 @@ function run(...words: string[]): Promise<Outcome> {
   return conclave.start(['run', ...words]).outcome;
 }
 
-/** Runs a program in JavaScript with a cluster of one node. */
+/** Runs a program in JavaScript with nothing but one node. */
 function runProgram(source: string): Promise<Outcome> {
-  return run('--nodes', '1', '--', process.execPath, '-e', source);
+  return run(...ONE_NODE, '--', process.execPath, '-e', source);
 }
 
 test('a command finds the cluster in its environment, which is gone afterwards', async () => {
@@ -39,27 +41,33 @@ test('a command finds the cluster in its environment, which is gone afterwards',
   const { code, stderr, stdout } = await run('--', process.execPath, '-e', source);
   expect([code, stderr]).toEqual([7, '']);
   const found = JSON.parse(stdout);
-  const [first, ...others] = found.CONCLAVE_NODES.split(',');
-  expect(others).toHaveLength(2);
-  expect(found).toMatchObject({ REDIS_URL: `redis://${first}`, reply: '+OK', isSame: true });
+  const address = `${found.REDIS_HOST}:${found.REDIS_PORT}`;
+  expect(found.CONCLAVE_NODES.split(',')).toHaveLength(3);
+  expect(found.CONCLAVE_NODES).not.toContain(address);
+  expect(found).toMatchObject({ REDIS_URL: `redis://${address}`, reply: '+OK', isSame: true });
   expect(found).toMatchObject({ CONCLAVE_CLUSTER: 'run', CONCLAVE_HOME: conclave.home.folder });
   expect([conclave.pids(), existsSync(conclave.home.clustersFolder)]).toEqual([[], false]);
 });
 
+test('with --no-endpoint, a command gets the address of the first node', async () => {
+  const { stdout } = await runProgram('console.log(process.env.REDIS_URL, process.env.CONCLAVE_NODES)');
+  expect(stdout).toMatch(/^redis:\/\/(\S+) \1\n$/);
+});
+
 test('the exit code is that of the command, of its signal, or of a shell that cannot run it', async () => {
   expect(await runProgram("process.kill(process.pid, 'SIGKILL')")).toMatchObject({ code: 128 + 9 });
-  expect(await run('--nodes', '1', '--', 'no-such-program')).toMatchObject({
+  expect(await run(...ONE_NODE, '--', 'no-such-program')).toMatchObject({
     code: 127,
     stdout: '',
     stderr: expect.stringMatching(/^Error: There is no command "no-such-program"\.\n\S/),
   });
-  const { code, stdout } = await run('--nodes', '1', '--json', '--', conclave.home.folder);
+  const { code, stdout } = await run(...ONE_NODE, '--json', '--', conclave.home.folder);
   expect([code, JSON.parse(stdout).error.code]).toEqual([126, 'COMMAND_NOT_EXECUTABLE']);
 });
 
 test('words after the first "--" belong to the command, and its output is never JSON', async () => {
   const print = 'console.log(process.argv.slice(1).join())';
-  const words = ['--nodes', '1', '--json', '--', process.execPath, '-e', print, 'a', '--', '--json', '-c'];
+  const words = [...ONE_NODE, '--json', '--', process.execPath, '-e', print, 'a', '--', '--json', '-c'];
   expect(await run(...words)).toEqual({ code: 0, stdout: 'a,--,--json,-c\n', stderr: '' });
 });
 
@@ -70,7 +78,7 @@ test('signals reach the command, which decides when to end', async () => {
     }
     setInterval(() => {}, 1000);
     console.log('ready');`;
-  const { child, outcome } = conclave.start(['run', '--nodes', '1', '--', process.execPath, '-e', source]);
+  const { child, outcome } = conclave.start(['run', ...ONE_NODE, '--', process.execPath, '-e', source]);
   for (const signal of ['SIGINT', 'SIGHUP', 'SIGTERM'] as const) {
     if (child.stdout !== null) await once(child.stdout, 'data');
     child.kill(signal);
@@ -109,7 +117,7 @@ test('a killed conclave takes its cluster along', async () => {
 test('a command may itself run a command with another cluster', async () => {
   const print = 'console.log(process.env.CONCLAVE_CLUSTER, process.env.CONCLAVE_NODES.split(",").length)';
   const inner = [process.execPath, RUN, 'run', '--', process.execPath, '-e', print];
-  expect(await run('--nodes', '1', '--', ...inner)).toEqual({ code: 0, stdout: 'run-2 3\n', stderr: '' });
+  expect(await run(...ONE_NODE, '--', ...inner)).toEqual({ code: 0, stdout: 'run-2 3\n', stderr: '' });
   expect([conclave.pids(), existsSync(conclave.home.clustersFolder)]).toEqual([[], false]);
 });
 

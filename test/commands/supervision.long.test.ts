@@ -16,7 +16,7 @@ const FAMILY = `(trap '' TERM; sleep 60 >&- 2>&- & echo $!); env -i sleep 60 >&-
 
 describe.each([
   ['watch', 'k', '--initial'],
-  ['run', '--nodes', '1'],
+  ['run', '--nodes', '1', '--no-endpoint'],
 ])('%s', (...words) => {
   test.each(['SIGTERM', 'SIGKILL'] as const)('leaves no child of its command after %s', async (signal) => {
     const { child, outcome } = conclave.start([...words, '--', 'sh', '-c', FAMILY]);

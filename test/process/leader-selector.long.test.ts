@@ -4,7 +4,7 @@ import { startCluster } from '../../src/cluster/library/index.js';
 import { Conclave } from '../commands/conclave.js';
 
 test('waits for the next leader while a majority runs, and fails once none does', async () => {
-  const cluster = await startCluster({ nodes: 3 });
+  const cluster = await startCluster({ nodes: 3, endpoint: false });
   onTestFinished(() => cluster.stop());
   const first = await cluster.kill('leader');
   expect(await cluster.kill('leader')).not.toEqual(first);

@@ -68,7 +68,7 @@ test('through the endpoint, no command fails or counts twice when nodes or the e
 test('on etcd, the clients of a node that stays notice nothing when the leader stops', async ({ skip }) => {
   skip(findProgram('etcd', process.env) === null, 'needs etcd');
   const cluster = new EndpointCluster();
-  await cluster.up('--engine', 'etcd');
+  await cluster.up('--engine', 'etcd', '--no-endpoint');
   const { nodes }: ClusterStatus = await cluster.json('status');
   const port = nodes.find(({ role }) => role === 'follower')?.port ?? 0;
   await expectUnnoticed(port, [() => cluster.output('node', 'stop', 'leader')]);

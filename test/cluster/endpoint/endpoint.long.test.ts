@@ -74,7 +74,7 @@ test('it follows the members until none of the first is left', async () => {
 
 test('it keeps its port after a crash and a restart, and ends when its files are deleted', async () => {
   const cluster = new EndpointCluster();
-  expect(await cluster.up('--nodes', '1')).toBeUndefined();
+  expect(await cluster.up('--nodes', '1', '--no-endpoint')).toBeUndefined();
   const { pid, port } = await cluster.up('--endpoint');
   expect(await cluster.output('doctor')).not.toContain('endpoint');
   process.kill(Number(pid ?? Number.NaN), 'SIGKILL');

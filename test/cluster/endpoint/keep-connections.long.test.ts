@@ -10,7 +10,7 @@ test.for([
   ['--shards', '2'],
 ])('with %s %s, the loss of a leader costs only time', async (flags) => {
   const cluster = new EndpointCluster();
-  await cluster.up('--endpoint', ...flags);
+  await cluster.up(...flags);
   const [{ node, redis }, blocked, subscriber] = await Promise.all([
     cluster.connect(),
     cluster.connect(),
@@ -49,7 +49,7 @@ test.for([
 
 test.skipIf(!hasEtcd)('on etcd, the loss of a member costs only time (needs etcd)', async () => {
   const cluster = new EndpointCluster();
-  await cluster.up('--endpoint', '--engine', 'etcd');
+  await cluster.up('--engine', 'etcd');
   const { node, redis } = await cluster.connect();
   expect(node).toBe('p1');
   let [count, isOver] = [0, false];

@@ -80,7 +80,7 @@ describe.skipIf(!hasProgram('redis-server'))('beside redis-server', () => {
       skip(engine === 'etcd' && !hasProgram('etcd'), 'needs etcd');
       // With this timing, a stall does not make the endpoint close the connection.
       const shape = engine === 'raft' ? { nodes: 3, electionTimeoutMs: 3000 } : { nodes: 1 };
-      const cluster = await startLocalCluster({ engine, ...shape, standalone: true });
+      const cluster = await startLocalCluster({ engine, ...shape });
       onTestFinished(() => cluster[Symbol.asyncDispose]());
       const port = Number(new URL(cluster.url).port);
       const transaction =
@@ -127,10 +127,10 @@ test('the mode changes on a running cluster, and outlasts a restart', async () =
   expect([await modeAt(port), stored()]).toEqual(['cluster', { version: 3, port, standalone: false }]);
 });
 
-test('restore and run take the flag, and move knows the endpoint as an address of its cluster', async () => {
+test('up, restore and run give a standalone endpoint, which move knows as an address of its cluster', async () => {
   const cluster = new EndpointCluster();
   const file = join(cluster.home.folder, 'saved.backup');
-  const url = `redis://${host}:${(await cluster.up('--nodes', '1', '--standalone')).port}`;
+  const url = `redis://${host}:${(await cluster.up('--nodes', '1')).port}`;
   await cluster.output('put', 'a', '1');
   await cluster.output('backup', file);
   const { endpoint }: Required<ClusterStatus> = await cluster.json(
@@ -140,7 +140,6 @@ test('restore and run take the flag, and move knows the endpoint as an address o
     'copy',
     '--nodes',
     '1',
-    '--standalone',
   );
   expect(await modeAt(endpoint.port)).toBe('standalone');
   await cluster.output('put', 'a', '2');
@@ -150,9 +149,9 @@ test('restore and run take the flag, and move knows the endpoint as an address o
     code: 'SAME_CLUSTER',
   });
   const ask = `require('node:net').connect(process.env.REDIS_PORT, '${host}').end('INFO cluster\\r\\n').pipe(process.stdout)`;
-  expect(
-    await cluster.output('run', '--nodes', '1', '--standalone', '--', process.execPath, '-e', ask),
-  ).toContain('cluster_enabled:0');
+  expect(await cluster.output('run', '--nodes', '1', '--', process.execPath, '-e', ask)).toContain(
+    'cluster_enabled:0',
+  );
 });
 
 test('shards are refused with the reason, before anything starts or changes', async () => {
@@ -165,12 +164,12 @@ test('shards are refused with the reason, before anything starts or changes', as
     code: 2,
   });
   expect(await cluster.failure('up', '--standalone', '--no-endpoint')).toMatchObject({ code: 'USAGE' });
-  await cluster.up('--nodes', '1', '--shards', '2');
+  await cluster.up('--nodes', '1', '--shards', '2', '--no-endpoint');
   expect(await cluster.failure('up', '--standalone')).toMatchObject(refusal);
   expect(await cluster.up()).toBeUndefined();
 });
 
-test.skipIf(!hasProgram('redis-cli')).for(['', '--standalone', '--shards 2'])(
+test.skipIf(!hasProgram('redis-cli')).for(['', '--no-endpoint', '--shards 2'])(
   'the suggestions of "up %s" work in their order',
   async (flags) => {
     const cluster = new EndpointCluster();

@@ -6,7 +6,7 @@ import { eventually } from '../../eventually.js';
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await startCluster();
+  cluster = await startCluster({ endpoint: false });
 });
 
 afterAll(() => cluster.stop());

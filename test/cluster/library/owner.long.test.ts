@@ -10,7 +10,7 @@ test('a killed program leaves no process and no file, whatever state its nodes a
   const owner = await OwnerProgram.start(3);
   await owner.conclave('node', 'restart', 'n1');
   await owner.conclave('node', 'pause', 'n2');
-  expect(owner.remains).toHaveLength(4);
+  expect(owner.remains).toHaveLength(5);
   owner.kill();
   await expect.poll(() => owner.remains).toEqual([]);
 });
@@ -25,7 +25,7 @@ test('a thread that is terminated takes its cluster along, although its process 
   const worker = new Worker(PROGRAM, { argv: ['1'], stdin: true, stdout: true });
   const [line] = await once(createInterface(worker.stdout), 'line');
   const home = realHome(JSON.parse(line).CONCLAVE_HOME);
-  expect(remainsIn(home)).toHaveLength(2);
+  expect(remainsIn(home)).toHaveLength(3);
   await worker.terminate();
   await expect.poll(() => remainsIn(home)).toEqual([]);
 });

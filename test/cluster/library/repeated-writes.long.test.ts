@@ -5,7 +5,7 @@ import { Cluster, Redis } from 'ioredis';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { startCluster } from '../../../src/cluster/library/index.js';
 
-const cluster = await startCluster({ nodes: 1 });
+const cluster = await startCluster({ nodes: 1, endpoint: false });
 afterAll(() => cluster.stop());
 const host = '127.0.0.1';
 const nodePort = Number(cluster.environment.REDIS_PORT);

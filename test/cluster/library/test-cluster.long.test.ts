@@ -34,6 +34,17 @@ describe('a Raft cluster', async () => {
     expect(await cluster.get('nothing')).toBeNull();
   });
 
+  test('has an address that answers as one Redis, also without the first node', async () => {
+    await cluster.kill('n1');
+    await cluster.leader();
+    const redis = new Redis(cluster.url, { retryStrategy: null });
+    expect(await redis.info('server')).toContain('redis_mode:standalone');
+    expect(await redis.set('without', 'n1')).toBe('OK');
+    redis.disconnect();
+    await cluster.start('n1');
+    await cluster.waitFor('healthy');
+  });
+
   test('loses and regains nodes', async () => {
     const killed = await cluster.kill('leader');
     expect(killed).toHaveLength(1);
