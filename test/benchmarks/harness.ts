@@ -16,6 +16,7 @@ import { etcdUrlsOf, socketOf } from '../../src/contracts/configuration/etcd-soc
 import type { PaxosReport } from '../../src/contracts/report/paxos-report.js';
 import type { RaftReport } from '../../src/contracts/report/raft-report.js';
 import type { ClusterEvent } from '../../src/contracts/trace/events.js';
+import { withNodesOnly } from '../commands/nodes-only.js';
 import { connectToNode } from '../connect-to-node.js';
 
 export const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
@@ -69,8 +70,9 @@ export class BenchmarkCluster {
     }
   }
 
+  /** A new cluster gets an endpoint only if a flag asks for one, since most benchmarks measure the nodes. */
   conclave(...args: string[]): Promise<string> {
-    return program(process.execPath, [this.launcher, ...args], {
+    return program(process.execPath, [this.launcher, ...withNodesOnly(this.home, args)], {
       ...process.env,
       CONCLAVE_HOME: this.home.folder,
     });

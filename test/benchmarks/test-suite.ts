@@ -1,5 +1,5 @@
 /**
- * Measures what a test suite pays: the time of `run --standalone -- true`, and that of a program which sends one command at a time to a
+ * Measures what a test suite pays: the time of `run -- true`, and that of a program which sends one command at a time to a
  * cluster that has just started. The rival is a new Redis with its default settings. All take turns in each round.
  *
  * `npm run benchmark -- test-suite [--before OTHER/bin/run.js] [--rounds 5] [-- COMMAND]`. `--before` adds another build. COMMAND
@@ -63,15 +63,12 @@ function onRedis(): Promise<number> {
 }
 
 async function onCluster(launcher: string, ...flags: string[]): Promise<number> {
-  const words = ['run', '--standalone', ...flags, '--', ...command];
+  const words = ['run', ...flags, '--', ...command];
   return printedTime(await BenchmarkCluster.run((cluster) => cluster.conclave(...words), launcher));
 }
 
 function startMs(launcher: string): Promise<number> {
-  return BenchmarkCluster.run(
-    (cluster) => timed(() => cluster.conclave('run', '--standalone', '--', 'true')),
-    launcher,
-  );
+  return BenchmarkCluster.run((cluster) => timed(() => cluster.conclave('run', '--', 'true')), launcher);
 }
 
 function printedTime(output: string): number {

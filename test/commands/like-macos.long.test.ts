@@ -59,14 +59,14 @@ describe.runIf(process.platform === 'linux')('with macOS imitated', () => {
       rmdirSync(folder);
       return join(link, basename(folder));
     });
-    await run('up', '--nodes', '1');
+    await run('up', '--nodes', '1', '--no-endpoint');
     rmSync(conclave.home.nodeProcessFile('default', 'n1'));
     expect(JSON.parse(await run('down', '--json')).nodes).toEqual([{ id: 'n1', outcome: 'stopped' }]);
   });
 
   test('nodes are paused, killed and stopped, and status does not call ps for each of them', async () => {
     const { blockingCalls, conclave, run } = likeMacos();
-    await run('up', '--nodes', '5');
+    await run('up', '--nodes', '5', '--no-endpoint');
     const before = blockingCalls();
     await run('status');
     expect(blockingCalls() - before).toBeLessThan(5);
@@ -110,7 +110,7 @@ describe.runIf(process.platform === 'linux')('in a sandbox of macOS that refuses
   test('the command of a run restarts a node and learns what cannot work, and a killed run is cleaned up', async () => {
     const { conclave } = likeMacos();
     const script = `for words in 'node restart n1' 'node pause n1' doctor; do node "${RUN}" $words 2>&1; done; kill -9 $PPID`;
-    const { stdout } = await conclave.run(['run', '-n', '1', '--standalone', '--', 'sh', '-c', script], {
+    const { stdout } = await conclave.run(['run', '-n', '1', '--', 'sh', '-c', script], {
       env,
     });
     expect(stdout).toMatch(/^n1 restarted.*cannot pause or resume.*not allowed to run "ps".*cannot examine/s);
@@ -212,7 +212,7 @@ describe.runIf(canImitate)('with the environments of system programs hidden (nee
     const name = join(temporaryFolder(), 'name');
     const run = `node "${RUN}" run --nodes 1 -- sh -c 'echo $CONCLAVE_CLUSTER >"${name}"; ${STEP}; wait'`;
     const { child } = await start(['lock', 'around'], [run]);
-    expect(conclave.pids()).toHaveLength(before.length + 1);
+    expect(conclave.pids()).toHaveLength(before.length + 2);
     child.kill('SIGKILL');
     await eventually(() => expect(conclave.pids()).toEqual(before));
     await eventually(() =>

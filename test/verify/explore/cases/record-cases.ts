@@ -26,7 +26,6 @@ const request = {
   nodes: 1,
   tempo: 'normal',
   endpoint: true,
-  standalone: true,
   wait: true,
 } as const;
 const clusters = LocalClusters.of({ ...process.env, CONCLAVE_HOME: home });
