@@ -93,7 +93,11 @@ test('a node of a slow cluster gets two election timeouts to stop', async () => 
 test('a start waits for the end of a node that is stopping', async () => {
   const desk = await deskAfter('up --nodes 1');
   const node = desk.node('n1');
-  writeNodeProcess(desk.home, 'default', 'n1', { ...node.identity, isStopping: true });
+  writeNodeProcess(desk.home, 'default', 'n1', {
+    ...node.identity,
+    release: packageVersion(),
+    isStopping: true,
+  });
   node.after(100, () => node.exit('exit code 0'));
   expect(await desk.outcomes('node start n1')).toBe('n1 started');
 });
