@@ -40,6 +40,7 @@ const LAYERS = {
     settings: PURE,
     shards: PURE,
     zones: PURE,
+    members: PURE,
     etcd: pureWith('protobufjs'),
   },
   door: {

@@ -49,7 +49,7 @@ test('a run leaves a complete report, which can be checked again', async () => {
       'timeline.html',
     ],
   ]);
-  expect(readdirSync(join(folder, 'logs'))).toEqual(['n1.log', 'n2.log', 'n3.log', 'p1.log']);
+  expect(readdirSync(join(folder, 'logs'))).toEqual(['n1.log', 'n2.log', 'n3.log', 'proxy.log']);
   expect(await torture('recheck')).toEqual(run);
   expect(await conclave.json('torture', 'open', folder)).toEqual({ file: join(folder, TIMELINE_FILE) });
   expect(await conclave.json('check', join(folder, HISTORY_FILE))).toMatchObject({ verdict: 'Ok' });

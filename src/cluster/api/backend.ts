@@ -2,7 +2,7 @@
 
 import { UserError, usageError } from '../../base/errors/user-error.js';
 import type { LinkTarget } from '../../base/host/link.js';
-import { PROXY_WORD } from '../../contracts/faults/proxy-faults.js';
+import { PROXY_WORD } from '../../contracts/members/proxy-name.js';
 import type { EngineName, EngineTraits } from '../../contracts/report/engines.js';
 import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
 import { type ZoneMembers, zoneSelectorOf } from '../../contracts/zones/zones.js';

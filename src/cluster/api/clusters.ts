@@ -1,6 +1,7 @@
 /** The clusters of this user: list, open, create and examine them. */
 
 import { UserError, usageError } from '../../base/errors/user-error.js';
+import { ENDPOINT_WORD, isProxyName } from '../../contracts/members/proxy-name.js';
 import { reasonAgainstName } from '../../contracts/report/node-names.js';
 import type { ClusterSettings, TlsSettings } from '../../contracts/settings/cluster-settings.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
@@ -338,7 +339,9 @@ export interface Clusters {
 export function checkNewName(name: string, taken: readonly string[] = []): void {
   const reason = taken.includes(name)
     ? 'it is or was the name of a node of this cluster'
-    : reasonAgainstName(name, taken);
+    : isProxyName(name) || name === ENDPOINT_WORD
+      ? 'it would be taken for the proxy of the endpoint'
+      : reasonAgainstName(name, taken);
   if (reason === null) return;
   throw usageError(
     'BAD_NODE_NAME',

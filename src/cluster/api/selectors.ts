@@ -6,7 +6,7 @@
 import { closest, findChoice } from '../../base/errors/did-you-mean.js';
 import { UserError, usageError } from '../../base/errors/user-error.js';
 import { splitList } from '../../base/text/list.js';
-import { PROXY_WORD } from '../../contracts/faults/proxy-faults.js';
+import { isProxyName, PROXY_WORD } from '../../contracts/members/proxy-name.js';
 import { ENGINES, type EngineName } from '../../contracts/report/engines.js';
 import {
   isSelectorWord,
@@ -144,7 +144,9 @@ export function checkSelector(selector: string, members: readonly string[], hasL
         `Name one follower: the nodes are ${members.join(', ')}. "followers" means all of them.`,
       );
     // Whoever names a former proxy must not be sent to a voter.
-    const meant = /^p\d+$/i.test(name) ? PROXY_WORD : closest(name, [...members, ...words, PROXY_WORD]);
+    const meant = isProxyName(name.toLowerCase())
+      ? PROXY_WORD
+      : closest(name, [...members, ...words, PROXY_WORD]);
     throw usageError(
       'UNKNOWN_NODE',
       `There is no node "${name}".`,

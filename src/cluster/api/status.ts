@@ -1,5 +1,6 @@
 /** The status of a cluster, as `status --json` prints it. Always live; nothing is cached. */
 
+import { isProxyName } from '../../contracts/members/proxy-name.js';
 import { type Applying, describeApplying } from '../../contracts/report/applying.js';
 import { ENGINES, type EngineName } from '../../contracts/report/engines.js';
 import type { Health } from '../../contracts/report/etcd-report.js';
@@ -201,6 +202,8 @@ export interface ClusterStatus extends Mode {
   readonly placementAlgorithm?: number;
   /** In order. A Raft cluster without shards has the one shard 0; the other engines have none. */
   readonly shards: readonly ShardStatus[];
+  /** Present if faults cut the endpoint off from the leaders of some shards, but not of all: the ids of those shards. */
+  readonly shardsCutOff?: readonly ShardId[];
   /** Present if faults for single commands are in force; each has its number of strikes. */
   readonly commandFaults?: readonly ClusterFault[];
 }
@@ -304,6 +307,13 @@ export function canServe(status: ClusterStatus): boolean {
   const isLed = !ENGINES[engine].hasLeader || leader !== null || leaderUnknown;
   // An alarm of any member makes etcd refuse writes.
   const isBlocked = longScripts !== undefined || nodes.some(({ etcd }) => (etcd?.alarms.length ?? 0) > 0);
-  const hasAllShards = sharding === undefined || shards.every(isServing);
+  const hasAllShards =
+    sharding === undefined || (shards.every(isServing) && status.shardsCutOff === undefined);
   return quorum && isLed && hasAllShards && !isBlocked && endpoint?.reachable !== false;
+}
+
+/** For example `2 of 3 nodes answer`. The status of a start still has the proxy among its nodes. */
+export function describeAnswers(status: ClusterStatus): string {
+  const nodes = settledNodesOf(status).filter(({ id }) => !isProxyName(id));
+  return `${nodes.filter(({ reachable }) => reachable).length} of ${nodes.length} nodes answer`;
 }

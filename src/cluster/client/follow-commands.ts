@@ -2,6 +2,7 @@
 
 import { pause } from '../../base/host/waiting.js';
 import type { ErrorReply, Reply } from '../../base/resp/reply.js';
+import { processName, senderName } from '../../contracts/members/proxy-name.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import type { EventStream, FollowedCommands } from '../api/observer.js';
@@ -69,7 +70,7 @@ export class ClusterCommands implements EventStream {
     const { id } = member;
     let last: Notice | null = null;
     const note = (problem: Notice | null): void => {
-      const { text, gap } = problem ?? resumptionOf(id);
+      const { text, gap } = problem ?? resumptionOf(processName(id));
       if (problem?.text !== last?.text && !signal.aborted) this.options.onNotice(text, gap);
       if (!signal.aborted) this.options.onState?.(id, problem === null);
       last = problem;
@@ -83,7 +84,7 @@ export class ClusterCommands implements EventStream {
           throw error;
         },
       );
-      note(problemOf(id, refusal));
+      note(problemOf(processName(id), refusal));
       await pause(access.host, refusal === null ? RECONNECT_PAUSE_MS : ANSWER_TIMEOUT_MS, signal);
     }
   }
@@ -98,7 +99,7 @@ export class ClusterCommands implements EventStream {
     const { onSeen, perSecondMax } = this.options;
     const push = (items: readonly Reply[]): void => {
       const seen = parseSeenCommand(items[1]);
-      if (seen !== null) onSeen(seen);
+      if (seen !== null) onSeen({ ...seen, node: senderName(seen.node) });
     };
     const rate = perSecondMax === undefined ? [] : [String(perSecondMax)];
     const options = { cluster, host, password, signal, timeoutMs: ANSWER_TIMEOUT_MS };

@@ -1,6 +1,8 @@
 /** The events of a whole cluster, reported by all its nodes, as one stream ordered by time. */
 
+import { processName } from '../../contracts/members/proxy-name.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
+import { shownEvent } from '../../contracts/trace/shown-event.js';
 import type { NodeAddress } from '../api/backend.js';
 import type { ClientError } from '../api/client-error.js';
 import type { EventStream, FollowedEvents, RecentEvents } from '../api/observer.js';
@@ -64,13 +66,15 @@ export class ClusterEvents implements EventStream {
             recentWithoutSamples: true,
           }
         : { host, password, cluster, shard, recentCount };
-    const event = (one: ClusterEvent): void => {
+    const event = (reported: ClusterEvent): void => {
+      const one = shownEvent(reported);
+      if (one === null) return;
       if (this.awaited.size === 0) this.merge.add(one);
       else this.waiting.push(one);
     };
     const recent = (events: readonly ClusterEvent[]): void => {
       if (recentCount === null) events.forEach(event);
-      else this.release(member.id, events);
+      else this.release(member.id, shownEvents(events));
     };
     const node = new NodeEvents(member, options, { recent, event, failed: (error) => this.end(error) });
     this.nodes.set(member.id, node);
@@ -100,12 +104,18 @@ export async function recentEvents(
   const results = await Promise.allSettled(
     options.members.map((member) => rememberedEvents(member, options)),
   );
-  const lists = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+  const lists = results.flatMap((result) =>
+    result.status === 'fulfilled' ? [shownEvents(result.value)] : [],
+  );
   if (lists.length === 0 && results.length > 0) {
     throw results.find((result) => result.status === 'rejected')?.reason;
   }
   for (const [at, { id }] of options.members.entries())
-    if (results[at]?.status === 'rejected') options.onMissing?.(id);
+    if (results[at]?.status === 'rejected') options.onMissing?.(processName(id));
   const chosen = choose(mergeRecent(lists, Number.POSITIVE_INFINITY));
   return count <= 0 ? [] : chosen.slice(-count);
+}
+
+function shownEvents(events: readonly ClusterEvent[]): readonly ClusterEvent[] {
+  return events.flatMap((event) => shownEvent(event) ?? []);
 }

@@ -3,6 +3,7 @@
 import { systemErrorCode } from '../../base/errors/user-error.js';
 import { linkTlsOf } from '../../base/host/link.js';
 import { ErrorReply, type Reply } from '../../base/resp/reply.js';
+import { senderName } from '../../contracts/members/proxy-name.js';
 import type { NodeReport } from '../../contracts/report/node-report.js';
 import type { NodePresence } from '../../contracts/trace/command/command-trace.js';
 import type { PlacedStep } from '../../contracts/trace/steps.js';
@@ -54,7 +55,7 @@ export class StepStream {
 
   /** Nodes that stopped reporting: they went down, or reported more than could be read. */
   get lost(): readonly string[] {
-    return [...this.cutOff];
+    return [...this.cutOff].map(senderName);
   }
 
   close(): void {

@@ -6,6 +6,7 @@ import { splitList } from '../../base/text/list.js';
 import { FAULT_KINDS, requireKind } from '../../contracts/faults/catalogue.js';
 import type { FaultDraw } from '../../contracts/faults/fault-kind.js';
 import { CALM_MS } from '../../contracts/faults/single-fault.js';
+import { PROXY_WORD } from '../../contracts/members/proxy-name.js';
 import { ENGINES, type EngineName } from '../../contracts/report/engines.js';
 import type { ZoneMembers } from '../../contracts/zones/zones.js';
 import { isOnlySimulated } from './real-executor.js';
@@ -25,8 +26,8 @@ export interface ScheduleChoices {
   /** Their number, if the cluster has shards. */
   readonly shards?: number | undefined;
   readonly zones?: ZoneMembers | undefined;
-  /** The name of a proxy that is to be killed and paused too. Default: the faults leave it alone. */
-  readonly proxy?: string | undefined;
+  /** Whether the proxy is killed and paused too. Default: the faults leave it alone. */
+  readonly strikesProxy?: boolean | undefined;
   /** The system whose way of showing an unknown outcome holds throughout. */
   readonly like?: string | undefined;
   /** The cluster is deleted before `durationMs` are over, so no fault has to end by then. */
@@ -144,11 +145,11 @@ export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[]
 }
 
 /** The kind and the target of the step with this number, if it strikes the proxy. */
-function proxyStep({ kinds, proxy }: ScheduleChoices, number: number): readonly string[] | undefined {
-  if (proxy === undefined || number % STEPS_PER_PROXY_FAULT !== 0) return undefined;
+function proxyStep({ kinds, strikesProxy }: ScheduleChoices, number: number): readonly string[] | undefined {
+  if (!strikesProxy || number % STEPS_PER_PROXY_FAULT !== 0) return undefined;
   const allowed = KINDS_OF_PROXY.filter((kind) => kinds.includes(kind));
   const kind = allowed[(number / STEPS_PER_PROXY_FAULT) % allowed.length];
-  return kind === undefined ? undefined : [kind, proxy];
+  return kind === undefined ? undefined : [kind, PROXY_WORD];
 }
 
 /** Like a node, a zone is struck whether or not a majority is left. Only a zone that has all nodes is not, since nothing could be cut off from it. */

@@ -89,6 +89,8 @@ export interface FaultWords {
 export interface FaultCluster {
   /** All nodes, in order. */
   readonly members: readonly string[];
+  /** The members that vote; left out if all but the proxy do. */
+  readonly voters?: readonly string[];
   /** The member that holds the connections of the endpoint. See `proxy-faults.ts`. */
   readonly proxy?: string | undefined;
   /** The number of shards, if it is known. */

@@ -3,6 +3,7 @@
 import { usageError } from '../../base/errors/user-error.js';
 import { formatCount } from '../../base/text/count.js';
 import { shellWord } from '../../base/text/shell-word.js';
+import { processName } from '../members/proxy-name.js';
 
 const STEP_LENGTH_MAX = 1000;
 
@@ -73,7 +74,8 @@ function plainWordsOf(text: string): readonly string[] {
 /** The fault with the nodes that carry it out, unless its text names them: `isolate leader (n2)`. */
 export function faultAt(text: string, nodes: readonly string[]): string {
   const words = text.split(/[ ,]/);
-  return nodes.every((node) => words.includes(node)) ? text : `${text} (${nodes.join(', ')})`;
+  const isNamed = nodes.every((node) => words.includes(node) || words.includes(processName(node)));
+  return isNamed ? text : `${text} (${sidesText([nodes])})`;
 }
 
 /** Every node takes part in a partition, so only its sides say something: `partition leader (n2 | n1, n3)`. */
@@ -87,7 +89,7 @@ export function faultWithNodes(
 }
 
 export function sidesText(sides: readonly (readonly string[])[]): string {
-  return sides.map((side) => side.join(', ')).join(' | ');
+  return sides.map((side) => side.map(processName).join(', ')).join(' | ');
 }
 
 export function formatEviction(text: string, keyCount: number): string {

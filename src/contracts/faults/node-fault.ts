@@ -1,5 +1,6 @@
 /** A fault as one node carries it out. A fault of the cluster may have parts at several nodes. */
 
+import { isProxyName, processName } from '../members/proxy-name.js';
 import type { CertificateFault } from './certificate-rule.js';
 import { type ClientRule, describeClientRule } from './client-rule.js';
 import { type ClockRule, describeClockRule } from './clock-rule.js';
@@ -115,9 +116,12 @@ const LINK_NAMES: Readonly<Record<LinkDirections, string>> = {
 };
 
 function describeLinks({ directions, peers, rule }: LinkFault): string {
-  const isAll = peers.type === 'except' && peers.nodes.length === 0;
+  // The faults of the proxy say on which side it is.
+  const shown =
+    peers.type === 'only' ? peers.nodes.map(processName) : peers.nodes.filter((id) => !isProxyName(id));
+  const isAll = peers.type === 'except' && shown.length === 0;
   if (isAll && directions === 'both' && rule.type === 'cut') return ISOLATED;
-  const names = peers.nodes.join(', ');
+  const names = shown.join(', ');
   const concerned = isAll ? ALL_NODES : peers.type === 'only' ? names : `${ALL_NODES} except ${names}`;
   return `${LINK_NAMES[directions]} ${concerned} ${describeRule(rule)}`;
 }

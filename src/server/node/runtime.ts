@@ -12,6 +12,7 @@ import {
 import { Generations } from '../../contracts/liveness/generations.js';
 import { describeEvent } from '../../contracts/trace/describe-event.js';
 import { isSample } from '../../contracts/trace/events.js';
+import { shownEvent } from '../../contracts/trace/shown-event.js';
 import { distanceFrom } from '../../contracts/zones/zone-delay.js';
 import { LinkFaults } from '../peers/link-faults.js';
 import type { Host } from '../replica/contract/host.js';
@@ -74,7 +75,8 @@ export class Runtime {
     this.steps = new StepFeed(self.id, systemFacts.machineMs);
     this.messages = new MessageFeed(self.id, Date.now);
     this.events.subscribe((event) => {
-      if (!isSample(event)) log.info({ event: event.type, shard: event.shard }, describeEvent(event));
+      const shown = isSample(event) ? null : shownEvent(event);
+      if (shown !== null) log.info({ event: event.type, shard: event.shard }, describeEvent(shown));
     });
     this.lifeSigns = new LifeSigns(configuration.heartbeatMs, {
       nowMs: this.clock.nowMs,

@@ -2,6 +2,7 @@
  * Logs problems with the connections between nodes. The other side usually tries again at once, and must not fill the
  * log: each problem is logged once per time window, with the number of repetitions.
  */
+import { processName } from '../../contracts/members/proxy-name.js';
 import type { TransportOptions } from './transport-options.js';
 
 const WINDOW_MS = 10_000;
@@ -29,7 +30,7 @@ export class ConnectionLog {
   dialled(peer: string, reason: string): boolean {
     return this.add(
       { who: peer, kind: `dialled ${reason}`, reason },
-      `problem with the connection to ${peer}`,
+      `problem with the connection to ${processName(peer)}`,
     );
   }
 
@@ -44,7 +45,7 @@ export class ConnectionLog {
     if (this.logged.size >= KEYS_MAX) this.logged.clear();
     this.logged.set(key, { atMs: nowMs, repeated: 0 });
     const repeated = last === undefined || last.repeated === 0 ? {} : { repeated: last.repeated };
-    this.options.log.warn({ peer: who, reason, ...repeated }, message);
+    this.options.log.warn({ peer: processName(who), reason, ...repeated }, message);
     return true;
   }
 }

@@ -1,6 +1,7 @@
 /** Describes the faults of a run. */
 
 import type { FaultPeriod } from '../../cluster/schedule/schedule.js';
+import { processName } from '../../contracts/members/proxy-name.js';
 import type { RunFault, TortureRun } from './run.js';
 
 /** A fault often shows only after it has ended. */
@@ -23,7 +24,8 @@ export function metNoRequest({ requests }: RunFault): boolean {
 /** For example `kill leader (n2)`. Names the nodes unless the text does, or all are concerned. */
 export function formatFault(fault: FaultPeriod, run: TortureRun): string {
   const words = fault.text.split(/[ ,]/);
-  if (fault.nodes.some((node) => words.includes(node))) return fault.text;
+  if (fault.nodes.some((node) => words.includes(node) || words.includes(processName(node))))
+    return fault.text;
   const isEveryNode = fault.nodes.length >= run.nodes.length;
   const selector = words.find((word) => /^leader(:\d+)?$/.test(word));
   const nodes = isEveryNode && selector !== undefined ? leadersAt(selector, fault.fromMs, run) : fault.nodes;

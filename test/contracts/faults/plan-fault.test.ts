@@ -179,19 +179,33 @@ describe('with n4 as the proxy', () => {
     });
 
   it.each([
-    'partition n1,n2',
-    'partition leader --one-way',
-    'preset split-brain',
-    'preset flaky',
-    'drop --probability 1',
-    'slow-disk all 1s',
-  ])('%s leaves it and its links alone', async (text) => {
-    const { parts } = await planned(text);
-    expect([...parts.keys()]).toEqual(['n1', 'n2', 'n3']);
-    expect(
-      [...parts.values()].flat().filter((part) => part.of === 'links' && concerns(part.peers, 'n4')),
-    ).toEqual([]);
+    ['partition n1,n2', ['link with n3 is cut']],
+    ['partition leader', ['link with n1 is cut']],
+    ['partition n3 n2 n1', ['link with n1, n2 is cut']],
+    ['partition leader --one-way', ['link from n1 is cut']],
+    ['partition n1,n2 --one-way', ['link to n3 is cut']],
+    ['preset split-brain', ['link with n1 is cut']],
+    ['drop --probability 1', ['link with n2, n3 is cut']],
+    ['drop --probability 1 --from n1', ['link from n1 is cut']],
+  ])('%s puts it into the largest group, or the first of the largest', async (text, faults) => {
+    expect((await planned(text)).parts.get('n4')?.map(describeNodeFault)).toEqual(faults);
   });
+
+  it('members without a vote make no group larger', async () => {
+    const members = { ...scene(6), voters: ['n1', 'n2', 'n3'], proxy: 'n6' };
+    expect(reachable(await planFault(['partition', 'n3,n4,n5'], members), 6).n6).toBe('n1 n2 new');
+  });
+
+  it.each(['preset bridge', 'preset flaky', 'drop --probability 0.9', 'slow-disk all 1s'])(
+    '%s leaves it and its links alone',
+    async (text) => {
+      const { parts } = await planned(text);
+      expect([...parts.keys()]).toEqual(['n1', 'n2', 'n3']);
+      expect(
+        [...parts.values()].flat().filter((part) => part.of === 'links' && concerns(part.peers, 'n4')),
+      ).toEqual([]);
+    },
+  );
 
   it('a node that is isolated does not reach it, and its name cuts it off', async () => {
     expect(reachable(await planned('isolate leader'), 4).n4).toBe('n2 n3 new');

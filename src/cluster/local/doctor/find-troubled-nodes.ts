@@ -4,6 +4,7 @@ import { errorMessage, hasCode, UserError } from '../../../base/errors/user-erro
 import { identityOf } from '../../../base/process/process-identity.js';
 import { durationText } from '../../../base/text/duration.js';
 import { longScriptsIn } from '../../../contracts/liveness/script-files.js';
+import { processName } from '../../../contracts/members/proxy-name.js';
 import { describeLongScript, type LongScript } from '../../../contracts/report/long-script.js';
 import { isLongPause } from '../../../contracts/report/process-report.js';
 import { clusterOption } from '../../api/clusters.js';
@@ -142,7 +143,7 @@ function describeFaults(
   const faults = node.report?.faults ?? [];
   if (faults.length === 0 || troubleOf(node, nodes) === 'isolated') return [];
   const { id } = node.member;
-  const message = `${id} of "${record.name}" has injected faults: ${faults.join(', ')}.`;
+  const message = `${processName(id)} of "${record.name}" has injected faults: ${faults.join(', ')}.`;
   return [problem(record, 'faulty link', message, healCommand(record, id))];
 }
 
@@ -156,7 +157,7 @@ function describeScript(record: ClusterRecord, script: LongScript): Problem {
 function describePauses(record: ClusterRecord, nodes: readonly ObservedNode[]): readonly Problem[] {
   if (kindOf(record).ownsNodes)
     return nodes.flatMap(({ member: { id }, report }) =>
-      describePause(record, report, id === record.proxy ? 'The proxy' : id, ` --at ${id}`),
+      describePause(record, report, id === record.proxy ? 'The proxy' : id, ` --at ${processName(id)}`),
     );
   return describePause(record, reportsOf(nodes)[0] ?? null, 'The gateway', '');
 }

@@ -1,7 +1,7 @@
 /** Starts new nodes and makes them members without a vote. What fails later takes them out again. */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { PROXY_LETTER } from '../../../contracts/configuration/proxy-name.js';
+import { PROXY_LETTER } from '../../../contracts/members/proxy-name.js';
 import type { MemberReport } from '../../../contracts/report/member-report.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { AddRequest, NodeActionResult } from '../../api/control.js';

@@ -1,14 +1,17 @@
 /**
  * Adds, repairs and removes the _proxy_, the node without a vote to which the endpoint passes its clients under `keep-connections`. It holds
  * their sessions, and like any node it learns the real replies of their writes when another node fails. Under Raft it is a learner, under Paxos
- * a proposer that is no acceptor, and on etcd a gateway without a member. Faults leave it alone.
+ * a proposer that is no acceptor, and on etcd a gateway without a member.
  */
 
-import { PROXY_LETTER } from '../../../contracts/configuration/proxy-name.js';
+import { partsWithProxy } from '../../../contracts/faults/proxy-faults.js';
+import { PROXY_LETTER } from '../../../contracts/members/proxy-name.js';
+import { isFaultId } from '../../../contracts/report/node-names.js';
 import { clusterOption } from '../../api/clusters.js';
 import { NodesFailedError, type Patience } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { carryOut } from '../nodes/node-actions.js';
+import { applyFaults, withFaultsLock } from '../processes/apply-faults.js';
 import { processesBeforeStart, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { kindOf } from '../registry/cluster-kind.js';
 import {
@@ -16,7 +19,9 @@ import {
   idsOf,
   isProxyArranged,
   requireClusterRecord,
+  votingMembersOf,
 } from '../registry/cluster-record.js';
+import { readFaults, writeFault } from '../registry/fault-files.js';
 import type { Home } from '../registry/home.js';
 import { awaitCaughtUp } from './catching-up.js';
 import { applyChange } from './change-nodes.js';
@@ -70,7 +75,7 @@ async function addProxy(
   // etcd knows nothing of its gateways, so there is nothing to join.
   if (kindOf(record).runsEtcd) {
     const joining = chooseNames(record, [], 1, null, PROXY_LETTER);
-    await startNewNodes(asked, { ...change, joining });
+    await extendFaults(home, (await startNewNodes(asked, { ...change, joining })).record, joining);
     registerVoters(home, record, joining, false);
     return;
   }
@@ -79,10 +84,31 @@ async function addProxy(
     await askForMembers(asked),
     { change, count: 1, name: null },
     async (requests, ids) => {
+      await extendFaults(home, requests.record, ids);
       await awaitCaughtUp(requests, ids, options.onProgress);
       registerVoters(home, requests.record, ids, false);
     },
   );
+}
+
+/** Gives a new proxy its part in the faults that tools have begun. A side that was named for its predecessor no longer holds. */
+function extendFaults(home: Home, record: ClusterRecord, [proxy = '']: readonly string[]): Promise<void> {
+  const { name } = record;
+  const members = idsOf(record).filter((id) => id !== proxy);
+  return withFaultsLock(home, name, 'up', async () => {
+    const saved = members.flatMap((node) => readFaults(home, name, node).map((fault) => ({ node, fault })));
+    const faults = new Map(
+      saved.filter(({ fault }) => isFaultId(fault.id)).map(({ fault }) => [fault.id, fault]),
+    );
+    for (const [id, whole] of faults) {
+      const parts = new Map(
+        saved.filter(({ fault }) => fault.id === id).map(({ fault, node }) => [node, fault.parts]),
+      );
+      for (const [node, own] of partsWithProxy({ ...whole, parts }, proxy, members, votingMembersOf(record)))
+        writeFault(home, name, node, { ...whole, parts: own });
+    }
+    if (faults.size > 0) await applyFaults(home, name, idsOf(record));
+  });
 }
 
 async function removeProxy(

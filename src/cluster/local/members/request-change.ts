@@ -22,7 +22,7 @@ import type { Home } from '../registry/home.js';
 import { withoutRemovedVoters } from '../registry/intact-data.js';
 import { withConnection } from '../state/node-probe.js';
 import { awaitNodes } from '../state/node-progress.js';
-import { findLeader, observeNodes } from '../state/status.js';
+import { findLeader, isIsolated, observeNodes } from '../state/status.js';
 import { type Diagnosis, diagnose, stalledHint, type Trouble, troubleOf } from '../state/trouble.js';
 
 /** These answers say that nothing is wrong with the request. It may succeed a little later, or has already. */
@@ -139,14 +139,16 @@ async function withRecipient(
   }
 }
 
-/** The leader; without leaders, any voter that has lost nothing. */
+/** The leader; without leaders, any voter that has lost nothing and is not cut off. */
 async function findRecipient(home: Home, record: ClusterRecord): Promise<MemberAddress | null> {
   const nodes = await observeNodes(home, record);
   if (kindOf(record).hasLeader) return findLeader(nodes)?.member ?? null;
-  const able = nodes.find(
-    ({ member, report }) =>
-      report !== null && report.recovering === null && electoratesOf(report).flat().includes(member.id),
-  );
+  const able = nodes
+    .filter((node) => !isIsolated(node, nodes))
+    .find(
+      ({ member, report }) =>
+        report !== null && report.recovering === null && electoratesOf(report).flat().includes(member.id),
+    );
   return able?.member ?? null;
 }
 

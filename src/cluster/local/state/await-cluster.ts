@@ -7,7 +7,7 @@ import { witnessCluster } from '../../../contracts/liveness/cluster-witness.js';
 import { clusterOption } from '../../api/clusters.js';
 import { NodesFailedError, type StartPatience } from '../../api/control.js';
 import { shardsLack } from '../../api/sharding.js';
-import { type ClusterStatus, settledNodesOf } from '../../api/status.js';
+import { type ClusterStatus, describeAnswers } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import type { LaunchedNode } from '../launch/launch.js';
 import { explainEnd } from '../launch/node-exit.js';
@@ -178,13 +178,11 @@ export function findEnded(
 }
 
 function timeoutError(record: ClusterRecord, status: ClusterStatus, timeoutMs: number): UserError {
-  const members = settledNodesOf(status);
-  const answering = members.filter((node) => node.reachable).length;
   const isLeaderless = kindOf(record).hasLeader && status.leader === null;
   return new UserError(
     isLeaderless ? 'NO_LEADER' : 'TIMEOUT',
     `The cluster "${record.name}" was not ready within ${durationText(timeoutMs)}: ` +
-      `${answering} of ${members.length} nodes answer, and ${whatIsMissing(record, status)}.`,
+      `${describeAnswers(status)}, and ${whatIsMissing(record, status)}.`,
     `Nodes with millions of keys take longer to start: allow more time with --timeout. Or see: conclave logs${clusterOption(record)}`,
   );
 }

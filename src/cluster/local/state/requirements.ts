@@ -1,6 +1,7 @@
 /** What each condition of `wait` requires of the nodes of one group: a cluster, or one of its shards. */
 
 import { usageError } from '../../../base/errors/user-error.js';
+import { processName } from '../../../contracts/members/proxy-name.js';
 import {
   isProxied,
   memberReportsAmong,
@@ -76,7 +77,7 @@ function missingConnections(nodes: readonly ObservedNode[], status: ClusterStatu
   if (apart.length === 0) return missingAnswers(nodes) ?? missingRecovery(status);
   return (
     missingAnswers(nodes) ??
-    `${apart.join(', ')} ${apart.length === 1 ? 'is' : 'are'} not connected to every other node`
+    `${namesOf(apart)} ${apart.length === 1 ? 'is' : 'are'} not connected to every other node`
   );
 }
 
@@ -86,9 +87,7 @@ export function missingAnswers(nodes: readonly ObservedNode[]): string | null {
     .filter((node) => node.report === null)
     .map((node) => node.member.id)
     .filter((id) => !unknown.includes(id));
-  return silent.length === 0
-    ? null
-    : `${silent.join(', ')} ${silent.length === 1 ? 'does' : 'do'} not answer`;
+  return silent.length === 0 ? null : `${namesOf(silent)} ${silent.length === 1 ? 'does' : 'do'} not answer`;
 }
 
 function missingLeader(nodes: readonly ObservedNode[], status: ClusterStatus): string | null {
@@ -102,7 +101,7 @@ function missingRecovery(status: ClusterStatus): string | null {
     .map(({ id }) => id);
   return recovering.length === 0
     ? null
-    : `${recovering.join(', ')} ${recovering.length === 1 ? 'is' : 'are'} still recovering lost data`;
+    : `${namesOf(recovering)} ${recovering.length === 1 ? 'is' : 'are'} still recovering lost data`;
 }
 
 function missingHealth(nodes: readonly ObservedNode[], status: ClusterStatus): string | null {
@@ -113,11 +112,11 @@ function missingHealth(nodes: readonly ObservedNode[], status: ClusterStatus): s
     .map((node) => node.member.id);
   if (status.leader === null && !status.leaderUnknown) return 'there is no leader';
   const failing = nodes.filter(({ health }) => health === 'failing').map(({ member }) => member.id);
-  if (failing.length > 0) return `${failing.join(', ')} ${failing.length === 1 ? 'does' : 'do'} not serve`;
+  if (failing.length > 0) return `${namesOf(failing)} ${failing.length === 1 ? 'does' : 'do'} not serve`;
   const recovery = missingRecovery(status);
   if (recovery !== null) return recovery;
   return notFollowing.length > 0
-    ? `${notFollowing.join(', ')} ${notFollowing.length === 1 ? 'does' : 'do'} not follow the leader yet`
+    ? `${namesOf(notFollowing)} ${notFollowing.length === 1 ? 'does' : 'do'} not follow the leader yet`
     : null;
 }
 
@@ -137,7 +136,7 @@ function missingConvergence(nodes: readonly ObservedNode[], status: ClusterStatu
   );
   const behind = reports.filter(({ report }) => report?.lastApplied !== most).map(({ id }) => id);
   if (behind.length > 0)
-    return `${behind.join(', ')} ${behind.length === 1 ? 'has' : 'have'} not applied index ${most} yet`;
+    return `${namesOf(behind)} ${behind.length === 1 ? 'has' : 'have'} not applied index ${most} yet`;
   const digests = new Set(reports.map(({ report }) => (report?.engine === 'raft' ? report.digest : null)));
   return digests.size > 1 ? DIFFERENT_STATES : null;
 }
@@ -159,4 +158,8 @@ export function leadershipOf(node: string, shard?: ShardId): Requirement {
       return leader === node ? null : leader === null ? 'there is no leader' : `${leader} leads`;
     },
   };
+}
+
+function namesOf(ids: readonly string[]): string {
+  return ids.map(processName).join(', ');
 }

@@ -4,7 +4,8 @@
  */
 
 import { canShard } from '../../../contracts/report/engines.js';
-import type { Electorates } from '../../../contracts/report/membership.js';
+import { canExchange } from '../../../contracts/report/links.js';
+import { type Electorates, isProxyIn } from '../../../contracts/report/membership.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { placementOf, type ShardState, shardStates } from '../../../contracts/report/shard-state.js';
 import { type Sharding, slotsOf } from '../../../contracts/shards/slots.js';
@@ -14,7 +15,7 @@ import { outlookWithout } from '../../api/zone-outlook.js';
 import { type ClusterRecord, votingMembersOf, zonesOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { queryNode } from './node-probe.js';
-import { asSeen, type ObservedNode } from './observed-node.js';
+import { asSeen, type ObservedNode, reportsOf } from './observed-node.js';
 
 /** Empty for a cluster without shards. If no node answers, the shards are where the record of the cluster places them. */
 export function observeShards(record: ClusterRecord, nodes: readonly ObservedNode[]): readonly ShardState[] {
@@ -36,13 +37,28 @@ export function describeShards(
     );
   const { commitIndex, leader, quorum, term } = group;
   const replicas = votingMembersOf(record);
-  const others = group.nodes.filter(({ id, membership }) => membership !== 'none' && !replicas.includes(id));
+  const others = group.nodes.filter(
+    ({ id, membership }) => membership !== 'none' && !replicas.includes(id) && id !== record.proxy,
+  );
   const learners = others.map(({ id }) => id);
   const isSettled = others.every(({ membership }) => membership === undefined);
   const slots = slotsOf(0, 1);
   return [
     { id: 0, slots, leader, term, commitIndex, replicas, learners, planned: replicas, quorum, isSettled },
   ];
+}
+
+/** A partition can leave the majority of a shard on the other side. A proxy that reaches no shard loses its clients to a node. */
+export function shardsCutOff(
+  nodes: readonly ObservedNode[],
+  shards: readonly ShardStatus[],
+): Pick<ClusterStatus, 'shardsCutOff'> {
+  const reports = reportsOf(nodes);
+  const proxy = reports.find((report) => isProxyIn(report, report.id));
+  const far = shards.filter(({ leader }) =>
+    reports.some((report) => proxy && report.id === leader && !canExchange(proxy, report)),
+  );
+  return far.length === 0 || far.length === shards.length ? {} : { shardsCutOff: far.map(({ id }) => id) };
 }
 
 /** Empty for a cluster without zones. */

@@ -48,7 +48,7 @@ import {
   reportsOf,
 } from './observed-node.js';
 import { otherVersionsOf } from './other-versions.js';
-import { describeShards, zoneStatus } from './shard-status.js';
+import { describeShards, shardsCutOff, zoneStatus } from './shard-status.js';
 
 export { hasStarted, type ObservedNode, reportsOf };
 
@@ -278,7 +278,12 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
     ...(ring ? { holders: ring.holders, placementAlgorithm: ring.placementAlgorithm } : {}),
   };
   const shards = describeShards(record, nodes, status);
-  return { ...status, ...zoneStatus(record, nodes, electoratesAmong(nodes)), shards };
+  return {
+    ...status,
+    ...zoneStatus(record, nodes, electoratesAmong(nodes)),
+    shards,
+    ...shardsCutOff(nodes, shards),
+  };
 }
 
 /**

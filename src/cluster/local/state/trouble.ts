@@ -2,6 +2,7 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { shellWord } from '../../../base/text/shell-word.js';
+import { processName } from '../../../contracts/members/proxy-name.js';
 import { hiddenLeaderReason, provenQuorum, unknownMembers } from '../../../contracts/report/attached-etcd.js';
 import { isLeaderUnknown, refusesClients } from '../../../contracts/report/leadership.js';
 import { cuttersOf } from '../../../contracts/report/links.js';
@@ -112,7 +113,10 @@ function fewestForMajority(nodes: readonly ObservedNode[], ids: readonly string[
 /** For example `n1, n2 are paused; n3 crashed`. */
 export function describeTroubles(groups: readonly TroubledNodes[]): string {
   return groups
-    .map(({ trouble, ids }) => `${ids.join(', ')} ${DESCRIPTIONS[trouble][ids.length === 1 ? 0 : 1]}`)
+    .map(
+      ({ trouble, ids }) =>
+        `${ids.map(processName).join(', ')} ${DESCRIPTIONS[trouble][ids.length === 1 ? 0 : 1]}`,
+    )
     .join('; ');
 }
 
@@ -129,7 +133,7 @@ export function remediesFor(
       .filter((id) => !failed.includes(id));
   const cluster = clusterOption(record);
   const command = (action: string, ids: readonly string[]): readonly string[] =>
-    ids.length === 0 ? [] : [`conclave ${action} ${ids.length === 1 ? ids[0] : ids.join(',')}${cluster}`];
+    ids.length === 0 ? [] : [`conclave ${action} ${ids.map(processName).join()}${cluster}`];
   const down = of('stopped', 'crashed');
   return [
     ...(down.length === settledMembersOf(record).length
@@ -138,7 +142,9 @@ export function remediesFor(
     ...command('node resume', of('paused')),
     ...unlockingCommands(record, of('locked')),
     ...command('fault heal', of('refusing', 'isolated')),
-    ...(kindOf(record).ownsNodes ? of('silent').map((id) => `conclave logs ${id}${cluster}`) : []),
+    ...(kindOf(record).ownsNodes
+      ? of('silent').map((id) => `conclave logs ${processName(id)}${cluster}`)
+      : []),
   ];
 }
 
@@ -152,7 +158,7 @@ function unlockingCommands(record: ClusterRecord, ids: readonly string[]): reado
 
 /** The command that ends all faults that a node takes part in. */
 export function healCommand(record: ClusterRecord, id: string): string {
-  return `conclave fault heal ${id}${clusterOption(record)}`;
+  return `conclave fault heal ${processName(id)}${clusterOption(record)}`;
 }
 
 export interface Diagnosis {

@@ -1,6 +1,7 @@
 /** Makes nodes write snapshots, one after the other, because they may share a disk. */
 
 import { UserError } from '../../../base/errors/user-error.js';
+import { processName } from '../../../contracts/members/proxy-name.js';
 import { readFields } from '../../../contracts/report/fields.js';
 import { SNAPSHOT_FIELDS, type SnapshotReport } from '../../../contracts/report/snapshot-report.js';
 import type { Backend } from '../../api/backend.js';
@@ -42,12 +43,14 @@ export async function takeSnapshots(
   const status = await backend.describe(timeoutMs);
   const nodes: (SnapshotReport & { id: string })[] = [];
   const failed: NodeFailure[] = [];
-  for (const id of ids) {
-    progress.update(`${id} writes a snapshot (${nodes.length + failed.length + 1} of ${ids.length}) …`);
+  for (const [place, id] of ids.entries()) {
+    progress.update(`${processName(id)} writes a snapshot (${place + 1} of ${ids.length}) …`);
     try {
       const node = [...status.nodes, status.endpoint?.proxy].find((one) => one?.id === id);
       if (node?.reachable !== true) throw await backend.explain(SILENT, [id], null);
-      nodes.push({ id, ...(await takeSnapshot(backend, id, signal)) });
+      const report = await takeSnapshot(backend, id, signal);
+      // The log of the proxy is shortened too, because it has copies of the values.
+      if (selector !== 'all' || node !== status.endpoint?.proxy) nodes.push({ id, ...report });
     } catch (error) {
       if (!isOperatingError(error)) throw error;
       const { code, hint, message } = explainClientError(error);

@@ -6,12 +6,14 @@ import { ALL_PEERS, type LinkDirections, type NodeFault, type Peers } from '../n
 
 /** All partitions share it: a new one replaces the last one. */
 export const PARTITION_SLOT = 'partition';
+/** The isolated nodes follow it. */
+export const ISOLATE_SLOT = 'isolate ';
 
 export const partition: FaultKind<Rules> = {
   name: 'partition',
   summary: 'Split the network into groups that cannot reach each other.',
   details:
-    'Each argument is a group. The nodes that are not named form one more group. A new partition replaces the last one.',
+    'Each argument is a group. The nodes that are not named form one more group. The endpoint is in the group with the most voters, or the first of those, unless a group names proxy. A new partition replaces the last one.',
   examples: ['partition n1,n2', 'partition minority --for 10s', 'partition leader --one-way'],
   aliases: { 'one-way-partition': ['--one-way'] },
   draw: ({ nodes, random, target }) => {
@@ -55,7 +57,7 @@ export const isolate: FaultKind<Rules> = {
     const nodes = await cluster.resolve(selector);
     return {
       parts: new Map(nodes.map((node) => [node, [cut(ALL_PEERS, 'both')]])),
-      slot: `isolate ${nodes.join()}`,
+      slot: ISOLATE_SLOT + nodes.join(),
     };
   },
 };
@@ -68,7 +70,7 @@ function partitionParts(
 ): ReadonlyMap<string, readonly NodeFault[]> {
   const named = groups.flat();
   return new Map(
-    members.map((member) => {
+    [...new Set([...named, ...members])].map((member) => {
       const place = groups.findIndex((group) => group.includes(member));
       const isNamed = place >= 0;
       // A node that joins later belongs to the unnamed ones, which are the last group.

@@ -1,5 +1,7 @@
 /** What can be read from the text of a ballot, such as `17.n2`. */
 
+import { ENDPOINT_WORD, PROXY_LETTER } from '../../members/proxy-name.js';
+
 export function counterOf(ballot: string): number {
   return Number.parseInt(ballot, 10);
 }
@@ -12,5 +14,10 @@ export function proposerOf(ballot: string): string {
 /** Compares by counter, then by node. */
 export function isLaterBallot(one: string, other: string): boolean {
   const [counter, otherCounter] = [counterOf(one), counterOf(other)];
-  return counter === otherCounter ? one > other : counter > otherCounter;
+  return counter === otherCounter ? rankOf(one) > rankOf(other) : counter > otherCounter;
+}
+
+/** The acceptors know the endpoint by the name of its proxy. */
+function rankOf(ballot: string): string {
+  return proposerOf(ballot) === ENDPOINT_WORD ? PROXY_LETTER : proposerOf(ballot);
 }

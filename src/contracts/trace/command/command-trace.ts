@@ -7,6 +7,7 @@
  */
 
 import type { NodeId } from '../../../protocols/consensus/types.js';
+import { isProxyName, senderName } from '../../members/proxy-name.js';
 import type { ShardId } from '../../shards/slots.js';
 import type { PlacedStep } from '../steps.js';
 import { type Arrow, inOrder, pairMessages } from './arrows.js';
@@ -24,7 +25,7 @@ export interface TracedNode {
 }
 
 export interface CommandTrace {
-  /** If the command used shards, only the nodes that took part. */
+  /** If the command used shards, only the nodes that took part. The endpoint is among them only if it did. */
   readonly nodes: readonly TracedNode[];
   /** When the client sent its first request, on the machine's monotonic clock. */
   readonly startMs: number;
@@ -48,7 +49,7 @@ export function traceCommand(
   const scope = new Scope(asked, common, nodes.length === 1);
   const followed = new Set(nodes.filter(({ presence }) => presence === 'followed').map(({ id }) => id));
   const chosen = chooseMessages(pairMessages(common), scope);
-  const items: TraceItem[] = [
+  const all: TraceItem[] = [
     // Among items of the same time, causes come before their effects.
     ...preparedNotes(chosen),
     ...asked.flatMap((request) => clientItems(request, scope, followed)),
@@ -56,14 +57,28 @@ export function traceCommand(
     ...chooseNotes(common, scope),
     ...shardsIn(steps).flatMap((shard) => shardItems(shard, asked, steps, followed)),
   ];
-  const takesPart = ({ id }: TracedNode): boolean =>
-    items.some((item) => (item.type === 'note' ? item.node === id : item.from === id || item.to === id));
+  // The proxy takes no part in a decision, so its messages belong only to the commands of its own clients.
+  const isAtEndpoint = asked.some(({ node }) => isProxyName(node));
+  const items = all.filter((item) => isAtEndpoint || !lanesOf(item).some(isProxyName));
+  const takesPart = ({ id }: TracedNode): boolean => items.some((item) => lanesOf(item).includes(id));
   return {
-    nodes: shardsIn(items).length === 0 ? nodes : nodes.filter(takesPart),
+    nodes: nodes
+      .filter((node) => takesPart(node) || (shardsIn(items).length === 0 && !isProxyName(node.id)))
+      .map((node) => ({ ...node, id: senderName(node.id) })),
     startMs: first.askedMs,
-    items: items.sort((left, right) => startOf(left) - startOf(right)),
+    items: items.map(withShownNames).sort((left, right) => startOf(left) - startOf(right)),
     waitsForDisk,
   };
+}
+
+function lanesOf(item: TraceItem): readonly NodeId[] {
+  return item.type === 'note' ? [item.node] : [item.from, item.to];
+}
+
+function withShownNames(item: TraceItem): TraceItem {
+  return item.type === 'note'
+    ? { ...item, node: senderName(item.node) }
+    : { ...item, from: senderName(item.from), to: senderName(item.to) };
 }
 
 /** The shards that steps or items name, in their order. */

@@ -64,7 +64,7 @@ export function describeReplicas(client: Viewer, topology: Topology, hash: Binar
 function describeNode(client: Viewer, topology: Topology, member: MemberAddress): string {
   const master = topology.masterAbove(member.id);
   const flags = [
-    ...(member.id === client.server.configuration.nodeId ? ['myself'] : []),
+    ...(member.id === topology.myself.id ? ['myself'] : []),
     master === undefined ? 'master' : 'slave',
     ...(topology.isHealthy(member.id) ? [] : ['fail']),
   ];

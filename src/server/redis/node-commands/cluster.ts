@@ -11,6 +11,7 @@ import {
   VerbatimReply,
 } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
+import { isProxyIn } from '../../../contracts/report/membership.js';
 import { shardOfSlot } from '../../../contracts/shards/slots.js';
 import type { Answer } from '../../replica/contract/engine.js';
 import { singleCommand } from '../../store/command.js';
@@ -89,7 +90,7 @@ function describe(client: Caller, topology: Topology, subcommand: string, argume
     case 'LINKS':
       return describeLinks(client);
     case 'MYID':
-      return nodeHash(client, client.server.configuration.nodeId);
+      return nodeHash(client, topology.myself.id);
     case 'MYSHARDID':
       return nodeHash(client, `shard ${shardNameOf(client, topology)}`);
     default:
@@ -104,22 +105,26 @@ function asText({ isProbe }: Caller, text: string): Reply {
 
 /** A master and its replicas have the same name, which outlasts a failover. A master without slots has one of its own. */
 function shardNameOf({ server }: Caller, topology: Topology): string | number {
-  return server.engine.shards === null ? '' : (topology.served()[0]?.id ?? topology.self.id);
+  const { id } = topology.myself;
+  return server.engine.shards === null ? '' : (topology.served(id)[0]?.id ?? id);
 }
 
 /** A frame is held only until it is written, so a link has no more room than it uses. */
 function describeLinks(client: Caller): Reply {
-  return client.server.information.links().map(
-    ({ createdAtMs, direction, peer, unsentBytes }) =>
-      new MapReply([
-        ['direction', direction],
-        ['node', nodeHash(client, peer)],
-        ['create-time', createdAtMs],
-        ['events', unsentBytes > 0 ? 'rw' : 'r'],
-        ['send-buffer-allocated', unsentBytes],
-        ['send-buffer-used', unsentBytes],
-      ]),
-  );
+  return client.server.information
+    .links()
+    .filter(({ peer }) => !isProxyIn(client.server.engine.configuration, peer))
+    .map(
+      ({ createdAtMs, direction, peer, unsentBytes }) =>
+        new MapReply([
+          ['direction', direction],
+          ['node', nodeHash(client, peer)],
+          ['create-time', createdAtMs],
+          ['events', unsentBytes > 0 ? 'rw' : 'r'],
+          ['send-buffer-allocated', unsentBytes],
+          ['send-buffer-used', unsentBytes],
+        ]),
+    );
 }
 
 function countKeysInSlot(client: Caller, slotText: BinaryString, answer: Answer): void {

@@ -7,7 +7,7 @@ import { writeFields } from '../../../contracts/report/fields.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import type { Uses } from '../context/server-context.js';
 import { answerAboutMembers, leaderReply, MEMBER_HELP } from './members.js';
-import { processReport, type Reporter } from './process-report.js';
+import { processReport, type Reporter, shownStatus } from './process-report.js';
 
 const HELP: readonly string[] = [
   'ETCD STATUS: the state of this gateway, and of every member of etcd.',
@@ -22,17 +22,19 @@ const NO_ETCD = new ErrorReply(
   'NOTSUPPORTED this cluster keeps its data itself, not in etcd. See RAFT HELP or PAXOS HELP',
 );
 
-export const etcd: NodeBehaviour<Reporter & Uses<'feeds'>> = {
+export const etcd: NodeBehaviour<Reporter & Uses<'feeds' | 'isProbe' | 'isTool'>> = {
   run: (client, [, subcommand = '', ...rest], answer) => {
     const { engine } = client.server;
     if (engine.kind !== 'etcd') {
       answer(NO_ETCD);
       return;
     }
-    if (answerAboutMembers(engine, upperCase(subcommand), rest, answer)) return;
+    if (answerAboutMembers(client, engine, upperCase(subcommand), rest, answer)) return;
     switch (upperCase(subcommand)) {
       case 'STATUS':
-        engine.probe((status) => answer(writeFields(ETCD_FIELDS, { ...status, ...processReport(client) })));
+        engine.probe((status) =>
+          answer(writeFields(ETCD_FIELDS, shownStatus({ ...status, ...processReport(client) }, client))),
+        );
         return;
       case 'LEADER':
         answer(leaderReply(engine.status()));

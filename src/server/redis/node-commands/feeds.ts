@@ -6,7 +6,8 @@ import { toBinary } from '../../../base/text/binary-text.js';
 import { writeFields } from '../../../contracts/report/fields.js';
 import { USAGE_FIELDS } from '../../../contracts/report/usage-report.js';
 import type { Obstacle } from '../../../contracts/trace/ballots/ballot-fact.js';
-import { concernsShard } from '../../../contracts/trace/events.js';
+import { type ClusterEvent, concernsShard } from '../../../contracts/trace/events.js';
+import { shownEvent } from '../../../contracts/trace/shown-event.js';
 import { parseWatchRequest } from '../../replica/contract/watch-request.js';
 import { sampleBallots } from '../../replica/services/feeds/ballot-sampler.js';
 import { NOT_AN_INTEGER } from '../../store/errors.js';
@@ -16,7 +17,7 @@ import { type ScopedClient, selectedShard } from '../shards/shard-scope.js';
 import { followCommands } from './monitor.js';
 import { applicationClients, clientsReply } from './trace-clients.js';
 
-type EventsCaller = ScopedClient & Uses<'feeds', 'events'>;
+type EventsCaller = ScopedClient & Uses<'feeds' | 'isProbe', 'events'>;
 type TraceCaller = ScopedClient &
   Uses<
     'feeds' | 'output',
@@ -45,7 +46,10 @@ export const events: NodeBehaviour<EventsCaller> = {
     if (upperCase(subcommand) === 'FOLLOW') {
       const shard = selectedShard(client);
       client.feeds.follow('events', (send) =>
-        client.server.events.subscribe((event) => concernsShard(event, shard) && send(event)),
+        client.server.events.subscribe((event) => {
+          const shown = seenBy(client, event);
+          if (shown !== null && concernsShard(event, shard)) send(shown);
+        }),
       );
       return OK;
     }
@@ -58,7 +62,13 @@ export const events: NodeBehaviour<EventsCaller> = {
 function recent(client: EventsCaller, count: number, withSamples: boolean): Reply {
   return client.server.events
     .recent(count, withSamples, selectedShard(client))
+    .flatMap((event) => seenBy(client, event) ?? [])
     .map((event) => toBinary(JSON.stringify(event)));
+}
+
+/** The dashboard follows the state of the proxy too. */
+function seenBy({ isProbe }: EventsCaller, event: ClusterEvent): ClusterEvent | null {
+  return isProbe ? event : shownEvent(event);
 }
 
 /**

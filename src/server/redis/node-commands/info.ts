@@ -7,6 +7,7 @@ import { REDIS_VERSION } from '../../../base/resp/redis-version.js';
 import { type BinaryString, VerbatimReply } from '../../../base/resp/reply.js';
 import { ETCD_FIELDS } from '../../../contracts/report/etcd-report.js';
 import { infoFields } from '../../../contracts/report/fields.js';
+import { isProxyIn } from '../../../contracts/report/membership.js';
 import { PAXOS_FIELDS, roundsPerOperation } from '../../../contracts/report/paxos-report.js';
 import { RAFT_FIELDS } from '../../../contracts/report/raft-report.js';
 import { clusterHash } from '../cluster/node-hash.js';
@@ -18,7 +19,7 @@ import type { ScopedClient } from '../shards/shard-scope.js';
 import { countWatched } from './client-list.js';
 import { keyspaceFields } from './info-keyspace.js';
 import { memoryFields } from './memory.js';
-import type { Reporter } from './process-report.js';
+import { type Reporter, shownStatus } from './process-report.js';
 import { replicationFields } from './role.js';
 import { wallMicroseconds } from './time.js';
 
@@ -100,8 +101,8 @@ const SECTIONS: readonly Section[] = [
   { title: 'Cluster', fields: (client) => [['cluster_enabled', isStandalone(client) ? 0 : 1]] },
 ];
 
-function engineSection({ server }: InfoViewer): Section {
-  const status = server.engine.status();
+function engineSection({ isTool, server }: InfoViewer): Section {
+  const status = shownStatus(server.engine.status(), { isTool });
   switch (status.engine) {
     case 'raft':
       return { title: 'Raft', fields: () => infoFields(RAFT_FIELDS, status) };
@@ -150,7 +151,6 @@ function serverFields(client: InfoViewer): readonly Field[] {
 
 function clientFields(asking: InfoViewer): readonly Field[] {
   const { server } = asking;
-  const peers = isStandalone(asking) ? [] : server.information.peers();
   const clients = [...server.clients()];
   const blocking = clients.flatMap(
     ({ awaited, database }) => awaited?.keys.map((key) => `${database} ${key}`) ?? [],
@@ -158,7 +158,7 @@ function clientFields(asking: InfoViewer): readonly Field[] {
   return [
     ['connected_clients', clients.length],
     ['conclave_connections', server.connectionCount() - clients.length],
-    ['cluster_connections', peers.filter((peer) => peer.connected).length],
+    ['cluster_connections', isStandalone(asking) ? 0 : countPeers(asking)],
     ['maxclients', server.configuration.limits.connectionsMax],
     ['client_recent_max_input_buffer', Math.max(0, ...clients.map((client) => client.inputBytes))],
     ['client_recent_max_output_buffer', Math.max(0, ...clients.map(({ output }) => output.totalBytes))],
@@ -216,16 +216,21 @@ function statisticsFields({ server }: InfoViewer): readonly Field[] {
  * Counted since the node started, like `fsyncs`: subtract two readings to get the cost of replication between
  * them.
  */
-function peerFields({ server }: InfoViewer): readonly Field[] {
-  const { peers, traffic } = server.information;
+function peerFields(viewer: InfoViewer): readonly Field[] {
+  const { traffic } = viewer.server.information;
   return [
-    ['peers_connected', peers().filter((peer) => peer.connected).length],
+    ['peers_connected', countPeers(viewer)],
     ['peer_messages_sent', traffic.messagesSent],
     ['peer_messages_received', traffic.messagesReceived],
     ['peer_bytes_sent', traffic.bytesSent],
     ['peer_writes', traffic.writes],
     ['peer_bytes_received', traffic.bytesReceived],
   ];
+}
+
+function countPeers({ server: { engine, information } }: InfoViewer): number {
+  return information.peers().filter(({ connected, id }) => connected && !isProxyIn(engine.configuration, id))
+    .length;
 }
 
 function processorFields({ server }: InfoViewer): readonly Field[] {

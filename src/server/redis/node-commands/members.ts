@@ -9,6 +9,7 @@ import type { EngineName } from '../../../contracts/report/engines.js';
 import type { EtcdStatus } from '../../../contracts/report/etcd-report.js';
 import { writeFields } from '../../../contracts/report/fields.js';
 import { MEMBER_FIELDS } from '../../../contracts/report/member-report.js';
+import { withoutProxy } from '../../../contracts/report/membership.js';
 import { reasonAgainstName } from '../../../contracts/report/node-names.js';
 import type { RaftStatus } from '../../../contracts/report/raft-report.js';
 import { reasonAgainstWeight } from '../../../contracts/shards/placement.js';
@@ -46,13 +47,14 @@ const PORT_MAX = 65_535;
 
 /** Returns false if `subcommand` is not about members. */
 export function answerAboutMembers(
+  { isProbe }: { readonly isProbe: boolean },
   engine: Engine,
   subcommand: string,
   names: readonly BinaryString[],
   answer: Answer,
 ): boolean {
   if (subcommand === 'MEMBERS') {
-    answer(describeMembers(engine.configuration));
+    answer(describeMembers(isProbe ? engine.configuration : withoutProxy(engine.configuration)));
     return true;
   }
   const change = parseChange(subcommand, names, engine.configuration);

@@ -2,16 +2,16 @@
 
 import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
+import { shownBallot } from '../../../contracts/members/proxy-name.js';
 import { writeFields } from '../../../contracts/report/fields.js';
-import { REGISTER_FIELDS } from '../../../contracts/report/paxos-report.js';
-import { ballotText } from '../../../protocols/paxos/ballot.js';
+import { PAXOS_FIELDS, REGISTER_FIELDS } from '../../../contracts/report/paxos-report.js';
 import type { Acceptance } from '../../../protocols/paxos/register.js';
 import type { InspectedAcceptor } from '../../replica/contract/engine.js';
 import { shownContent } from '../../store/single-key.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import type { Uses } from '../context/server-context.js';
 import { answerAboutMembers, MEMBER_HELP } from './members.js';
-import { presentStatus, type Reporter } from './process-report.js';
+import { processReport, type Reporter, shownStatus } from './process-report.js';
 
 const HELP: readonly string[] = [
   'PAXOS STATUS: the state of this node: its ballots, its acceptor, and its rounds since it started.',
@@ -27,7 +27,7 @@ const NO_PAXOS = {
   etcd: new ErrorReply('NOTSUPPORTED this cluster keeps its data in etcd, which runs Raft. See ETCD HELP'),
 };
 
-export const paxos: NodeBehaviour<Reporter & Uses<'database'>> = {
+export const paxos: NodeBehaviour<Reporter & Uses<'database' | 'isProbe' | 'isTool'>> = {
   run: (client, [, subcommand = '', ...rest], answer) => {
     const [key = ''] = rest;
     const { engine } = client.server;
@@ -35,10 +35,12 @@ export const paxos: NodeBehaviour<Reporter & Uses<'database'>> = {
       answer(NO_PAXOS[engine.kind]);
       return;
     }
-    if (answerAboutMembers(engine, upperCase(subcommand), rest, answer)) return;
+    if (answerAboutMembers(client, engine, upperCase(subcommand), rest, answer)) return;
     switch (upperCase(subcommand)) {
       case 'STATUS':
-        answer(presentStatus(client));
+        answer(
+          writeFields(PAXOS_FIELDS, shownStatus({ ...engine.status(), ...processReport(client) }, client)),
+        );
         return;
       case 'REGISTER':
         engine.inspect(client.database, key, (acceptors) => answer(acceptors.map(describeAcceptor)));
@@ -56,8 +58,8 @@ function describeAcceptor({ node, said }: InspectedAcceptor): Reply {
   return writeFields(REGISTER_FIELDS, {
     node,
     hasAnswered: said !== null,
-    promised: register === null ? null : ballotText(register.promised),
-    accepted: accepted === null ? null : ballotText(accepted.ballot),
+    promised: register === null ? null : shownBallot(register.promised),
+    accepted: accepted === null ? null : shownBallot(accepted.ballot),
     isChosen: register?.isChosen ?? false,
     isTombstone: accepted !== null && accepted.value.state === null,
     value: shownValue(accepted),

@@ -1,8 +1,10 @@
 /** The parts of a node's status that need no question to anyone else. */
 
 import type { Reply } from '../../../base/resp/reply.js';
+import { ENDPOINT_WORD, PROXY_WORD } from '../../../contracts/members/proxy-name.js';
 import { ETCD_FIELDS } from '../../../contracts/report/etcd-report.js';
 import { writeFields } from '../../../contracts/report/fields.js';
+import { type EngineStatus, isProxyIn, statusWithoutProxy } from '../../../contracts/report/membership.js';
 import { PAXOS_FIELDS } from '../../../contracts/report/paxos-report.js';
 import type { ProcessReport } from '../../../contracts/report/process-report.js';
 import { RAFT_FIELDS } from '../../../contracts/report/raft-report.js';
@@ -21,6 +23,16 @@ export function presentStatus(client: Reporter): Reply {
   if (engine.kind === 'raft') return writeFields(RAFT_FIELDS, { ...engine.status(), ...own, digest: null });
   if (engine.kind === 'paxos') return writeFields(PAXOS_FIELDS, { ...engine.status(), ...own });
   return writeFields(ETCD_FIELDS, { ...engine.status(), ...own });
+}
+
+/** Only conclave's probes learn of the proxy. Its other connections check the id, to know that they have reached the right node. */
+export function shownStatus<Status extends EngineStatus>(
+  status: Status,
+  { isProbe = false, isTool }: { readonly isProbe?: boolean; readonly isTool: boolean },
+): Status {
+  if (isProbe) return status;
+  const isRenamed = !isTool && isProxyIn(status, status.id);
+  return { ...statusWithoutProxy(status), ...(isRenamed && { id: ENDPOINT_WORD, role: PROXY_WORD }) };
 }
 
 /** It is the same for every engine. */

@@ -10,14 +10,19 @@ import {
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { describeWords, ELLIPSIS } from '../../../contracts/report/entry-text.js';
 import { writeFields } from '../../../contracts/report/fields.js';
+import { withoutProxy } from '../../../contracts/report/membership.js';
 import { RAFT_FIELDS, type RaftStatus } from '../../../contracts/report/raft-report.js';
+import { decodeConfiguration, encodeConfiguration } from '../../../protocols/consensus/configuration.js';
 import { EntryKind, type LogEntry } from '../../../protocols/consensus/types.js';
 import type { Answer, RaftNodeEngine } from '../../replica/contract/engine.js';
 import { commandBeginning, commandTime } from '../../store/codec/command-codec.js';
 import type { NodeBehaviour } from '../context/node-command.js';
+import type { Uses } from '../context/server-context.js';
 import { type ScopedClient, scopedEngine } from '../shards/shard-scope.js';
 import { answerAboutMembers, leaderReply, MEMBER_HELP } from './members.js';
-import { processReport, type Reporter } from './process-report.js';
+import { processReport, type Reporter, shownStatus } from './process-report.js';
+
+type Caller = Reporter & ScopedClient & Uses<'isProbe' | 'isTool'>;
 
 const LOG_COUNT = 10;
 const LOG_COUNT_MAX = 10_000;
@@ -41,7 +46,7 @@ const NO_RAFT = {
   etcd: new ErrorReply('NOTSUPPORTED this cluster keeps its data in etcd, which has the log. See ETCD HELP'),
 };
 
-export const raft: NodeBehaviour<Reporter & ScopedClient> = {
+export const raft: NodeBehaviour<Caller> = {
   run: (client, [, subcommand = '', ...rest], answer) => {
     const [first, second] = rest;
     // The members are those of the cluster in any scope: only the ring changes the replicas of a shard.
@@ -50,7 +55,7 @@ export const raft: NodeBehaviour<Reporter & ScopedClient> = {
       answer(engine instanceof ErrorReply ? engine : NO_RAFT[engine.kind]);
       return;
     }
-    if (answerAboutMembers(engine, upperCase(subcommand), rest, answer)) return;
+    if (answerAboutMembers(client, engine, upperCase(subcommand), rest, answer)) return;
     switch (upperCase(subcommand)) {
       case 'STATUS':
         status(client, engine, first, answer);
@@ -71,13 +76,13 @@ export const raft: NodeBehaviour<Reporter & ScopedClient> = {
 };
 
 function status(
-  client: Reporter & ScopedClient,
+  client: Caller,
   engine: RaftNodeEngine,
   option: BinaryString | undefined,
   answer: Answer,
 ): void {
   const report = (digest: string | null, state: RaftStatus): void =>
-    answer(writeFields(RAFT_FIELDS, { ...state, ...processReport(client), digest }));
+    answer(writeFields(RAFT_FIELDS, shownStatus({ ...state, ...processReport(client), digest }, client)));
   if (option === undefined) engine.digest(report);
   else if (upperCase(option) === 'NODIGEST') report(null, engine.status());
   else answer(new ErrorReply('ERR syntax error'));
@@ -113,7 +118,10 @@ const KIND_NAMES = {
 function describePayload(entry: LogEntry): { text: string; timeMs: number } {
   if (entry.kind === EntryKind.Command)
     return { text: describeCommand(entry.data), timeMs: Math.abs(commandTime(entry.data)) };
-  const text = entry.kind === EntryKind.Configuration ? Buffer.from(entry.data).toString('latin1') : '';
+  const configuration = entry.kind === EntryKind.Configuration ? decodeConfiguration(entry.data) : null;
+  const text = configuration
+    ? Buffer.from(encodeConfiguration(withoutProxy(configuration))).toString('latin1')
+    : '';
   return { text, timeMs: 0 };
 }
 

@@ -37,7 +37,7 @@ export const sentinel: NodeBehaviour<Caller> = {
     const subcommand = upperCase(given);
     if (engine.transferLeadership === null) return NO_LEADER;
     if (engine.shards !== null) return MANY_LEADERS;
-    if (subcommand === 'MYID') return nodeHash(client, configuration.nodeId);
+    if (subcommand === 'MYID') return nodeHash(client, topologyOf(client).myself.id);
     const isKnown = name === undefined || name === configuration.clusterName;
     if (isKnown && name !== undefined) client.server.sentinelClients.asked(client);
     if (isKnown) return answerAbout(client, subcommand);
@@ -51,14 +51,14 @@ export const sentinel: NodeBehaviour<Caller> = {
  */
 function lacksMaster(client: Caller): boolean {
   const topology = topologyOf(client);
-  return !isRemote(client) && !topology.canServe && topology.masterAbove() === undefined;
+  return !isRemote(client) && !topology.canServe && topology.masterAbove(topology.myself.id) === undefined;
 }
 
 /** The master comes first. It needs an address even while there is none, and gets that of the last leader, or of any other node. */
 function membersFor(client: Caller): readonly MemberAddress[] {
   const topology = topologyOf(client);
-  const { members, self } = topology;
-  const others = members.filter(({ id }) => id !== self.id);
+  const { members, myself } = topology;
+  const others = members.filter(({ id }) => id !== myself.id);
   const former = others.find(({ id }) => id === client.server.events.lastLeader) ?? others[0];
   const master = lacksMaster(client) ? former : topology.groups()[0]?.master;
   return members.toSorted((one, other) => Number(other.id === master?.id) - Number(one.id === master?.id));
@@ -81,7 +81,7 @@ function answerAbout(client: Caller, subcommand: string): Reply {
       return [describeMaster(client, master, replicas.length)];
     case 'SENTINELS':
       return members
-        .filter(({ id }) => id !== client.server.configuration.nodeId)
+        .filter(({ id }) => id !== topologyOf(client).myself.id)
         .map((member) => describe(client, member, 'sentinel', nodeHash(client, member.id), []));
     case 'CKQUORUM':
       return topologyOf(client).canServe

@@ -3,9 +3,12 @@
  * one master, never both. Clients that find it in both roles send it READONLY and read old values, or leave it out of a scan. So a node
  * that leads one shard is not a replica for another. Without shards, the leader is the master of all slots.
  */
+
 import { SLOT_COUNT } from '../../../base/resp/key-slot.js';
+import { isProxyName } from '../../../contracts/members/proxy-name.js';
 import { isLedReport } from '../../../contracts/report/engines.js';
 import { isServing } from '../../../contracts/report/etcd-report.js';
+import { isProxyIn } from '../../../contracts/report/membership.js';
 import { type SlotRange, slotsOf } from '../../../contracts/shards/slots.js';
 import { isQuorum, isVoter, majorityOf } from '../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
@@ -29,7 +32,7 @@ export type TopologySource = Pick<ServerContext, 'engine' | 'events' | 'informat
 
 export class Topology {
   readonly self: MemberAddress;
-  /** A client that can reach only the endpoint sees one node, which has the address of the endpoint. */
+  /** The proxy is not among them. A client that can reach only the endpoint sees one node, which has the address of the endpoint. */
   readonly members: readonly MemberAddress[];
   /** Empty without shards, and for a client that sees one node. */
   private readonly shards: readonly Shard[];
@@ -48,7 +51,9 @@ export class Topology {
     const { address } = information;
     const isRemote = endpoint?.host !== undefined;
     this.self = isRemote ? { ...address, host: endpoint.host, clientPort: endpoint.port } : address;
-    this.members = isRemote ? [this.self] : information.members();
+    this.members = isRemote
+      ? [this.self]
+      : information.members().filter(({ id }) => !isProxyIn(engine.configuration, id));
     this.shards = isRemote ? [] : (engine.shards?.all ?? []);
     this.linked = new Set([address.id]);
     for (const { connected, id, receiving, sending } of information.peers()) {
@@ -62,6 +67,11 @@ export class Topology {
     return this.knownGroups;
   }
 
+  /** The member that answers, in the eyes of clients. Some need one to call itself `myself`, so the proxy speaks for a master. */
+  get myself(): MemberAddress {
+    return this.addressOf(this.self.id) ?? this.groups()[0]?.master ?? this.self;
+  }
+
   /** Undefined for a node that is no replica. */
   masterAbove(id: NodeId = this.self.id): MemberAddress | undefined {
     const isBelow = ({ master, replicas }: SlotGroup): boolean =>
@@ -73,9 +83,9 @@ export class Topology {
     return this.groups().find(({ master }) => master.id === id)?.replicas ?? [];
   }
 
-  /** The shards whose keys this node has in the eyes of clients: its own, or those of its master. Sorted by id. */
-  served(): readonly Shard[] {
-    const { id } = this.masterAbove() ?? this.self;
+  /** The shards whose keys a node has in the eyes of clients: its own, or those of its master. Sorted by id. */
+  served(node: NodeId = this.self.id): readonly Shard[] {
+    const id = this.masterAbove(node)?.id ?? node;
     return this.shards.filter((shard) => this.groups()[shard.id]?.master.id === id);
   }
 
@@ -170,9 +180,15 @@ export class Topology {
     const voters = information.peers().flatMap(({ id }) => (isVoter(engine.configuration, id) ? [id] : []));
     const last = voters.find((id) => id === events.lastLeader);
     const far = voters.filter((id) => this.cut.has(id));
-    if (!this.reachesQuorum()) return far.find((id) => id === last) ?? far[0] ?? last ?? this.self.id;
+    if (!this.reachesQuorum()) return far.find((id) => id === last) ?? far[0] ?? last ?? this.nearest.id;
     // If the process of the last leader has ended, an election is under way.
-    return last === undefined || this.isDisconnected(last) ? this.self.id : last;
+    return last === undefined || this.isDisconnected(last) ? this.nearest.id : last;
+  }
+
+  /** This node, or for the proxy a member that it reaches. */
+  private get nearest(): MemberAddress {
+    const { members, self } = this;
+    return this.addressOf(self.id) ?? members.find(({ id }) => this.linked.has(id)) ?? members[0] ?? self;
   }
 
   private reachesQuorum(): boolean {
@@ -216,11 +232,12 @@ export class Topology {
     const replicas = [...shard.replicas].sort();
     const far = this.hasMajority(shard) ? [] : replicas.filter((id) => this.cut.has(id));
     const near = [...replicas, ...[...this.linked].sort()].filter((id) => this.linked.has(id));
-    return [...far, ...near].flatMap((id) => this.addressOf(id) ?? [])[0] ?? this.self;
+    return [...far, ...near].flatMap((id) => this.addressOf(id) ?? [])[0] ?? this.nearest;
   }
 
   private addressOf(id: NodeId): MemberAddress | undefined {
-    return this.members.find((member) => member.id === id) ?? (id === this.self.id ? this.self : undefined);
+    const isOwn = id === this.self.id && !isProxyName(id);
+    return this.members.find((member) => member.id === id) ?? (isOwn ? this.self : undefined);
   }
 
   private hasMajority({ replicas }: Shard): boolean {

@@ -3,9 +3,9 @@
  * contents, since it runs for every message while someone watches the cluster.
  */
 
+import { shownBallot } from '../../../contracts/members/proxy-name.js';
 import { type ShardId, shardOfGroup } from '../../../contracts/shards/slots.js';
 import type { PeerMessage } from '../../../contracts/trace/peer-message.js';
-import { ballotText } from '../../../protocols/paxos/ballot.js';
 import type { PaxosMessage } from '../../../protocols/paxos/messages.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import type { ReplicaMessage } from './replica-message.js';
@@ -77,7 +77,7 @@ function paxosMessage(message: PaxosMessage): PeerMessage | null {
     case 'accept':
     case 'accepted':
     case 'rejected':
-      return { type: message.type, ballot: ballotText(message.ballot) };
+      return { type: message.type, ballot: shownBallot(message.ballot) };
     case 'chosen':
       return { type: message.type };
     default:

@@ -1,9 +1,9 @@
 /** A message between replicas as shown in the trace of a command, without its bulk data. */
 
 import { replyText } from '../../../base/resp/reply-text.js';
+import { shownBallot } from '../../../contracts/members/proxy-name.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import { shortText, type TracedMessage, type TracedRegister } from '../../../contracts/trace/steps.js';
-import { ballotText } from '../../../protocols/paxos/ballot.js';
 import type { PaxosMessage } from '../../../protocols/paxos/messages.js';
 import type { RegisterBallot, RegisterValue } from '../../../protocols/paxos/register.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
@@ -86,19 +86,19 @@ function tracedPaxos(message: PaxosMessage): TracedMessage | null {
       return { type: 'prepare', ...tracedRegister(message) };
     case 'promise': {
       const { accepted } = message;
-      const shown = accepted && { ballot: ballotText(accepted.ballot), value: shownValue(accepted.value) };
+      const shown = accepted && { ballot: shownBallot(accepted.ballot), value: shownValue(accepted.value) };
       return { type: 'promise', ...tracedRegister(message), accepted: shown };
     }
     case 'accept': {
       const { next, value } = message;
-      const shown = { value: shownValue(value), next: next && ballotText(next) };
+      const shown = { value: shownValue(value), next: next && shownBallot(next) };
       return { type: 'accept', ...tracedRegister(message), ...shown };
     }
     case 'accepted':
       return { type: 'accepted', ...tracedRegister(message), nextPromised: message.nextPromised };
     case 'rejected': {
       const { promised } = message;
-      return { type: 'rejected', ...tracedRegister(message), promised: promised && ballotText(promised) };
+      return { type: 'rejected', ...tracedRegister(message), promised: promised && shownBallot(promised) };
     }
     case 'chosen':
       return { type: 'chosen', registers: message.registers.map(tracedRegister) };
@@ -108,7 +108,7 @@ function tracedPaxos(message: PaxosMessage): TracedMessage | null {
 }
 
 export function tracedRegister({ ballot, key }: RegisterBallot): TracedRegister {
-  return { key, ballot: ballotText(ballot) };
+  return { key, ballot: shownBallot(ballot) };
 }
 
 export function shownValue({ state }: RegisterValue): string | null {

@@ -9,6 +9,7 @@ import { describeBareHeads, SAVE_AGAIN } from '../../../cluster/transfer/backup/
 import type { Restored } from '../../../cluster/transfer/backup/run-restore.js';
 import type { SavedKeys } from '../../../cluster/transfer/backup/save-keys.js';
 import type { TakenSnapshots } from '../../../cluster/transfer/in-place/take-snapshots.js';
+import { processName } from '../../../contracts/members/proxy-name.js';
 
 export function formatSaved(
   { name }: Backend,
@@ -61,7 +62,7 @@ export function formatSnapshots(nodes: TakenSnapshots['nodes'], { sharding }: Ba
   return formatTable(
     shown(SNAPSHOT_COLUMNS),
     nodes.map(({ id, index, logBytesAfter, logBytesBefore }) =>
-      shown([id, String(index), sizeText(logBytesBefore), sizeText(logBytesAfter)]),
+      shown([processName(id), String(index), sizeText(logBytesBefore), sizeText(logBytesAfter)]),
     ),
   );
 }

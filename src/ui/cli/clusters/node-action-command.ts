@@ -1,8 +1,10 @@
 /** The base of commands that act on nodes, such as `node kill`. */
+
 import { string } from '@oclif/core/args';
 import { controlOf } from '../../../cluster/api/backend.js';
 import type { NodeAction, NodeActionResult } from '../../../cluster/api/control.js';
 import type { ClusterStatus } from '../../../cluster/api/status.js';
+import { processName } from '../../../contracts/members/proxy-name.js';
 import { SELECTOR_WORDS } from '../../../contracts/report/node-names.js';
 import type { ShardMove } from '../../../contracts/shards/moves.js';
 import { BaseCommand, type GlobalFlags } from '../base-command.js';
@@ -20,7 +22,7 @@ export interface NodeActionOutput {
 }
 
 export function formatOutcome({ id, outcome, pid }: NodeActionResult): string {
-  return `${id} ${outcome}${pid === null ? '' : ` (pid ${pid})`}\n`;
+  return `${processName(id)} ${outcome}${pid === null ? '' : ` (pid ${pid})`}\n`;
 }
 
 export abstract class NodeActionCommand extends BaseCommand {

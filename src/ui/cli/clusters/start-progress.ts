@@ -1,7 +1,7 @@
 /** The progress line of the commands that start nodes. */
 
 import type { Progress } from '../../../base/system/progress.js';
-import { type ClusterStatus, isServing, settledNodesOf } from '../../../cluster/api/status.js';
+import { type ClusterStatus, describeAnswers, isServing } from '../../../cluster/api/status.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 
 /** Without a terminal, a line is written this often, and only while nodes apply their logs. */
@@ -25,9 +25,7 @@ function describeStart(status: ClusterStatus): string {
         : `${applying.length} nodes are applying their logs`;
     return `${who}, ${percent} % …`;
   }
-  const nodes = settledNodesOf(status);
-  const answering = nodes.filter((node) => node.reachable).length;
-  const start = `${answering} of ${nodes.length} nodes answer`;
+  const start = describeAnswers(status);
   if (!ENGINES[status.engine].hasLeader) return `${start} …`;
   const { sharding, shards } = status;
   if (sharding !== undefined)

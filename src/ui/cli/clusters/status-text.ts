@@ -9,7 +9,7 @@ import { clusterOption } from '../../../cluster/api/clusters.js';
 import { bracketed } from '../../../cluster/api/environment.js';
 import { describeGateways } from '../../../cluster/api/gateways.js';
 import { describeUnfinished, finishingAdvice } from '../../../cluster/api/operation.js';
-import { describeSharding } from '../../../cluster/api/sharding.js';
+import { describeSharding, nameShards } from '../../../cluster/api/sharding.js';
 import {
   type ClusterStatus,
   describeApplyingNodes,
@@ -210,10 +210,17 @@ function formatProxy(proxy: ProxyStatus | undefined, ofEndpoint: NodeProcessStat
   return FACT_GAP + (text === KEEPS_CONNECTIONS ? text : paint('yellow', text));
 }
 
-function proxyNotes({ endpoint, nodes }: ClusterStatus, option: string): readonly string[] {
+function proxyNotes(
+  { endpoint, nodes, shards, shardsCutOff }: ClusterStatus,
+  option: string,
+): readonly string[] {
   const proxy = endpoint?.proxy;
   if (proxy === undefined) return [];
   const faults = (proxy.faults ?? []).map((fault) => `proxy: ${fault}`);
+  if (shardsCutOff !== undefined)
+    faults.push(
+      `Applications get errors: the endpoint is cut off from ${nameShards(shards.filter(({ id }) => shardsCutOff.includes(id)))}.`,
+    );
   if (proxy.process === 'running' || !nodes.some(({ reachable }) => reachable)) return faults;
   return [...faults, `Without its proxy, the endpoint does not keep connections. Run: conclave up${option}`];
 }

@@ -6,7 +6,7 @@ import { splitList } from '../../../base/text/list.js';
 import { normalSelector, resolveSelector } from '../../../cluster/api/selectors.js';
 import { type CheckedStep, readSchedule } from '../../../cluster/schedule/schedule.js';
 import { isForApplicationsOnly, type StepPlan } from '../../../contracts/faults/plan-fault.js';
-import { PROXY_WORD } from '../../../contracts/faults/proxy-faults.js';
+import { PROXY_WORD } from '../../../contracts/members/proxy-name.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { reasonAgainstName, SELECTOR_WORDS } from '../../../contracts/report/node-names.js';
 import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';

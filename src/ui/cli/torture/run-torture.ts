@@ -141,7 +141,7 @@ export async function scheduleOf(
     engine,
     shards: sharding?.shards,
     zones: backend.zones,
-    proxy: strikesProxy ? backend.proxy : undefined,
+    strikesProxy: strikesProxy && backend.proxy !== undefined,
   });
 }
 

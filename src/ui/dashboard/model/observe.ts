@@ -1,11 +1,13 @@
 /** Computes the next state from the current state and one observation. */
 
-import { PROXY_WORD } from '../../../contracts/faults/proxy-faults.js';
+import { isProxyName, PROXY_WORD, processName } from '../../../contracts/members/proxy-name.js';
 import { ENGINES, isLedReport } from '../../../contracts/report/engines.js';
 import { nameScript } from '../../../contracts/report/long-script.js';
+import { statusWithoutProxy } from '../../../contracts/report/membership.js';
 import { roleName } from '../../../contracts/report/role-name.js';
 import { withoutAcceptor } from '../../../contracts/trace/ballots/ballot-table.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
+import { shownEvent } from '../../../contracts/trace/shown-event.js';
 import { applicationAfter } from './application.js';
 import { ballotsAfter } from './ballots.js';
 import { clusterAbsent, endpointChanged, membershipChanged } from './change-of-cluster.js';
@@ -26,13 +28,6 @@ import { processChange } from './timeline/process-change.js';
 import { addAccount, addEvent } from './timeline/timeline.js';
 import type { Timeline } from './timeline/timeline-entry.js';
 import { isRepetition, trafficAfterEvent, trafficAfterMessage } from './traffic.js';
-
-const NEWS_OF_PROXY: ReadonlySet<ClusterEvent['type']> = new Set([
-  'nodeStarted',
-  'nodeStopping',
-  'faultsChanged',
-  'ballotConflict',
-]);
 
 export function observe(state: ClusterState, observation: Observation): ClusterState {
   const taken = take(state, observation);
@@ -80,7 +75,7 @@ function take(state: ClusterState, observation: Observation): ClusterState {
       return takeReport(state, observation);
     case 'message':
       // The picture has no place for the proxy.
-      if (isOfProxy(state, observation)) return state;
+      if ([observation.from, observation.to].some(isProxyName)) return state;
       return { ...state, traffic: trafficAfterMessage(state.traffic, observation) };
     case 'ballot':
       return { ...state, ballots: ballotsAfter(state, observation.fact) };
@@ -113,13 +108,6 @@ function take(state: ClusterState, observation: Observation): ClusterState {
   }
 }
 
-function isOfProxy(
-  { proxy }: ClusterState,
-  { from, to }: Extract<Observation, { type: 'message' }>,
-): boolean {
-  return proxy !== undefined && (from === proxy.id || to === proxy.id);
-}
-
 function takeLongScripts(
   state: ClusterState,
   observation: Extract<Observation, { type: 'longScripts' }>,
@@ -147,18 +135,10 @@ function takeOfShard(opened: ClusterState, observation: Observation): ClusterSta
   return event === null ? opened : observe(opened, { type: 'event', event });
 }
 
-/** The proxy is a part of the endpoint. So it goes by that word, and whom it follows or reaches is no news. */
-function asTold(event: ClusterEvent, proxy: string): ClusterEvent | null {
-  if (event.node === proxy) return NEWS_OF_PROXY.has(event.type) ? { ...event, node: PROXY_WORD } : null;
-  if (event.type === 'peerUp' || event.type === 'peerDown') return event.peer === proxy ? null : event;
-  if (event.type !== 'configurationChanged' && event.type !== 'configurationCommitted') return event;
-  const learners = event.configuration.learners.map((id) => (id === proxy ? PROXY_WORD : id));
-  return { ...event, configuration: { ...event.configuration, learners } };
-}
-
-function timelineAfter({ proxy, shards, timeline }: ClusterState, reported: ClusterEvent): Timeline {
-  const event = proxy === undefined ? reported : asTold(reported, proxy.id);
-  if (event === null) return timeline;
+function timelineAfter({ shards, timeline }: ClusterState, reported: ClusterEvent): Timeline {
+  const event = shownEvent(reported);
+  // The picture has no links of the proxy.
+  if (event === null || ('peer' in event && [event.node, event.peer].includes(PROXY_WORD))) return timeline;
   if (shards === null) return addEvent(timeline, event);
   const account = shardStoryOf(event);
   return account === null ? timeline : addAccount(timeline, account);
@@ -179,7 +159,7 @@ function takeEvent(state: ClusterState, event: ClusterEvent): ClusterState {
     // For real processes, the pid in the next report shows the restart reliably.
     const isStart = event.type === 'nodeStarted' && node.run?.pid === null;
     const before = isStart ? restarted(node) : node;
-    const report = reportAfter(node.report, event, isStart);
+    const report = statusWithoutProxy(reportAfter(node.report, event, isStart));
     const proposals = proposalsAfter(before.proposals, event.time, report);
     return { ...before, ...campaign, discarded, report, proposals };
   });
@@ -194,10 +174,13 @@ function takeReport(
 ): ClusterState {
   const before = nodesAndProxy(state).find(({ id }) => id === observation.node);
   if (before === undefined) return state;
-  const node = reportTaken(before, observation);
+  const node = reportTaken(before, {
+    ...observation,
+    report: observation.report && statusWithoutProxy(observation.report),
+  });
   // The first report after a restart may arrive before the event that the node has started.
   const isRestartReported = node.isReachable && node.skippedFrom === before.skippedFrom;
-  const named = node.id === state.proxy?.id ? { ...node, id: PROXY_WORD } : node;
+  const named = { ...node, id: processName(node.id) };
   const news = [
     processChange(before, named),
     ...(isRestartReported ? restartNews(named, observation.timeMs) : []),

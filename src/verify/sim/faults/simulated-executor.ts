@@ -18,7 +18,7 @@ export interface FaultContext {
   readonly struck: readonly SimulatedNode[];
   readonly nodes: readonly SimulatedNode[];
   readonly engine: OwnEngineName;
-  /** Partitions leave it connected to all nodes. */
+  /** A partition puts it into the largest group. */
   readonly proxy: NodeId | undefined;
   readonly network: Network;
   readonly operator: Operator;

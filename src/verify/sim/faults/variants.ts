@@ -2,7 +2,9 @@
  * The variants of the catalogue's faults that the simulator draws. They are harsher than those drawn for real nodes, and can
  * strike in the moment after an election. Each has the name or an alias of its kind; plans store it with a target and an amount.
  */
+
 import type { Random } from '../../../base/random/random.js';
+import { largestGroup } from '../../../contracts/faults/proxy-faults.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { DrawnFault, FaultTarget } from '../plan.js';
 import type { LinkFault } from '../world/network.js';
@@ -155,13 +157,16 @@ function onLinks(
   effect: (amount: number) => Partial<LinkFault>,
   concerns: (isSenderStruck: boolean, isReceiverStruck: boolean, amount: number) => boolean = () => true,
 ): Executor {
-  return ({ network, proxy, struck }, amount) => {
+  return ({ network, nodes, proxy, struck }, amount) => {
     const part = new Set(struck.map(({ id }) => id));
-    const spared = effect === CUT ? proxy : undefined;
+    if (effect === CUT && proxy !== undefined) {
+      const voters = nodes.flatMap(({ id, isDeployed }) => (isDeployed && id !== proxy ? id : []));
+      const groups = [[...part], voters.filter((id) => !part.has(id))];
+      if (largestGroup(groups, voters) === groups[0]) part.add(proxy);
+    }
     return network.add({
       ...effect(amount),
-      concerns: (from, to) =>
-        from !== spared && to !== spared && concerns(part.has(from), part.has(to), amount),
+      concerns: (from, to) => concerns(part.has(from), part.has(to), amount),
     });
   };
 }

@@ -14,6 +14,7 @@ import { seconds } from '../../../base/text/figures.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { isDraining } from '../../../contracts/draining/draining.js';
 import { isFailure } from '../../../contracts/faults/single-fault.js';
+import { senderName } from '../../../contracts/members/proxy-name.js';
 import { formatCommand } from '../../check/operation-text.js';
 import type { Failure } from '../../workload/clients/load.js';
 import { isPlannedStop } from '../cluster/stopping-faults.js';
@@ -56,7 +57,7 @@ export function judgeRequests(
         ? 'closed the connection without a reply'
         : `answered "${toPrintable(cause.message)}"`;
     const more = count === 1 ? '' : ` ${formatCount(count - 1, 'more request')} failed during that fault.`;
-    const message = `${node} got ${formatCommand(command)} at ${seconds(fromMs, 3)} and ${deed}, although the only fault, "${text}", left it a majority.${more}`;
+    const message = `${senderName(node)} got ${formatCommand(command)} at ${seconds(fromMs, 3)} and ${deed}, although the only fault, "${text}", left it a majority.${more}`;
     return { type: 'request failed', node, fault: text, fromMs, untilMs, message };
   });
 }
@@ -76,7 +77,7 @@ export function judgeDrains(drains: readonly Drain[], faults: readonly Disturban
     const { answered, done, fromMs, node, untilMs } = drain;
     const fault = singleFault(faults, drain);
     if (done <= answered || fault === null || !fault.members.includes(node)) return [];
-    const message = `During "${fault.text}", ${node} closed a connection at ${seconds(untilMs, 3)} without the reply to ${formatCount(done - answered, 'write')} that took effect.`;
+    const message = `During "${fault.text}", ${senderName(node)} closed a connection at ${seconds(untilMs, 3)} without the reply to ${formatCount(done - answered, 'write')} that took effect.`;
     return [{ type: 'reply lost', node, fault: fault.text, fromMs, untilMs, message }];
   });
 }

@@ -3,6 +3,7 @@
 import { seconds } from '../../../base/text/figures.js';
 import type { ProxyStatus } from '../../../cluster/api/status.js';
 import type { FaultPeriod } from '../../../cluster/schedule/schedule.js';
+import { processName } from '../../../contracts/members/proxy-name.js';
 import type { Finding } from '../run.js';
 import { endsProcesses } from './stopping-faults.js';
 
@@ -47,7 +48,7 @@ export class LostNodes {
     return [...lost].map(([node, atMs]) => ({
       type: 'node lost',
       node,
-      message: `The process of ${node} ended after ${seconds(atMs)}, although no fault had ended it.`,
+      message: `The process of ${processName(node)} ended after ${seconds(atMs)}, although no fault had ended it.`,
     }));
   }
 }

@@ -54,6 +54,16 @@ test('with shards, the proxy has no replicas', async () => {
   expect((await desk.json('status')).shards.flatMap(({ replicas }) => replicas)).not.toContain('p1');
 });
 
+test('no list of the status has the proxy', async () => {
+  const { endpoint: _, ...status } = await (await deskAfter(KEEPING, 'node add --learner')).json('status');
+  expect(status.shards[0]?.learners).toEqual(['n4']);
+  expect(JSON.stringify(status)).not.toContain('"p1"');
+});
+
+test.for(['p2', 'endpoint'])('no new node can be called %s', async (name) => {
+  await (await deskAfter('up --nodes 1')).fails(`node add --name ${name}`, 'BAD_NODE_NAME', 2);
+});
+
 test('words for nodes leave the proxy alone, unless they bring it back', async () => {
   const desk = await deskAfter(`${KEEPING} --nodes 2`);
   expect((await desk.fails('node restart all --rolling', 'RESTART_REFUSED')).hint).toContain('node add 1');
@@ -143,7 +153,7 @@ test('torture kills and pauses the proxy of its own cluster, as far as those fau
   const backend = (await deskAfter(`${KEEPING} --nodes 1`)).clusters.open('default');
   const atProxy = async (...faults: string[]) => {
     const steps = await scheduleOf({ durationMs: 60_000, faults, schedule: null, seed: 1 }, backend, true);
-    return new Set(steps.flatMap(({ words }) => (words[1] === 'p1' ? words[0] : [])));
+    return new Set(steps.flatMap(({ words }) => (words[1] === 'proxy' ? words[0] : [])));
   };
   expect(await atProxy('kill', 'pause', 'delay')).toEqual(new Set(['kill', 'pause']));
   expect(await atProxy('pause', 'delay')).toEqual(new Set(['pause']));

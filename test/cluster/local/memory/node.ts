@@ -86,7 +86,7 @@ export class MemoryNode extends MemoryProcess {
     else if (name !== engine.kind.toUpperCase()) engine.read(command, 'linearizable', reply);
     else if (subcommand === 'STATUS') reply(this.status(engine));
     else if (subcommand === 'TRANSFER') engine.transferLeadership?.(rest[0] ?? '', reply);
-    else if (!answerAboutMembers(engine, subcommand, rest, reply))
+    else if (!answerAboutMembers({ isProbe: true }, engine, subcommand, rest, reply))
       reply(new ErrorReply(`ERR a node in memory has no ${subcommand}`));
   }
 

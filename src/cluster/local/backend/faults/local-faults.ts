@@ -1,9 +1,6 @@
 /** The faults of a cluster on this machine. */
 
-import { join } from 'node:path';
 import { UserError } from '../../../../base/errors/user-error.js';
-import type { ProcessIdentity } from '../../../../base/process/process-identity.js';
-import { FAULTS_ACTIVE_FILE, FAULTS_SIGNAL } from '../../../../contracts/configuration/configuration.js';
 import { strikesReply } from '../../../../contracts/faults/command-rule.js';
 import { faultNamesOf, freeAlias } from '../../../../contracts/faults/fault-ids.js';
 import type { FaultPlan } from '../../../../contracts/faults/fault-kind.js';
@@ -11,12 +8,12 @@ import type { FaultIdentity, FaultReport } from '../../../../contracts/faults/jo
 import { isForEveryNode, type NodeFault, needsOwnData } from '../../../../contracts/faults/node-fault.js';
 import { sidesOf } from '../../../../contracts/faults/partition-sides.js';
 import type { SavedFault } from '../../../../contracts/faults/saved-fault.js';
+import { PROXY_WORD } from '../../../../contracts/members/proxy-name.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import { clusterOption } from '../../../api/clusters.js';
 import type { ClusterFault, FaultControl, HealChoice } from '../../../api/faults/fault-control.js';
+import { applyFaults, withFaultsLock } from '../../processes/apply-faults.js';
 import { refuseOldProcesses } from '../../processes/old-processes.js';
-import { requireInSight } from '../../processes/out-of-sight.js';
-import { processesOf } from '../../processes/process-table.js';
 import { type ClusterRecord, idsOf } from '../../registry/cluster-record.js';
 import {
   readFaults,
@@ -27,10 +24,6 @@ import {
   writeFault,
 } from '../../registry/fault-files.js';
 import type { Home } from '../../registry/home.js';
-import { withOperationLock } from '../../registry/operation-lock.js';
-
-/** Changing the faults takes a moment, so the wait for another command is short as well. */
-const LOCK_MS_MAX = 10_000;
 
 interface FaultAtNode extends SavedFault {
   readonly node: string;
@@ -113,9 +106,24 @@ export class LocalFaults implements FaultControl {
     parts: readonly NodeFault[],
     partsAt: (node: string) => readonly NodeFault[],
   ): ClusterFault {
-    const sides = sidesOf(text, nodes, partsAt);
+    // The proxy is listed only if it is the user's choice.
+    const isNamed = (node: string): boolean =>
+      text
+        .toLowerCase()
+        .split(/[ ,]/)
+        .some((word) => word === node || word === PROXY_WORD);
+    const shown = nodes.filter((node) => node !== this.record.proxy || isNamed(node));
+    const sides = sidesOf(text, shown, partsAt);
     const counts = this.countsOf({ id, sinceMs }, parts);
-    return { ...faultNamesOf(id, alias), text, nodes, ...(sides && { sides }), sinceMs, untilMs, ...counts };
+    return {
+      ...faultNamesOf(id, alias),
+      text,
+      nodes: shown,
+      ...(sides && { sides }),
+      sinceMs,
+      untilMs,
+      ...counts,
+    };
   }
 
   private countsOf(
@@ -143,13 +151,8 @@ export class LocalFaults implements FaultControl {
     return applyFaults(this.home, this.record.name, [...new Set(nodes)]);
   }
 
-  /** A lock of its own, so that faults can begin and end while nodes are being added or started. */
   private change<T>(operation: string, work: () => Promise<T>): Promise<T> {
-    const name = `.faults-${this.record.name}`;
-    return withOperationLock(this.home, name, operation, { timeoutMs: LOCK_MS_MAX }, async () => {
-      await requireInSight(this.home, this.record.name, true);
-      return work();
-    });
+    return withFaultsLock(this.home, this.record.name, operation, work);
   }
 }
 
@@ -163,42 +166,4 @@ function requireOwnData(record: ClusterRecord): void {
     `The links, disks and clocks of "${name}" are those of ${engine}, which conclave cannot disturb.`,
     `Kill or pause nodes instead, or disturb their clients: conclave node pause leader${option} ; conclave fault client leader cut${option}`,
   );
-}
-
-/** A node reads its faults within milliseconds, unless it is very busy. */
-const APPLIED_MS_MAX = 5000;
-
-/**
- * Resolves once every running node of `nodes` has its faults in force. Does not wait for a paused node, which applies
- * them as soon as it continues.
- */
-async function applyFaults(home: Home, cluster: string, nodes: readonly string[]): Promise<void> {
-  const processes = processesOf(home, cluster, nodes);
-  const applied = nodes.map(async (node) => {
-    for (const identity of processes.get(node) ?? []) await applyAt(home, cluster, node, identity);
-  });
-  await Promise.all(applied);
-}
-
-async function applyAt(home: Home, cluster: string, node: string, identity: ProcessIdentity): Promise<void> {
-  home.machine.signalProcess(identity, FAULTS_SIGNAL);
-  const isDone = (): boolean =>
-    home.machine.stateOf(identity) !== 'running' || isUpToDate(home, cluster, node);
-  if (await home.machine.pollUntil({ timeoutMs: APPLIED_MS_MAX }, isDone)) return;
-  throw new UserError(
-    'NODE_SILENT',
-    `${node} did not apply its faults within ${APPLIED_MS_MAX / 1000} s.`,
-    `It applies them once it is less busy. To see whether it has: conclave status${clusterOption(home.named(cluster))}`,
-  );
-}
-
-function isUpToDate(home: Home, cluster: string, node: string): boolean {
-  const ids = readFaults(home, cluster, node).map(({ id }) => id);
-  return activeIds(home, cluster, node).join() === ids.sort().join();
-}
-
-/** The ids of the faults that the running node has in force. */
-function activeIds(home: Home, cluster: string, node: string): readonly string[] {
-  const file = join(home.nodeFaultsFolder(cluster, node), FAULTS_ACTIVE_FILE);
-  return home.machine.readText(file)?.split('\n').filter(Boolean) ?? [];
 }

@@ -2,7 +2,9 @@
  * Merges the log files of several nodes into one stream, ordered by time. A node moves its older lines to `node.log.1` once its log is
  * full. Following leaves that file out.
  */
+
 import { pause } from '../../../../base/system/poll.js';
+import { processName } from '../../../../contracts/members/proxy-name.js';
 import type { LogFilter, LogLine, NodeLogLine } from '../../../api/observer.js';
 import type { Home } from '../../registry/home.js';
 import { LogFileReader } from '../../registry/node-log.js';
@@ -97,7 +99,7 @@ class NodeLog {
     this.lastTime = line.time ?? this.lastTime;
     if (this.filter.sinceMs !== undefined && this.lastTime < this.filter.sinceMs) return [];
     if (this.filter.pattern !== undefined && !this.filter.pattern.test(line.raw)) return [];
-    return [{ ...line, node: this.node, sortTime: this.lastTime }];
+    return [{ ...line, node: processName(this.node), sortTime: this.lastTime }];
   }
 }
 

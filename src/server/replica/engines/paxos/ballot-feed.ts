@@ -3,6 +3,7 @@
 import { describedWrite } from '../../../../base/resp/catalog/catalog.js';
 import { scriptTraits } from '../../../../base/resp/catalog/scripts.js';
 import { toPrintable } from '../../../../base/text/printable.js';
+import { shownBallot } from '../../../../contracts/members/proxy-name.js';
 import {
   type BallotAnswer,
   type BallotFact,
@@ -13,7 +14,7 @@ import {
   type Vote,
 } from '../../../../contracts/trace/ballots/ballot-fact.js';
 import { votersOf } from '../../../../protocols/consensus/quorum.js';
-import { ballotText, isSameBallot } from '../../../../protocols/paxos/ballot.js';
+import { isSameBallot } from '../../../../protocols/paxos/ballot.js';
 import type { PaxosCore } from '../../../../protocols/paxos/core.js';
 import type {
   Accept,
@@ -66,7 +67,7 @@ export class BallotFeed implements Ballots {
       key: shortKey(key),
       timeMs,
       node: this.core.id,
-      promised: register && ballotText(register.promised),
+      promised: register && shownBallot(register.promised),
       accepted: vote?.ballot ?? null,
       value: vote?.value ?? null,
       isChosen: register?.isChosen ?? false,
@@ -78,7 +79,7 @@ export class BallotFeed implements Ballots {
   /** A change of the members raises the floor too, but to no ballot of a node. */
   private get floor(): string | undefined {
     const { floor } = this.core;
-    return floor === null || floor.nodeId === '' ? undefined : ballotText(floor);
+    return floor === null || floor.nodeId === '' ? undefined : shownBallot(floor);
   }
 
   private readonly see = (message: PaxosMessage, isSent: boolean): void => {
@@ -112,11 +113,11 @@ export class BallotFeed implements Ballots {
         type: 'request',
         key: shortKey(key),
         timeMs: follower.nowMs(),
-        ballot: ballotText(ballot),
+        ballot: shownBallot(ballot),
         phase: type,
         value: accept && printable(accept.value),
         adopted: accept && voteOf(round?.newest ?? null),
-        next: accept?.next ? ballotText(accept.next) : null,
+        next: accept?.next ? shownBallot(accept.next) : null,
         electorates: [configuration.voters, configuration.votersOutgoing].filter(({ length }) => length > 0),
         obstacles: Object.fromEntries(obstacles),
         isBackground: request === null,
@@ -141,7 +142,7 @@ export class BallotFeed implements Ballots {
         type: 'answer',
         key: shortKey(key),
         timeMs: follower.nowMs(),
-        ballot: ballotText(ballot),
+        ballot: shownBallot(ballot),
         phase,
         node: from,
         answer: answerOf(message),
@@ -172,11 +173,11 @@ function shortKey(key: string): string {
 function answerOf(message: Answer): BallotAnswer {
   if (message.type === 'promise') return { type: 'promise', carried: voteOf(message.accepted) };
   if (message.type === 'accepted') return { type: 'accepted', isNextPromised: message.nextPromised };
-  return { type: 'refusal', promised: message.promised && ballotText(message.promised) };
+  return { type: 'refusal', promised: message.promised && shownBallot(message.promised) };
 }
 
 function voteOf(acceptance: Acceptance | null): Vote | null {
-  return acceptance && { ballot: ballotText(acceptance.ballot), value: printable(acceptance.value) };
+  return acceptance && { ballot: shownBallot(acceptance.ballot), value: printable(acceptance.value) };
 }
 
 function printable(value: RegisterValue): string | null {

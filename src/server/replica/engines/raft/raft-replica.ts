@@ -5,7 +5,7 @@
  * Connections and clients are deliberately left out.
  */
 
-import { isProxyName } from '../../../../contracts/configuration/proxy-name.js';
+import { isProxyName } from '../../../../contracts/members/proxy-name.js';
 import { isQuorum, votersOf } from '../../../../protocols/consensus/quorum.js';
 import { GROUP_ID, type GroupId, type NodeId, type Term } from '../../../../protocols/consensus/types.js';
 import { RaftCore } from '../../../../protocols/raft/core.js';

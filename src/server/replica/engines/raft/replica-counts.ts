@@ -7,7 +7,7 @@
  * read from a replica, so the node where they wait also asks the followers what they have applied.
  */
 
-import { isProxyName } from '../../../../contracts/configuration/proxy-name.js';
+import { isProxyName } from '../../../../contracts/members/proxy-name.js';
 import type { Configuration, LogIndex, NodeId, Term } from '../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../protocols/raft/core.js';
 import type { CountGoal, ReplicaCount } from '../../contract/engine.js';

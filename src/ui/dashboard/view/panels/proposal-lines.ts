@@ -6,6 +6,7 @@
 import { formatCount, formatNumber } from '../../../../base/text/count.js';
 import { compact } from '../../../../base/text/figures.js';
 import { type Line, merged, type Span, spread } from '../../../../base/text/span.js';
+import { processName } from '../../../../contracts/members/proxy-name.js';
 import { columnPlot } from '../../../terminal/plot.js';
 import {
   type ClusterState,
@@ -40,7 +41,7 @@ export function proposalLines(
     const heights = seconds.map(({ chosen }) => chosen);
     const [bars = ''] = columnPlot(heights, 1, highest, theme.glyphs);
     const line = [
-      laneName(node.id, selected, !isPresent(node), theme),
+      laneName(processName(node.id), selected, !isPresent(node), theme),
       { text: ' '.repeat(columns - seconds.length) },
       ...merged(seconds.map((second, column) => barOf(second, bars.charAt(column), isPresent(node)))),
     ];
@@ -63,7 +64,10 @@ function noteOf(node: NodeState, seconds: readonly SecondOfProposals[], isProxy:
   const chosen = seconds.reduce((total, second) => total + second.chosen, 0);
   const conflicts = seconds.reduce((total, second) => total + second.conflicts, 0);
   if (chosen + conflicts === 0)
-    return { text: isProxy ? 'the proxy' : `holds ${formatCount(figures.keys, 'key')}`, dim: true };
+    return {
+      text: isProxy ? 'proposes for the endpoint' : `holds ${formatCount(figures.keys, 'key')}`,
+      dim: true,
+    };
   return conflicts === 0
     ? { text: `${formatNumber(chosen)} proposed`, dim: true }
     : {

@@ -1,5 +1,5 @@
 /** A node that restarts still has the terms it used and the entries it acknowledged. */
-import { isProxyName } from '../../../../contracts/configuration/proxy-name.js';
+import { isProxyName } from '../../../../contracts/members/proxy-name.js';
 import type { LogIndex, NodeId, Term } from '../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../protocols/raft/core.js';
 import type { RaftMessage } from '../../../../protocols/raft/messages.js';
