@@ -24,8 +24,8 @@ describe('WAIT', () => {
     expect(await asking.call(['WAIT', '99', '2000'], ANSWER_MS_MAX)).toBe(2);
     expect(await isolated.call(['FAULT', 'ISOLATE'], ANSWER_MS_MAX)).toEqual(OK);
     expect(await asking.call(['SET', 'k', 'without one'], ANSWER_MS_MAX)).toEqual(OK);
-    expect(await asking.call(['WAIT', '2', '200'], ANSWER_MS_MAX)).toBe(1);
-    expect(await isolated.call(['WAIT', '2', '200'], ANSWER_MS_MAX)).toBe(1);
+    expect(await asking.call(['WAIT', '2', '1000'], ANSWER_MS_MAX)).toBe(1);
+    expect(await isolated.call(['WAIT', '2', '200'], ANSWER_MS_MAX)).toBe(0);
 
     // These wait until the node is back.
     const waiting = asking.call(['WAIT', '2', '0'], ANSWER_MS_MAX);

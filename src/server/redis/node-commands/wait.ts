@@ -131,7 +131,7 @@ function poll(client: Caller, counts: ReplicaCounter, parsed: Wait, answer: Answ
   const { timeoutMs, wanted } = parsed;
   const { configuration, scheduler } = client.server;
   const deadlineMs = scheduler.nowMs() + timeoutMs;
-  // A lost leader or follower must not block a client that already has enough replicas.
+  // A lost leader must not block a client that already has enough replicas.
   const askedUntilMs = scheduler.nowMs() + configuration.electionTimeoutMs;
   let cancel: Cancel | undefined;
   const replicas = counts.follow({ readable: readableOf(parsed), changed: () => look() });

@@ -133,7 +133,7 @@ test('WAIT counts the followers of the shards that the connection has written to
   const ask = await nodes.connect(nodes.stranger(0));
   expect(await ask(`SET ${nodes.keyOf(0)} 1`, 'WAIT 2 0')).toEqual(['OK', 2]);
   nodes.carries = ({ message, to }) => to !== behind || !JSON.stringify(message).includes('"entries":[{');
-  expect(await ask(`SET ${nodes.keyOf(0)} 2`, 'WAIT 2 20')).toEqual(['OK', 1]);
+  expect(await ask(`SET ${nodes.keyOf(0)} 2`, 'WAIT 2 1000')).toEqual(['OK', 1]);
   nodes.carries = () => true;
   await nodes.settle();
 });

@@ -87,11 +87,10 @@ export class ReplicaCounts {
   /** Counts the followers that have every write answered here so far, until the count is ended. */
   follow(goal: CountGoal): ReplicaCount {
     const firstQuestion = this.questionsAsked() + 1;
-    const least = this.leastFollowers();
     const followed: Followed = {
       firstQuestion,
       index: null,
-      reached: least,
+      reached: this.leastFollowers(),
       applied: new Set(),
       behind: new Set(),
       goal,
@@ -105,7 +104,7 @@ export class ReplicaCounts {
         const progress = this.group.ownProgress();
         if (progress !== null) take(followed, progress);
         if (!isReadable()) this.askFollowers(followed);
-        return isReadable() ? followed.reached : Math.max(least, followed.applied.size);
+        return isReadable() ? followed.reached : followed.applied.size;
       },
       isConfirmed: () => followed.index !== null && isReadable(),
       end: () => this.followed.delete(followed),

@@ -1201,7 +1201,7 @@ describe('the number of replicas that have the writes', () => {
     for (const follower of ['n2', 'n3']) rig.acknowledge(follower);
     const count = replicaCounts.follow({ readable: 2, changed: () => {} });
     const asked = () => rig.questions.splice(0).map(({ leader }) => leader);
-    expect([count.now(), count.now(), asked()]).toEqual([1, 1, ['n2', 'n3']]);
+    expect([count.now(), count.now(), asked()]).toEqual([0, 0, ['n2', 'n3']]);
     replicaCounts.applied('n2', rig.core.commitIndex);
     replicaCounts.applied('n3', rig.core.commitIndex - 1);
     expect([count.now(), count.isConfirmed(), asked()]).toEqual([1, false, ['n3']]);
