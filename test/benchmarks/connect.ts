@@ -1,54 +1,66 @@
 /**
- * Measures how much the check of a connection's user delays its first reply, at a node and at the endpoint. A cluster with a password
- * looks nobody up, so it is the yardstick. Goal: at most 6 ms for one connection, and 200 ms for 500 at once.
+ * Measures new connections to a cluster without a password: `npm run benchmark -- connect [SECONDS]`. A client that connects, sends PING and
+ * closes, again and again, may take 5 times as long as on Redis, and in its last 10 s 1.3 times as long as in its first. 1,000 clients at once
+ * may take twice as long at the endpoint as at a node.
  */
 
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
-import { join } from 'node:path';
-import { alternately, BenchmarkCluster, timed } from './harness.js';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { alternately, BenchmarkCluster, requireProgram, timed } from './harness.js';
 
-const PASSWORD = 'yardstick';
-const LOADS = [
-  { atOnce: 1, rounds: 101, goalMs: 6 },
-  { atOnce: 500, rounds: 5, goalMs: 200 },
-];
+const SECONDS = Number(process.argv[3] ?? 60);
+const PART_SECONDS = 10;
+const AT_ONCE = 1000;
+const ROUNDS = 7;
 
-/** Returns the ports of a node and of the endpoint. */
-async function start(cluster: BenchmarkCluster, ...flags: string[]): Promise<Record<string, number>> {
-  await cluster.conclave('up', '--endpoint', ...flags);
-  const { REDIS_PORT } = JSON.parse(await cluster.conclave('env', '--json'));
-  return { 'a node': cluster.members[0]?.clientPort ?? 0, 'the endpoint': Number(REDIS_PORT) };
+function visit(port: number): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const socket = connect({ host: '127.0.0.1', port }).on('error', reject);
+    socket.once('data', (reply) => {
+      socket.destroy();
+      if (String(reply) === '+PONG\r\n') resolve();
+      else reject(new Error(`unexpected reply: ${reply}`));
+    });
+    socket.write('PING\r\n');
+  });
 }
 
-async function firstRepliesMs(port: number, count: number): Promise<number> {
-  const request = `HELLO 3 AUTH default ${PASSWORD}\r\n`;
-  const ask = async (): Promise<void> => {
-    const socket = connect({ host: '127.0.0.1', port });
-    socket.write(request);
-    const [reply] = await once(socket, 'data');
-    socket.destroy();
-    if (!String(reply).startsWith('%')) throw new Error(`unexpected reply: ${reply}`);
-  };
-  return timed(() => Promise.all(Array.from({ length: count }, ask)));
+/** The mean time of a visit, in microseconds. */
+async function visitFor(seconds: number, port: number): Promise<number> {
+  const sinceMs = performance.now();
+  let count = 0;
+  for (; performance.now() - sinceMs < 1000 * seconds; count += 1) await visit(port);
+  return (1000 * (performance.now() - sinceMs)) / count;
 }
 
-await BenchmarkCluster.run((checked) =>
-  BenchmarkCluster.run(async (unchecked) => {
-    const file = join(unchecked.home.folder, 'password');
-    writeFileSync(file, PASSWORD, { mode: 0o600 });
-    const [ports, otherPorts] = [await start(checked), await start(unchecked, '--password-file', file)];
-    for (const { atOnce, goalMs, rounds } of LOADS)
-      for (const [place, port] of Object.entries(ports)) {
-        const [withMs, withoutMs] = await alternately(
-          () => firstRepliesMs(port, atOnce),
-          () => firstRepliesMs(otherPorts[place] ?? 0, atOnce),
-          rounds,
-        );
-        console.log(
-          `${atOnce} at once, at ${place}: ${withMs.toFixed(1)} ms with the check, ${withoutMs.toFixed(1)} ms without; delay ${(withMs - withoutMs).toFixed(1)} ms (goal: ${goalMs})`,
-        );
-      }
-  }),
-);
+requireProgram('redis-server');
+await BenchmarkCluster.run(async (cluster) => {
+  await cluster.conclave('up');
+  const endpoint = Number(JSON.parse(await cluster.conclave('env', '--json')).REDIS_PORT);
+  const node = cluster.members[0]?.clientPort ?? 0;
+  const redisPort = endpoint + 50;
+  const redis = spawn('redis-server', ['--bind', '127.0.0.1', '--port', `${redisPort}`, '--save', '']);
+  try {
+    await once(redis.stdout, 'data');
+    await sleep(500);
+    const parts: number[] = [];
+    const before = await visitFor(PART_SECONDS, redisPort);
+    while (parts.length < SECONDS / PART_SECONDS) parts.push(await visitFor(PART_SECONDS, endpoint));
+    const onRedis = (before + (await visitFor(PART_SECONDS, redisPort))) / 2;
+    const mean = parts.length / parts.reduce((sum, time) => sum + 1 / time, 0);
+    const growth = (parts.at(-1) ?? 0) / (parts[0] ?? 0);
+    console.log(
+      `one after another: ${mean.toFixed(0)} µs at the endpoint, ${onRedis.toFixed(0)} µs on Redis; ratio ${(mean / onRedis).toFixed(2)}; last to first 10 s ${growth.toFixed(2)}`,
+    );
+  } finally {
+    redis.kill();
+  }
+  const burst = (port: number) => () =>
+    timed(() => Promise.all(Array.from({ length: AT_ONCE }, () => visit(port))));
+  const [endpointMs, nodeMs] = await alternately(burst(endpoint), burst(node), ROUNDS);
+  console.log(
+    `${AT_ONCE} at once: ${endpointMs.toFixed(0)} ms at the endpoint, ${nodeMs.toFixed(0)} ms at a node; ratio ${(endpointMs / nodeMs).toFixed(2)}`,
+  );
+});

@@ -16,6 +16,8 @@ import { FirstBytes } from './first-bytes.js';
 import { checkOwner, type Owners, UNKNOWN_USER } from './owner-check.js';
 import type { Refusals } from './refusals.js';
 
+/** How many clients the system keeps until a port accepts them. Any further one would have to try again a second later. */
+export const BACKLOG = 4096;
 /** A client that is silent for this long goes on without its first bytes. */
 const FIRST_BYTES_MS = 50;
 

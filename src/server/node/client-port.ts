@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Log } from '../../base/host/log.js';
 import { SerialQueue } from '../../base/host/serial-queue.js';
+import { BACKLOG } from '../../door/admission/admission.js';
 import type { ListeningPort } from '../redis/connections/client-server.js';
 
-const BACKLOG = 1024;
 const RETRY_MS = 500;
 
 export class ClientPort implements ListeningPort {

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { connect, createServer, type Server } from 'node:net';
 import { systemErrorCode } from '../../../base/errors/user-error.js';
 import { ALL_ADDRESSES, ALL_IPV4_ADDRESSES } from '../../../base/system/bind-address.js';
+import { BACKLOG } from '../../../door/admission/admission.js';
 import { type EndpointSettings, IN_USE, NO_SUCH_ADDRESS } from '../registry/endpoint-file.js';
 import { LOOPBACK } from '../registry/node-ports.js';
 
@@ -15,7 +16,13 @@ type Place = Pick<EndpointSettings, 'bind' | 'port'>;
 export async function listenAt({ bind, port }: Place, newServer: () => Server): Promise<readonly Server[]> {
   const servers: Server[] = [];
   for (const host of addressesOf(bind)) {
-    const server = newServer().listen({ port, host, ipv6Only: host === ALL_ADDRESSES, exclusive: true });
+    const server = newServer().listen({
+      port,
+      host,
+      ipv6Only: host === ALL_ADDRESSES,
+      exclusive: true,
+      backlog: BACKLOG,
+    });
     try {
       await once(server, 'listening');
       servers.push(server);
