@@ -323,7 +323,10 @@ test('init writes a valid file, and overwrites nothing', async () => {
   expect(readFileSync(checkout.file, 'utf8')).toBe('mine');
   rmSync(checkout.file);
   await conclave.run(['init'], { cwd: checkout.folder });
-  expect((await checkout.run('config get', 'standalone')).stdout).toBe('true\n');
+  expect(JSON.parse((await checkout.run('config get', 'nodes', '--json')).stdout)).toMatchObject({
+    value: 3,
+    source: 'project',
+  });
 });
 
 test('init warns if CONCLAVE_CLUSTER names another cluster than that of the project, also if the file exists', async () => {

@@ -31,6 +31,6 @@ export class EndpointCluster extends Conclave {
     onTestFinished(() => redis.disconnect());
     const closed = new Promise((resolve) => redis.once('end', resolve));
     const info = await redis.info('server');
-    return { redis, closed, node: nodes.find(({ port }) => info.includes(`tcp_port:${port}\r`))?.id ?? '' };
+    return { redis, closed, node: nodes.find(({ pid }) => info.includes(`process_id:${pid}\r`))?.id ?? '' };
   }
 }

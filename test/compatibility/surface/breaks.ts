@@ -1,6 +1,10 @@
 /** The facts of the latest release that are gone on purpose. Each has the words with which its upgrade step in the changelog begins. */
 export const LISTED_BREAKS: readonly { readonly facts: RegExp; readonly step: string }[] = [
   {
+    facts: /^gone: config (get standalone: |list: \.settings\[\]\.value is boolean)/,
+    step: 'If a script reads `standalone` from a file that `init` has just written',
+  },
+  {
     facts: /^gone: upgrade --(keep-layout|yes)\b/,
     step: 'Remove `--keep-layout`, `--yes` and `-y` from `upgrade`.',
   },

@@ -53,7 +53,7 @@ test('half a restore is not healthy and not copied, and finishing it keeps later
   await site.run('up --nodes 1 -c source', `backup ${site.backup}.other -c source`);
   await site.script('SET a old\nSELECT 1\nSET b old', 'source');
   await site.run(`backup ${site.backup} -c source`);
-  await site.killAt(HALF_RESTORED, `restore ${site.backup} --nodes 1`);
+  await site.killAt(HALF_RESTORED, `restore ${site.backup} --nodes 1 --no-endpoint`);
   expect((await site.error('wait --for healthy --timeout 500ms')).hint).toContain('conclave restore');
   for (const line of [`backup ${site.backup}`, 'move --from default --to source --wipe --yes']) {
     expect(await site.error(line)).toMatchObject({ code: 'UNFINISHED_OPERATION' });
