@@ -77,6 +77,8 @@ const SHORT_FLAGS = [
   '--min-semi-space-size=32',
   '--max-semi-space-size=32',
   '--single-threaded-gc',
+  // Nodes do the same, because they use `node:ffi`.
+  '--disable-warning=ExperimentalWarning',
 ];
 
 /**

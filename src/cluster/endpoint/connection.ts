@@ -191,13 +191,11 @@ export class Connection implements RouteClient, Reader {
   }
 
   private refuse(): void {
-    const { host, incidents } = this.context;
+    const { admission, host, incidents } = this.context;
     incidents.report('outage', 'The endpoint refused a connection, because no node answered');
     this.close();
-    void (this.needsHandshake ? this.shakeHands() : Promise.resolve(true)).then(() => {
-      this.first?.stop();
-      closeGently(this.socket, host, NO_NODE);
-    });
+    if (this.needsHandshake) void admission.refuse(this.socket, this.first, NO_NODE);
+    else closeGently(this.socket, host, NO_NODE);
   }
 
   /** Returns false if that is not possible now. */
@@ -225,33 +223,29 @@ export class Connection implements RouteClient, Reader {
       this.enter({ name: 'admitting' });
       return void this.shakeHands().then((isDone) => (isDone ? this.choose() : this.close()));
     }
-    const mayHandOver = first !== null && first.bytes === undefined && route.sender !== undefined;
-    const isCurrent = (name?: State['name']): boolean =>
-      this.state.relay === relay && this.state.name === (name ?? this.state.name);
-    const proceed = (): void => {
-      if (!isCurrent('greeting') || this.isGone || (mayHandOver && first.bytes === undefined)) return;
-      if (mayHandOver && !relay.isGreeted) route.requests.reported();
-      else if (!mayHandOver || !this.handOver(route, relay)) {
-        first?.stop();
-        this.enter({ name: 'relaying', route, relay });
-        relay.passRequests();
-      }
+    const awaited = first?.bytes === undefined && route.sender !== undefined ? first : null;
+    const proceed = (): void => this.leaveGreeting(relay, awaited);
+    const ended = (ending: Ending): void => {
+      if (this.state.relay === relay && this.state.name !== 'handedOver') this.end(route, ending);
     };
-    const relay: Relay = new Relay(
-      context.buffers,
-      socket,
-      route,
-      context.router.cluster,
-      context.greetingOf(socket),
-      {
-        connected: proceed,
-        greeted: proceed,
-        ended: (ending) => (isCurrent('greeting') || isCurrent('relaying')) && this.end(route, ending),
-      },
-    );
+    const greeting = context.greetingOf(socket);
+    const relay: Relay = new Relay(context.buffers, socket, route, greeting, { progressed: proceed, ended });
     this.enter({ name: 'greeting', route, relay });
     this.probeAfter(route.keepaliveSeconds);
-    if (mayHandOver) void first.arrival.then(proceed);
+    void awaited?.arrival.then(proceed);
+  }
+
+  /** A client whose first bytes are `awaited` is handed over once they have come and the node has a place for it. Any other is relayed at once. */
+  private leaveGreeting(relay: Relay, awaited: FirstBytes | null): void {
+    const { state } = this;
+    if (state.name !== 'greeting' || state.relay !== relay || this.isGone) return;
+    if (awaited !== null && awaited.bytes === undefined) return;
+    if (awaited !== null && !relay.isGreeted) state.route.requests.reported();
+    else if (awaited === null || !this.handOver(state.route, relay)) {
+      this.first?.stop();
+      this.enter({ ...state, name: 'relaying' });
+      relay.passRequests();
+    }
   }
 
   /** The node has ended the connection. */
@@ -265,7 +259,6 @@ export class Connection implements RouteClient, Reader {
       return;
     }
     if (socket.readable && ending !== 'left') context.incidents.wakeReader();
-    this.first?.stop();
     this.close(context.host.nowMs() - (typeof ending === 'object' ? ending.replyAgeMs : 0));
     if (ending === 'left') socket.destroy();
     else if (ending !== 'reset') closeGently(socket, context.host, '', DRAIN_TIMES.readMs);

@@ -7,7 +7,6 @@ import type { ClientHost } from '../../base/host/client-host.js';
 import { type Link, linkTlsOf } from '../../base/host/link.js';
 import type { Ending, Greeting } from '../../door/handover/handover.js';
 import { GreetingReplies, greetingRequests } from './greeting.js';
-import type { ServedCluster } from './node-check.js';
 import type { Route } from './route.js';
 
 /** A socket copies a text up to this length without allocating a buffer. */
@@ -16,9 +15,8 @@ const TEXT_BYTES_MAX = 16 * 1024;
 const UNSENT_BYTES_MAX = 64 * 1024;
 
 export interface RelayEvents {
-  connected(): void;
-  /** The node has a session for the client, and has not refused it. */
-  greeted(): void;
+  /** The node has accepted the connection, or has answered the greeting without refusing the client. */
+  progressed(): void;
   ended(ending: Ending): void;
 }
 
@@ -63,11 +61,10 @@ export class Relay {
     private readonly buffers: RelayBuffers,
     private readonly client: Link,
     private readonly route: Route,
-    cluster: ServedCluster,
     greeting: Greeting,
     private readonly events: RelayEvents,
   ) {
-    const { check, generation } = route;
+    const { check, cluster, generation } = route;
     const node = buffers.host.connect({
       host: check.address.host,
       port: check.address.clientPort,
@@ -87,7 +84,7 @@ export class Relay {
       this.hidden = new GreetingReplies(requests.length);
       node.write(Buffer.concat(requests));
       client.once('close', () => node.resume().end());
-      events.connected();
+      events.progressed();
     });
   }
 
@@ -140,7 +137,7 @@ export class Relay {
     }
     const passed = hidden.strip(replies.subarray(0, bytes));
     const hasRoom = passed.length === 0 || buffers.send(client, client, Buffer.from(passed));
-    if (hidden.isDone) this.events.greeted();
+    if (hidden.isDone) this.events.progressed();
     return hasRoom;
   }
 }

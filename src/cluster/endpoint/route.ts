@@ -78,8 +78,12 @@ export class Route implements Candidate {
     this.chances = new Chances(() => host.timeouts.usableMs(address.id));
   }
 
+  get cluster(): ServedCluster {
+    return this.routing.cluster;
+  }
+
   get isProxy(): boolean {
-    return this.address.id === this.routing.cluster.proxy;
+    return this.address.id === this.cluster.proxy;
   }
 
   get isOccupied(): boolean {
@@ -93,11 +97,11 @@ export class Route implements Candidate {
   }
 
   get answers(): boolean {
-    return !this.isSilentFor(doubtMsOf(this.routing.cluster));
+    return !this.isSilentFor(doubtMsOf(this.cluster));
   }
 
   get isWorking(): boolean {
-    const { cluster } = this.routing;
+    const { cluster } = this;
     return Math.abs(this.host.wallMs() - cluster.progressedAtMs(this.address.id)) < doubtMsOf(cluster);
   }
 
@@ -109,7 +113,7 @@ export class Route implements Candidate {
   /** Call this before a client is taken. What earlier clients have left at other nodes must not take effect after its commands. */
   open(): void {
     for (const other of this.routing.routes) if (other !== this && !other.isOccupied) other.fence();
-    this.generation ??= this.routing.cluster.beginGeneration(this.address.id);
+    this.generation ??= this.cluster.beginGeneration(this.address.id);
     this.isFenced = false;
   }
 
@@ -131,7 +135,7 @@ export class Route implements Candidate {
       this.chances.look(hasOtherServed && !this.isWorking);
     if (!this.isOccupied) return;
     if (this.hasFailed) this.giveUp('cannot serve, while other nodes can');
-    else if (this.isSilentFor(this.routing.cluster.requestTimeoutMs)) this.giveUp('does not answer');
+    else if (this.isSilentFor(this.cluster.requestTimeoutMs)) this.giveUp('does not answer');
   }
 
   /** The node is no longer a member. */
@@ -153,7 +157,7 @@ export class Route implements Candidate {
 
   private fence(): void {
     if (this.isFenced) return;
-    this.generation = this.routing.cluster.beginGeneration(this.address.id);
+    this.generation = this.cluster.beginGeneration(this.address.id);
     this.isFenced = true;
   }
 

@@ -87,7 +87,7 @@ export class Admission {
   }
 
   /** The handshake comes first, so that the client can read `line`. */
-  private async refuse(link: Link, first: FirstBytes, line: string): Promise<void> {
+  async refuse(link: Link, first: FirstBytes | null, line: string): Promise<void> {
     const secure = await this.shakeHands(link, first);
     if (secure !== null) closeGently(secure, this.dependencies.scheduler, line);
   }
