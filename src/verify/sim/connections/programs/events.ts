@@ -2,6 +2,7 @@
 
 import { isOperatingError } from '../../../../cluster/api/client-error.js';
 import { ClusterEvents, recentEvents } from '../../../../cluster/client/follow-events.js';
+import { ENDPOINT_WORD, PROXY_WORD } from '../../../../contracts/members/proxy-name.js';
 import { type ClusterEvent, concernsShard, isSample } from '../../../../contracts/trace/events.js';
 import type { Client, ClientWorld } from '../clients/client.js';
 import { Actor, ANSWER_MS_MAX } from './actor.js';
@@ -68,8 +69,10 @@ class Follower {
     actor.require(concernsShard(event, shard ?? null), EVERY_EVENT, `got ${title} of another shard`);
     const before = this.latest.get(event.node)?.sequence;
     const isNext = before === undefined || event.sequence === before + 1 || event.sequence === 1;
+    // Most events of the proxy are not shown.
+    const isOfProxy = event.node === PROXY_WORD || event.node === ENDPOINT_WORD;
     actor.require(
-      isNext || shard !== undefined || event.node === this.newMember,
+      isNext || isOfProxy || shard !== undefined || event.node === this.newMember,
       EVERY_EVENT,
       `got ${title} after event ${before}`,
     );
