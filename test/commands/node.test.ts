@@ -145,7 +145,7 @@ test.for(['raft', 'paxos'])(
     expect(await desk.output('node remove n1')).toBe('n1 removed\n');
     expect(desk.running()).toEqual(['n2', 'n3']);
     expect(desk.members()).toEqual(['n2', 'n3']);
-    expect(desk.files.readJson(desk.node('n2').file)).toMatchObject({ members: desk.record().members });
+    expect(desk.files.readJson(desk.node('n2').file)).toMatchObject({ members: desk.stored().members });
     expect(desk.files.isThere(desk.home.nodeFolder('default', 'n1'))).toBe(false);
     expect(await desk.json('wait --for healthy')).not.toHaveProperty('unfinished');
     expect(await desk.ask('n3', 'GET', 'a')).toBe('kept');
@@ -164,7 +164,7 @@ test('node add --learner --name adds a node without a vote, which node promote g
   ]) {
     expect(await desk.outcomes(`node ${words} spare`)).toBe(`spare ${outcome}`);
     expect(await desk.column('role')).toEqual(['leader', role]);
-    expect(desk.record().learners).toEqual(role === 'learner' ? ['spare'] : []);
+    expect(desk.stored().learners).toEqual(role === 'learner' ? ['spare'] : []);
   }
 });
 
@@ -203,7 +203,7 @@ test('node replace --name puts a new node in the place of the old one, whose dat
   expect(await desk.column('role')).toEqual(['leader', 'follower']);
   await desk.output('node demote spare', 'node replace spare');
   expect(await desk.column('role')).toEqual(['leader', 'learner']);
-  expect(desk.record().learners).toEqual(['n3']);
+  expect(desk.stored().learners).toEqual(['n3']);
   expect(await desk.json('status')).not.toHaveProperty('unfinished');
 });
 

@@ -304,7 +304,7 @@ test('up --keep-connections adds the endpoint and a proxy, until it or the endpo
   ]) {
     expect(await desk.output('up --keep-connections --no-wait')).toContain('now has a proxy');
     // An earlier release would strike the proxy with its faults, so it must refuse the record.
-    expect(desk.record()).toMatchObject({ version: 6, proxy, learners: [proxy] });
+    expect(desk.stored()).toMatchObject({ version: 6, proxy, learners: [proxy] });
     expect(await desk.output('down', 'up')).toMatch(/endpoint .* running .* keeps connections\n/);
     expect(await desk.output(`up ${off}`)).toContain('The proxy was removed');
     expect([desk.members(), desk.record().version]).toEqual([['n1'], 2]);

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import type { Finding } from '../../src/cluster/api/clusters.js';
 import { registerMembers } from '../../src/cluster/local/members/save-members.js';
-import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
+import { requireClusterRecord, withVotes } from '../../src/cluster/local/registry/cluster-record.js';
 import { saveClusterRecord } from '../../src/cluster/local/registry/registry.js';
 import { adding } from '../cluster/local/cluster-record.js';
 import { freeBasePort } from '../cluster/local/free-ports.js';
@@ -71,7 +71,7 @@ test.each(ENGINES)(
     await cluster.command('node', 'add');
     // As the killed command leaves it.
     const record = requireClusterRecord(cluster.home, 'default');
-    saveClusterRecord(cluster.home, { ...record, learners: ['n2'], operations: [adding('n2')] });
+    saveClusterRecord(cluster.home, { ...withVotes(record, ['n2'], false), operations: [adding('n2')] });
     await cluster.command('down');
     expect(await cluster.command('up')).toMatch(/n2 +running /);
     await cluster.command('node', 'kill', 'n2');

@@ -15,12 +15,17 @@ import type { Past, PastOptions } from './past.js';
 import type { ClusterStatus, Mode } from './status.js';
 import type { TlsAddress } from './tls.js';
 
+/** The proxy holds the connections of the endpoint. Like a learner, it has no vote. */
+export type MemberRole = 'voter' | 'learner' | 'proxy';
+
 /** Where a node listens for clients. */
 export interface NodeAddress {
   readonly id: string;
   readonly host: string;
   readonly clientPort: number;
   readonly zone?: string | undefined;
+  /** Left out if it is not known. */
+  readonly role?: MemberRole;
 }
 
 export interface NamedCluster {
@@ -120,8 +125,8 @@ export interface Backend extends NamedCluster {
 }
 
 /** The nodes that faults strike, that are on the ring, and that applications may use directly: all but the proxy. */
-export function countedNodesOf({ nodes, proxy }: Pick<Backend, 'nodes' | 'proxy'>): readonly NodeAddress[] {
-  return nodes.filter(({ id }) => id !== proxy);
+export function countedNodesOf({ nodes }: Pick<Backend, 'nodes'>): readonly NodeAddress[] {
+  return nodes.filter(({ role }) => role !== 'proxy');
 }
 
 /** Throws `NOT_SUPPORTED` if conclave did not start the processes of the cluster. */

@@ -6,7 +6,7 @@ import { schemeOf } from './tls.js';
 /** Where a cluster is reached. One that does not exist yet has no nodes. */
 export type ClusterAddress = Pick<
   Backend,
-  'endpointHost' | 'endpointPort' | 'name' | 'nodes' | 'password' | 'proxy' | 'tls'
+  'endpointHost' | 'endpointPort' | 'name' | 'nodes' | 'password' | 'tls'
 >;
 
 /** The values of `env` in a project's file, by the names of their variables. Null leaves one of the `PLACEHOLDERS` unset. */
@@ -85,7 +85,7 @@ export function programEnvironmentOf(
 
 /** The same cluster, for clients that know this machine by another name. */
 export function withHost(
-  { endpointPort, name, nodes, password, proxy, tls }: ClusterAddress,
+  { endpointPort, name, nodes, password, tls }: ClusterAddress,
   endpointHost: string,
 ): ClusterAddress {
   return {
@@ -94,7 +94,6 @@ export function withHost(
     name,
     nodes,
     password,
-    proxy,
     tls: tls && { ...tls, needsLocalhost: false },
   };
 }

@@ -3,7 +3,7 @@
 export { listenAt } from './real-machine/listeners.js';
 export { realHome } from './real-machine/real-machine.js';
 export { nodeProgramOf } from './registry/cluster-kind.js';
-export { requireClusterRecord, settledMembersOf } from './registry/cluster-record.js';
+export { proxyOf, requireClusterRecord, settledMembersOf } from './registry/cluster-record.js';
 export { endpointFile, LISTENING, readEndpoint } from './registry/endpoint-file.js';
 export { readFaults } from './registry/fault-files.js';
 export { nodeLimits } from './registry/node-limits.js';

@@ -92,8 +92,13 @@ test.each<[string, string, Files]>([
 });
 
 test('the lists have the nodes without the proxy, and before the first start the endpoint', () => {
-  const nodes = ['n1', 'n2', 'p1'].map((id, at) => ({ id, host: '127.0.0.1', clientPort: 7401 + at }));
-  const cluster = { name: 'a', endpointHost: '::1', endpointPort: 7410, password: 'a,b', proxy: 'p1', nodes };
+  const nodes = (['voter', 'learner', 'proxy'] as const).map((role, at) => ({
+    id: `m${at}`,
+    role,
+    host: '127.0.0.1',
+    clientPort: 7401 + at,
+  }));
+  const cluster = { name: 'a', endpointHost: '::1', endpointPort: 7410, password: 'a,b', nodes };
   expect(environmentOf(cluster, '', { A: NODES, B: URLS })).toMatchObject({
     A: '127.0.0.1:7401,127.0.0.1:7402',
     B: 'redis://default:a%2cb@127.0.0.1:7401,redis://default:a%2cb@127.0.0.1:7402',

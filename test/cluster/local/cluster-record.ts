@@ -2,14 +2,15 @@
 
 import type { NodeAddress } from '../../../src/cluster/api/backend.js';
 import type { MemberChange } from '../../../src/cluster/api/operation.js';
-import type { ClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
+import { type ClusterRecord, recordFrom } from '../../../src/cluster/local/registry/cluster-record.js';
+import type { StoredRoles } from '../../../src/cluster/local/registry/stored-members.js';
 import { versionFor } from '../../../src/contracts/versions/formats.js';
 
 export function clusterRecord(
   members: readonly NodeAddress[],
-  changes: { readonly [Field in keyof ClusterRecord]?: ClusterRecord[Field] } = {},
+  changes: { readonly [Field in keyof ClusterRecord]?: ClusterRecord[Field] } & StoredRoles = {},
 ): ClusterRecord {
-  return {
+  return recordFrom({
     version: versionFor('cluster', changes),
     name: 'default',
     clusterId: 'c0ffee',
@@ -24,7 +25,7 @@ export function clusterRecord(
     formed: true,
     createdMs: 1,
     ...changes,
-  } as ClusterRecord;
+  } as ClusterRecord);
 }
 
 /** What `conclave node add` saves for these new nodes. */

@@ -39,7 +39,7 @@ beforeEach(() => {
 
 afterEach(() => rmSync(home.folder, { recursive: true, force: true }));
 
-const member = { id: 'n1', host: '127.0.0.1', clientPort: 1, peerPort: 2 };
+const member = { id: 'n1', host: '127.0.0.1', clientPort: 1, peerPort: 2, role: 'voter' } as const;
 const record = {
   version: 2,
   name: 'default',

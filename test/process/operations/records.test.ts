@@ -1,4 +1,5 @@
 /** Operations in the record of a cluster, and quick repairs. */
+
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -6,6 +7,7 @@ import { identityOf } from '../../../src/base/process/process-identity.js';
 import { LocalBackend } from '../../../src/cluster/local/backend/local-backend.js';
 import { requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import { saveClusterRecord } from '../../../src/cluster/local/registry/registry.js';
+import { storedMembers } from '../../../src/cluster/local/registry/stored-members.js';
 import { damageRemedy } from '../../../src/server/wal/damage-remedy.js';
 import { clusterRecord } from '../../cluster/local/cluster-record.js';
 import { Site } from './site.js';
@@ -31,7 +33,7 @@ test('an operation is on record until it ends or is abandoned', async () => {
   expect(await site.advice()).toContain(MOVE.command);
   expect(saved()).toMatchObject({ version: 2, operations: [MOVE] });
   await site.json('doctor --abandon');
-  expect(saved()).toEqual(RECORD);
+  expect(saved()).toEqual({ ...RECORD, members: storedMembers(RECORD.members).members });
 });
 
 test('two processes do not work on the same operation', async () => {

@@ -13,6 +13,7 @@ export function faultCluster(backend: Backend, timeoutMs: number, atOnce = false
     backend.resolve([selector], timeoutMs, atOnce);
   return {
     members: backend.nodes.map(({ id }) => id),
+    voters: backend.nodes.filter(({ role }) => role === 'voter').map(({ id }) => id),
     proxy: backend.proxy,
     shards: backend.sharding?.shards ?? 1,
     sharding: backend.sharding,

@@ -35,6 +35,7 @@ import {
   listenAt,
   nodeLimits,
   nodeProgramOf,
+  proxyOf,
   readEndpoint,
   readFaults,
   realHome,
@@ -182,6 +183,7 @@ function readCluster(): ServedCluster & TlsSettings & { readonly clusterSecret: 
   return {
     ...record,
     nodes: settledMembersOf(record),
+    proxy: proxyOf(record),
     password: clientPassword(record),
     requestTimeoutMs,
     isRestarting: () => isRestartingNodes(home, name),

@@ -287,7 +287,11 @@ export async function recordOf(home: Home, request: AttachRequest): Promise<Atta
     clusterId: randomUUID(),
     clusterSecret: randomBytes(32).toString('hex'),
     engine: 'etcd',
-    members: members.map((member) => ({ ...member, clientPort: request.port ?? member.clientPort })),
+    members: members.map((member) => ({
+      ...member,
+      clientPort: request.port ?? member.clientPort,
+      role: 'voter',
+    })),
     attached: {
       access: accessOf(request, password === undefined ? null : passwordFile(home, name)),
       isGatewayKept,

@@ -31,6 +31,7 @@ import {
   type ClusterRecord,
   connectionKeyOf,
   idsOf,
+  proxyOf,
   readClusterRecord,
   settledMembersOf,
   zonesOf,
@@ -82,7 +83,7 @@ export class LocalBackend implements Backend {
   }
 
   get proxy(): string | undefined {
-    return this.record.proxy;
+    return proxyOf(this.record);
   }
 
   get mode(): Mode {

@@ -14,6 +14,7 @@ import {
   type ClusterRecord,
   isProxyArranged,
   listClusterNames,
+  proxyOf,
   readableRecords,
 } from '../registry/cluster-record.js';
 import { ENDPOINT, IN_USE, newPortHint, readEndpoint } from '../registry/endpoint-file.js';
@@ -141,7 +142,8 @@ async function examineEndpoint(home: Home, record: ClusterRecord): Promise<Probl
 export async function findFailedProxies(home: Home): Promise<readonly Problem[]> {
   const problems: Problem[] = [];
   for (const record of readableRecords(home)) {
-    const { keepsConnections, name: cluster, proxy } = record;
+    const { keepsConnections, name: cluster } = record;
+    const proxy = proxyOf(record);
     if (!keepsConnections || readLock(home, cluster)?.stale === false) continue;
     const nodes = await observeNodes(home, record);
     const state = isProxyArranged(record)

@@ -15,7 +15,7 @@ import { ensureGateway, GATEWAY } from '../attached/gateway.js';
 import { describeOverlaps } from '../attached/shared-keys.js';
 import { refuseOldProcesses } from '../processes/old-processes.js';
 import { kindOf, upgradeCommand } from '../registry/cluster-kind.js';
-import { type ClusterRecord, isBeingChanged, readableRecords } from '../registry/cluster-record.js';
+import { type ClusterRecord, isBeingChanged, readableRecords, roleIn } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { readLock } from '../registry/operation-lock.js';
 import { isQuorumUnknown } from '../state/observed-node.js';
@@ -124,7 +124,10 @@ function describeNode(
   // A node that has made progress while it was asked is only busy.
   if (trouble === 'silent' && Date.now() - (node.progressedAtMs ?? 0) < answerTimeoutMs(record)) return [];
   if (trouble === 'crashed' && isBeingChanged(record, node.member.id)) return [];
-  if ((trouble === 'crashed' || node.member.id === record.proxy) && failed.includes(node.member.id))
+  if (
+    (trouble === 'crashed' || roleIn(record, node.member.id) === 'proxy') &&
+    failed.includes(node.member.id)
+  )
     return [];
   // A pid that now belongs to another program is reported separately.
   if (trouble === 'crashed' && node.identity !== null && identityOf(node.identity.pid) !== null) return [];
@@ -157,7 +160,12 @@ function describeScript(record: ClusterRecord, script: LongScript): Problem {
 function describePauses(record: ClusterRecord, nodes: readonly ObservedNode[]): readonly Problem[] {
   if (kindOf(record).ownsNodes)
     return nodes.flatMap(({ member: { id }, report }) =>
-      describePause(record, report, id === record.proxy ? 'The proxy' : id, ` --at ${processName(id)}`),
+      describePause(
+        record,
+        report,
+        roleIn(record, id) === 'proxy' ? 'The proxy' : id,
+        ` --at ${processName(id)}`,
+      ),
     );
   return describePause(record, reportsOf(nodes)[0] ?? null, 'The gateway', '');
 }

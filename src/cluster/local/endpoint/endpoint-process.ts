@@ -11,7 +11,12 @@ import { partnerIn, recordProcess } from '../launch/launch.js';
 import { clusterListeningOn, describeReservation, nameListener, stopAdvice } from '../ports/port-owners.js';
 import { PORT_ATTEMPTS_MAX, Ports } from '../ports/ports.js';
 import { settledProcessesOf, stopNodes } from '../processes/stop-nodes.js';
-import { type ClusterRecord, readableRecords, readClusterRecord } from '../registry/cluster-record.js';
+import {
+  type ClusterRecord,
+  proxyOf,
+  readableRecords,
+  requireClusterRecord,
+} from '../registry/cluster-record.js';
 import {
   ENDPOINT,
   type EndpointSettings,
@@ -208,7 +213,7 @@ async function removeEndpoint(home: Home, cluster: string): Promise<void> {
 /** Resolves with what the new process prints; empty if it ends or hangs instead. */
 async function launch(home: Home, cluster: string): Promise<string> {
   const logFile = home.nodeLogFile(cluster, ENDPOINT);
-  const proxy = attempt(() => readClusterRecord(home, cluster))?.proxy;
+  const proxy = attempt(() => proxyOf(requireClusterRecord(home, cluster))) ?? undefined;
   const partner = proxy === undefined ? undefined : partnerIn(home, cluster, proxy);
   const { answer, identity } = await home.machine.startEndpoint(
     endpointFile(home, cluster),

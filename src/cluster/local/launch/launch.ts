@@ -9,7 +9,7 @@ import type { NodeOrder, StartedProcess } from '../machine.js';
 import { formerPortsOf } from '../processes/migrations/former-ports.js';
 import { readIfAllowed, writeNodeConfiguration, writeNodeProcess } from '../processes/node-files.js';
 import { gatewayDownError, isSupervised, kindOf, nodeProgramOf } from '../registry/cluster-kind.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
+import { type ClusterRecord, roleIn } from '../registry/cluster-record.js';
 import { ENDPOINT } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 
@@ -44,7 +44,9 @@ export async function launchNode(
  * endpoint. That suits the proxy, which is a part of it, and the nodes of a new cluster, whose endpoint the same command has started.
  */
 function getsSockets(record: ClusterRecord, id: string): boolean {
-  return id === record.proxy || (kindOf(record).ownsNodes && !record.formed && !record.keepsConnections);
+  return (
+    roleIn(record, id) === 'proxy' || (kindOf(record).ownsNodes && !record.formed && !record.keepsConnections)
+  );
 }
 
 /** The process of `id`, if it can start another one: see `door/partners/partner.ts`. */

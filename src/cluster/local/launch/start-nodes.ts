@@ -3,7 +3,7 @@
 import { hasLostPower } from '../../../server/wal/examine-data.js';
 import type { NodeOrder } from '../machine.js';
 import { Ports } from '../ports/ports.js';
-import { type ClusterRecord, idsOf, isMajority, nodeDataFolder } from '../registry/cluster-record.js';
+import { type ClusterRecord, idsOf, isMajority, isNode, nodeDataFolder } from '../registry/cluster-record.js';
 import { claimDataFolders } from '../registry/data-folders.js';
 import { neededPassword } from '../registry/generated-password.js';
 import type { Home } from '../registry/home.js';
@@ -63,7 +63,7 @@ export async function startEachNode(
 /** A node that starts repairs its log, which removes the evidence. A majority that had stopped cleanly has every acknowledged write. */
 function notePowerFailure(home: Home, record: ClusterRecord): ClusterRecord {
   // A proxy never waits for its disk, and has only copies.
-  const ids = idsOf(record).filter((id) => id !== record.proxy);
+  const ids = idsOf(record, isNode);
   const intact = ids.filter((id) => !hasLostPower(nodeDataFolder(home, record, id)));
   return intact.length === ids.length || isMajority(record, intact)
     ? record

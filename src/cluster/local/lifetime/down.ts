@@ -7,7 +7,7 @@ import { Ports } from '../ports/ports.js';
 import { outOfSightError, requireInSight } from '../processes/out-of-sight.js';
 import { findNodeProcesses } from '../processes/process-table.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
-import { type ClusterRecord, idsOf, requireClusterRecord } from '../registry/cluster-record.js';
+import { type ClusterRecord, idsOf, requireClusterRecord, roleIn } from '../registry/cluster-record.js';
 import { ENDPOINT } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
@@ -85,6 +85,6 @@ export async function stopCluster(
     ),
   );
   return [...outcomes]
-    .filter(([id]) => id !== ENDPOINT && id !== record.proxy)
+    .filter(([id]) => id !== ENDPOINT && roleIn(record, id) !== 'proxy')
     .map(([id, outcome]) => ({ id, outcome }));
 }

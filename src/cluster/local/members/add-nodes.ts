@@ -14,7 +14,7 @@ import type { AddRequest, NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { addCommand } from '../../api/operation-commands.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
-import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
+import { type ClusterRecord, isNode, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { endOperation, saveOperation } from '../registry/operations.js';
 import { presentRecord } from '../registry/present-record.js';
@@ -116,7 +116,7 @@ function checkWeight({ name, sharding }: ClusterRecord, { weight }: AddRequest):
 
 /** The nodes of a cluster share one machine. */
 function checkSize(record: ClusterRecord, added: number): void {
-  const count = record.members.filter(({ id }) => id !== record.proxy).length;
+  const count = record.members.filter(isNode).length;
   if (count + added <= NODES_MAX) return;
   throw usageError(
     'TOO_MANY_NODES',

@@ -8,7 +8,7 @@ import type { MemberChange } from '../../api/operation.js';
 import { resolveSelectors } from '../nodes/resolve-selectors.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
-import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
+import { type ClusterRecord, requireClusterRecord, roleIn } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { endOperation, saveOperation } from '../registry/operations.js';
 import { whileCatchingUp } from './catching-up.js';
@@ -81,7 +81,7 @@ export function changeNodes(
     const chosen =
       earlier?.nodes ??
       (await resolveSelectors(home, withForeignMembers(record, known), [selector], options.timeoutMs));
-    const ids = selector === 'all' ? chosen.filter((id) => id !== record.proxy) : chosen;
+    const ids = selector === 'all' ? chosen.filter((id) => roleIn(record, id) !== 'proxy') : chosen;
     if (action !== 'demote') requireNoProxy(record, ids, action);
     const command = `conclave ${kind} ${ids.join()}${clusterOption(home.named(cluster))}`;
     return applyChange(
@@ -129,11 +129,12 @@ export async function applyChange(
 
 /** The proxy comes and goes with its setting. */
 export function requireNoProxy(record: ClusterRecord, ids: readonly string[], verb: string): void {
-  if (!ids.some((id) => id === record.proxy)) return;
+  const proxy = ids.find((id) => roleIn(record, id) === 'proxy');
+  if (proxy === undefined) return;
   const up = `conclave up${clusterOption(record)}`;
   throw new UserError(
     'CHANGE_REFUSED',
-    `You cannot ${verb} ${record.proxy}, because it is the proxy that keeps the connections of the endpoint.`,
+    `You cannot ${verb} ${proxy}, because it is the proxy that keeps the connections of the endpoint.`,
     `To repair it: ${up}\nTo remove it: ${up} --no-keep-connections`,
   );
 }
@@ -185,6 +186,7 @@ function withForeignMembers(record: ClusterRecord, known: readonly MemberReport[
       host: host ?? '',
       clientPort: port ?? 0,
       peerPort: peerPort ?? 0,
+      role: 'voter' as const,
     }));
   return { ...record, members: [...record.members, ...foreign] };
 }

@@ -17,7 +17,9 @@ import { kindOf } from '../registry/cluster-kind.js';
 import {
   type ClusterRecord,
   idsOf,
+  isNode,
   isProxyArranged,
+  proxyOf,
   requireClusterRecord,
   votingMembersOf,
 } from '../registry/cluster-record.js';
@@ -40,14 +42,14 @@ export async function arrangeProxy(
   const options = { ...patience, onProgress: () => undefined };
   const record = requireClusterRecord(home, cluster);
   // The record forgets a proxy shortly before its removal ends.
-  const { keepsConnections, proxy = earlierChange(record, (one) => one.isOfProxy === true)?.nodes[0] } =
-    record;
+  const proxy = proxyOf(record) ?? earlierChange(record, (one) => one.isOfProxy === true)?.nodes[0];
   if (proxy !== undefined) {
     if (isProxyArranged(record) && (await revive(home, record, proxy, patience))) return;
     // It has only copies of the data, so a new one is the quickest cure for a lost folder, a taken port or an interrupted change.
     await removeProxy(home, record, proxy, options);
   }
-  if (keepsConnections) await addProxy(home, requireClusterRecord(home, cluster), options, endpointPort);
+  if (record.keepsConnections)
+    await addProxy(home, requireClusterRecord(home, cluster), options, endpointPort);
 }
 
 /** False if it cannot start. */
@@ -94,7 +96,7 @@ async function addProxy(
 /** Gives a new proxy its part in the faults that tools have begun. A side that was named for its predecessor no longer holds. */
 function extendFaults(home: Home, record: ClusterRecord, [proxy = '']: readonly string[]): Promise<void> {
   const { name } = record;
-  const members = idsOf(record).filter((id) => id !== proxy);
+  const members = idsOf(record, isNode);
   return withFaultsLock(home, name, 'up', async () => {
     const saved = members.flatMap((node) => readFaults(home, name, node).map((fault) => ({ node, fault })));
     const faults = new Map(

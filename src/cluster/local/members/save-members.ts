@@ -3,6 +3,7 @@
  * nodes may have started, and their runs must not be forgotten (see `data-folders.ts`).
  */
 
+import type { MemberRole } from '../../api/backend.js';
 import type { MemberChange } from '../../api/operation.js';
 import { writeNodeConfiguration } from '../processes/node-files.js';
 import {
@@ -13,6 +14,7 @@ import {
   nodeDataFolder,
   requireClusterRecord,
   type SavedOperation,
+  withVotes,
 } from '../registry/cluster-record.js';
 import { passOnFaults } from '../registry/fault-files.js';
 import type { Home } from '../registry/home.js';
@@ -32,12 +34,11 @@ export function registerMembers(
   for (const id of joining) setNodeAside(home, record, id);
   // A cluster that can grow has recovered, whichever command started its node.
   const operations = (record.operations ?? []).filter(({ kind }) => kind !== 'recover');
+  const role: MemberRole = change.isOfProxy ? 'proxy' : 'learner';
   const saved = saveMembers(home, {
     ...withOperation({ ...record, operations }, { ...change, joining }),
     founders: foundersOf(record),
-    members: [...record.members, ...added],
-    learners: [...(record.learners ?? []), ...joining],
-    proxy: change.isOfProxy ? joining[0] : record.proxy,
+    members: [...record.members, ...added.map((member) => ({ ...member, role }))],
   });
   passOnFaults(home, record.name, idsOf(record), joining);
   return saved;
@@ -51,10 +52,10 @@ export function registerVoters(
   isVoting: boolean,
 ): ClusterRecord {
   const record = requireClusterRecord(home, known.name);
-  const others = without(record.learners, ids);
-  const own = ids.filter((id) => record.members.some((member) => member.id === id));
-  const learners = isVoting ? others : [...others, ...own];
-  return saveMembers(home, { ...record, learners, operations: withoutJoining(record, ids, ['node add']) });
+  return saveMembers(home, {
+    ...withVotes(record, ids, isVoting),
+    operations: withoutJoining(record, ids, ['node add']),
+  });
 }
 
 /** Removes nodes that are no members any more, with their data. Their processes must have ended. */
@@ -66,8 +67,6 @@ export function forgetMembers(home: Home, known: ClusterRecord, ids: readonly st
     ...record,
     founders: foundersOf(record),
     members: record.members.filter(stays),
-    learners: without(record.learners, ids),
-    proxy: ids.some((id) => id === record.proxy) ? undefined : record.proxy,
     operations: withoutJoining(record, ids, ['node add', 'node replace']),
     runs: Object.fromEntries(runs),
   });
@@ -94,7 +93,7 @@ function withoutJoining(
   return operations.flatMap((one): readonly SavedOperation[] => {
     if (!('joining' in one) || !kinds.includes(one.kind)) return [one];
     if (one.kind === 'node add' && one.nodes.length > 0) return [one];
-    const joining = without(one.joining, ids);
+    const joining = one.joining.filter((id) => !ids.includes(id));
     return joining.length === 0 ? [] : [{ ...one, joining }];
   });
 }
@@ -105,10 +104,6 @@ export function earlierChange(
   matches: (change: MemberChange) => boolean,
 ): MemberChange | undefined {
   return operations.find((one): one is MemberChange => 'joining' in one && matches(one));
-}
-
-function without(names: readonly string[] = [], ids: readonly string[]): readonly string[] {
-  return names.filter((id) => !ids.includes(id));
 }
 
 /** Each node's own file lists the members, too: the record can be restored from it. */

@@ -10,7 +10,7 @@ import { start } from '../nodes/start-actions.js';
 import { PORT_ATTEMPTS_MAX, Ports } from '../ports/ports.js';
 import { processesBeforeStart, ROLLBACK_GRACE_MS, stopNodes } from '../processes/stop-nodes.js';
 import { kindOf } from '../registry/cluster-kind.js';
-import { type ClusterRecord, type MemberAddress, votingMembersOf } from '../registry/cluster-record.js';
+import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import { firstPortOf, portsOf } from '../registry/node-ports.js';
 import type { RequestContext } from './request-change.js';
 import { forgetMembers, registerMembers } from './save-members.js';
@@ -57,7 +57,7 @@ function withZones(
   chosen?: string,
 ): readonly MemberAddress[] {
   if (record.zones === undefined) return added;
-  const voters = record.members.filter(({ id }) => votingMembersOf(record).includes(id));
+  const voters = record.members.filter(({ role }) => role === 'voter');
   const located: MemberAddress[] = [];
   for (const address of added)
     located.push({

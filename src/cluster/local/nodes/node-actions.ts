@@ -20,7 +20,9 @@ import { kindOf } from '../registry/cluster-kind.js';
 import {
   idsOf,
   neededMembersOf,
+  proxyOf,
   requireClusterRecord,
+  roleIn,
   settledMembersOf,
   votingMembersOf,
 } from '../registry/cluster-record.js';
@@ -75,7 +77,7 @@ export function withSelectedNodes(
     const processes = STARTING.includes(action)
       ? await processesBeforeStart(home, record, members)
       : await settledProcessesOf(home, cluster, members);
-    const isChoosable = (id: string): boolean => id !== record.proxy || REPAIRING.includes(action);
+    const isChoosable = (id: string): boolean => roleIn(record, id) !== 'proxy' || REPAIRING.includes(action);
     const settled = settledMembersOf(record)
       .map(({ id }) => id)
       .filter(isChoosable);
@@ -87,7 +89,7 @@ export function withSelectedNodes(
       needsOption: record.needsOption,
       members,
       voters: votingMembersOf(record),
-      proxy: record.proxy,
+      proxy: proxyOf(record),
       // If nothing is left to do, the result says so for every node, as it does for nodes that are named.
       eligible: selector === 'all' && eligible.length === 0 ? settled : eligible,
       ...(await observeFor(home, record, selector, wait)),

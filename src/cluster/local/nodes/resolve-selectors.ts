@@ -11,7 +11,9 @@ import { readNodeProcess } from '../processes/node-files.js';
 import { kindOf } from '../registry/cluster-kind.js';
 import {
   type ClusterRecord,
+  countedMembersOf,
   idsOf,
+  proxyOf,
   settledMembersOf,
   votingMembersOf,
   zonesOf,
@@ -33,7 +35,9 @@ export async function resolveSelectors(
   atOnce = false,
 ): Promise<readonly string[]> {
   const members = idsOf(record);
-  const selectors = typed.map((selector) => normalSelector(selector, members, record.proxy, zonesOf(record)));
+  const selectors = typed.map((selector) =>
+    normalSelector(selector, members, proxyOf(record), zonesOf(record)),
+  );
   const settled = settledMembersOf(record).map(({ id }) => id);
   for (const selector of selectors) checkSelector(selector, members, ENGINES[record.engine].hasLeader);
   const cluster = { cluster: record.name, members, voters: votingMembersOf(record), engine: record.engine };
@@ -47,7 +51,7 @@ export async function resolveSelectors(
     const eligible =
       selector === 'random'
         ? runningOr(
-            settled.filter((id) => id !== record.proxy),
+            countedMembersOf(record).map(({ id }) => id),
             home,
             record,
           )
@@ -57,7 +61,7 @@ export async function resolveSelectors(
       ...leaders,
       needsOption: record.needsOption,
       eligible,
-      proxy: record.proxy,
+      proxy: proxyOf(record),
       random: Math.random,
     };
     for (const id of resolveSelector(selector, context)) chosen.add(id);

@@ -6,7 +6,7 @@ import { clusterOption } from '../../api/clusters.js';
 import type { NodeActionResult, RollingListener } from '../../api/control.js';
 import { electionMsMax } from '../../api/timeouts.js';
 import { kindOf } from '../registry/cluster-kind.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
+import { type ClusterRecord, roleIn } from '../registry/cluster-record.js';
 import { observeShards } from '../state/shard-status.js';
 import { findLeader, type ObservedNode } from '../state/status.js';
 import { stalledHint } from '../state/trouble.js';
@@ -58,7 +58,7 @@ export function leadersLast(
   const weightOf = (id: string): number =>
     id === leader ? Number.POSITIVE_INFINITY : shards.filter((shard) => shard.leader === id).length;
   const next = left.reduce((best, id) => (weightOf(id) < weightOf(best) ? id : best));
-  const who = next === leader ? `the leader ${next}` : next === record.proxy ? 'the proxy' : next;
+  const who = next === leader ? `the leader ${next}` : roleIn(record, next) === 'proxy' ? 'the proxy' : next;
   return { ids: [next], step: `${verb} ${who} (${count - left.length + 1} of ${count})` };
 }
 

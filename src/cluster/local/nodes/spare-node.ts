@@ -6,6 +6,7 @@ import { clusterOption } from '../../api/clusters.js';
 import type { RollingListener } from '../../api/control.js';
 import { electionMsMax } from '../../api/timeouts.js';
 import { kindOf, SERVING_VOTERS_MIN } from '../registry/cluster-kind.js';
+import { idsOf } from '../registry/cluster-record.js';
 import { electoratesAmong, findLeader, hasQuorum, type ObservedNode } from '../state/status.js';
 import {
   type Diagnosis,
@@ -159,7 +160,7 @@ function describeFewVoters(
   const replicas = record.sharding?.replicas ?? SERVING_VOTERS_MIN;
   if (!kindOf(record).hasOwnData || replicas < SERVING_VOTERS_MIN) return { problem, hint: anyway };
   const missing = SERVING_VOTERS_MIN - count;
-  const learners = record.learners?.filter((id) => id !== record.proxy) ?? [];
+  const learners = idsOf(record, ({ role }) => role === 'learner');
   const growth =
     learners.length >= missing ? `promote ${learners.slice(0, missing).join()}` : `add ${missing}`;
   return {

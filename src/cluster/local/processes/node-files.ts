@@ -17,6 +17,7 @@ import { etcdSettings } from '../registry/etcd-settings.js';
 import { firstOnPrefix } from '../registry/first-on-prefix.js';
 import type { Home } from '../registry/home.js';
 import { nodeLimits } from '../registry/node-limits.js';
+import { storedMembers } from '../registry/stored-members.js';
 import { writeJson, writeWhole } from '../registry/write-whole.js';
 
 /** Writes `node.json`, readable by its owner only, since it holds the cluster's secret and password. */
@@ -26,6 +27,7 @@ export function writeNodeConfiguration(
   node: string,
   formerPorts?: FormerPorts,
 ): void {
+  const { members, proxy } = storedMembers(record.members);
   const configuration: NodeConfiguration = {
     version: versionFor('node', record),
     clusterName: record.name,
@@ -35,7 +37,7 @@ export function writeNodeConfiguration(
     engine: record.engine,
     sharding: record.sharding,
     firstPlacementAlgorithm: record.firstPlacementAlgorithm,
-    members: record.members,
+    members,
     founders: foundersOf(record),
     dataFolder: nodeDataFolder(home, record, node),
     heartbeatMs: record.heartbeatMs,
@@ -46,7 +48,7 @@ export function writeNodeConfiguration(
     skipsSync: record.skipsSync,
     ephemeral: record.ephemeral || undefined,
     pastBeginning: record.pastBeginning,
-    proxy: record.proxy,
+    proxy,
     firstOnPrefix: firstOnPrefix(home, record),
     limits: nodeLimits(record.electionTimeoutMs),
     ...kindOf(record).nodeSettings(node),
@@ -56,7 +58,7 @@ export function writeNodeConfiguration(
   writeWhole(home, home.nodeConfigurationFile(record.name, node), JSON.stringify(configuration, null, 2), {
     sync: record.skipsSync ? 'nothing' : 'content',
   });
-  if (kindOf(record).runsEtcd && node !== record.proxy) {
+  if (kindOf(record).runsEtcd && node !== proxy) {
     const settings = etcdSettings(home, record, node, configuration.dataFolder);
     writeJson(home, join(home.nodeFolder(record.name, node), ETCD_FILE), settings);
   }

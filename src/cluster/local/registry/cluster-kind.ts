@@ -7,7 +7,7 @@ import { groupOf, type Sharding, shardIds } from '../../../contracts/shards/slot
 import type { NodeProgram } from '../../../door/partners/server-commands.js';
 import { GROUP_ID, type GroupId } from '../../../protocols/consensus/types.js';
 import { clusterOption } from '../../api/clusters.js';
-import { type AttachedRecord, type ClusterRecord, idsOf, votingMembersOf } from './cluster-record.js';
+import { type AttachedRecord, type ClusterRecord, idsOf, isNode, votingMembersOf } from './cluster-record.js';
 import { etcdMembersOf, localAccess } from './etcd-settings.js';
 import type { Home } from './home.js';
 import { hasEtcdPorts } from './migrations/etcd-ports.js';
@@ -118,7 +118,7 @@ export function gatewayDownError(record: ClusterRecord): UserError {
 
 /** Unlike `down`, it keeps the data of an ephemeral cluster. `all` would leave out the proxy. */
 export function stopAllCommand(record: ClusterRecord): string {
-  return `conclave node stop ${record.proxy === undefined ? 'all' : idsOf(record).join()}${clusterOption(record)}`;
+  return `conclave node stop ${record.members.every(isNode) ? 'all' : idsOf(record).join()}${clusterOption(record)}`;
 }
 
 export function nodeProgramOf(home: Home, record: ClusterRecord, id: string): NodeProgram {

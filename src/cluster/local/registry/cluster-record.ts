@@ -18,7 +18,7 @@ import { SHARDS_MAX, type Sharding } from '../../../contracts/shards/slots.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS, versionFor } from '../../../contracts/versions/formats.js';
 import { type ZoneMembers, zoneMembers } from '../../../contracts/zones/zones.js';
-import type { NamedCluster } from '../../api/backend.js';
+import type { MemberRole, NamedCluster } from '../../api/backend.js';
 import { checkClusterName, clusterOption, type ProjectSummary } from '../../api/clusters.js';
 import type { Operation } from '../../api/operation.js';
 import type { Holder } from '../machine.js';
@@ -26,9 +26,22 @@ import type { Home } from './home.js';
 import { migrateRecord } from './migrations/cluster-record.js';
 import { withoutLeftPorts } from './migrations/etcd-ports.js';
 import type { NodePorts } from './node-ports.js';
+import { type StoredRoles, storedMembers, withRoles } from './stored-members.js';
 
 /** Where a node listens. */
 export interface MemberAddress extends Address, NodePorts {}
+
+export interface RecordedMember extends MemberAddress {
+  readonly role: MemberRole;
+}
+
+export interface Member extends RecordedMember {
+  /**
+   * A node that is being added may not be a member yet, and no one should use it. It can have its vote before the command that
+   * adds it records that, but not while it is `unstarted`. The state follows from `operations` and `runs` of the record.
+   */
+  readonly state: 'unstarted' | 'joining' | 'settled';
+}
 
 /** See `restore-record.ts`. */
 const RESTORE = 'Run: conclave doctor --fix';
@@ -76,21 +89,23 @@ export type RecordKind =
 export type ClusterRecord = CommonRecord & RecordKind;
 export type AttachedRecord = CommonRecord & Kind<'etcd', 'attached'>;
 
+type Membership = Pick<CommonRecord, 'members' | 'operations' | 'runs'>;
+/** The content of the file. */
+type StoredRecord = Omit<CommonRecord, 'members'> &
+  RecordKind &
+  StoredRoles & { readonly members: readonly MemberAddress[] };
+
 /** Everything but `needsOption` is stored. */
 export interface CommonRecord extends NamedCluster, StoredSettings {
   readonly version: number;
   readonly clusterId: string;
   /** 64 hexadecimal digits. Only the owner may read the file. */
   readonly clusterSecret: string;
-  readonly members: readonly MemberAddress[];
+  readonly members: readonly RecordedMember[];
   /** The names of the members when the cluster was created; left out until they change. */
   readonly founders?: readonly string[];
   /** The algorithm by which the founders placed the shards; left out for algorithm 1, and without shards. */
   readonly firstPlacementAlgorithm?: number | undefined;
-  /** Members that do not vote. */
-  readonly learners?: readonly string[];
-  /** The node without a vote that holds the connections of the endpoint, from the moment it begins to join. See `members/proxy-node.ts`. */
-  readonly proxy?: string | undefined;
   readonly heartbeatMs: number;
   readonly electionTimeoutMs: number;
   /** Delays every message between nodes by this much. Missing: no delay. */
@@ -134,18 +149,76 @@ export interface CommonRecord extends NamedCluster, StoredSettings {
   readonly createdMs: number;
 }
 
-export function idsOf({ members }: ClusterRecord): readonly string[] {
-  return members.map(({ id }) => id);
+/** All members. Every other list of them is a filter on this one. */
+export function membersIn({ members, operations = [], runs = {} }: Membership): readonly Member[] {
+  const added = operations.flatMap((one) => ('joining' in one ? one.joining : []));
+  return members.map((member) => {
+    const ofAdded = (runs[member.id] ?? 0) > 0 ? 'joining' : 'unstarted';
+    return { ...member, state: added.includes(member.id) ? ofAdded : 'settled' };
+  });
+}
+
+/** The names of the members that pass the filter, by default of all. */
+export function idsOf(
+  record: Membership,
+  filter: (member: Member) => boolean = () => true,
+): readonly string[] {
+  return membersIn(record)
+    .filter(filter)
+    .map(({ id }) => id);
+}
+
+/** Without nodes that are being added. */
+export function settledMembersOf(record: Membership): readonly Member[] {
+  return membersIn(record).filter(({ state }) => state === 'settled');
+}
+
+/** The nodes that the setting `nodes` counts: the proxy belongs to the endpoint. */
+export function countedMembersOf(record: Membership): readonly Member[] {
+  return settledMembersOf(record).filter(isNode);
+}
+
+/** The nodes that the cluster may need for a majority. */
+export function neededMembersOf(record: Membership): readonly string[] {
+  return idsOf(record, ({ state }) => state !== 'unstarted');
+}
+
+export function votingMembersOf(record: Membership): readonly string[] {
+  return idsOf(record, ({ role }) => role === 'voter');
+}
+
+/** Nodes that are being added. */
+export function joiningOf(record: Membership): readonly string[] {
+  return idsOf(record, ({ state }) => state !== 'settled');
+}
+
+/** Whether users know the member as a node. */
+export function isNode({ role }: RecordedMember): boolean {
+  return role !== 'proxy';
+}
+
+/** Its name, from the moment it begins to join. See `members/proxy-node.ts`. */
+export function proxyOf({ members }: Membership): string | undefined {
+  return members.find(({ role }) => role === 'proxy')?.id;
+}
+
+/** Undefined if `id` is no member. */
+export function roleIn({ members }: Membership, id: string): MemberRole | undefined {
+  return members.find((member) => member.id === id)?.role;
+}
+
+/** Gives or takes the vote of some members. The proxy stays what it is. */
+export function withVotes(record: ClusterRecord, ids: readonly string[], isVoting: boolean): ClusterRecord {
+  const role: MemberRole = isVoting ? 'voter' : 'learner';
+  return {
+    ...record,
+    members: record.members.map((one) => (isNode(one) && ids.includes(one.id) ? { ...one, role } : one)),
+  };
 }
 
 /** Without nodes that are being added. */
 export function zonesOf(record: ClusterRecord): ZoneMembers {
   return zoneMembers(record.zones, settledMembersOf(record));
-}
-
-/** Nodes that are being added. */
-export function joiningOf({ operations = [] }: ClusterRecord): readonly string[] {
-  return operations.flatMap((one) => ('joining' in one ? one.joining : []));
 }
 
 /** Whether an unfinished operation adds the node or takes it out. */
@@ -162,35 +235,10 @@ export function isBeingChanged({ operations = [] }: ClusterRecord, id: string): 
 /** Whether the cluster has a proxy exactly if its setting asks for one. */
 export function isProxyArranged({
   keepsConnections = false,
+  members = [],
   operations = [],
-  proxy,
-}: Pick<ClusterRecord, 'keepsConnections' | 'operations' | 'proxy'>): boolean {
-  return keepsConnections === (proxy !== undefined) && !operations.some((one) => 'isOfProxy' in one);
-}
-
-/** Without nodes that are being added: those may not be members, and no one should use them. */
-export function settledMembersOf(record: ClusterRecord): readonly MemberAddress[] {
-  return record.members.filter(({ id }) => !joiningOf(record).includes(id));
-}
-
-/** The nodes that the setting `nodes` counts: the proxy belongs to the endpoint. */
-export function countedMembersOf(record: ClusterRecord): readonly MemberAddress[] {
-  return settledMembersOf(record).filter(({ id }) => id !== record.proxy);
-}
-
-/**
- * The nodes that the cluster may need for a majority. A node that is being added can have its vote before the command that adds
- * it records that, but not before its first start.
- */
-export function neededMembersOf(record: ClusterRecord): readonly string[] {
-  const { members, runs = {} } = record;
-  const joining = joiningOf(record);
-  return members.map(({ id }) => id).filter((id) => !joining.includes(id) || (runs[id] ?? 0) > 0);
-}
-
-/** The members that vote. */
-export function votingMembersOf({ learners = [], members }: ClusterRecord): readonly string[] {
-  return members.map(({ id }) => id).filter((id) => !learners.includes(id));
+}: Partial<Pick<ClusterRecord, 'keepsConnections' | 'members' | 'operations'>>): boolean {
+  return keepsConnections !== members.every(isNode) && !operations.some((one) => 'isOfProxy' in one);
 }
 
 /** Whether the cluster rests, or will once its last user has ended. */
@@ -211,7 +259,7 @@ export function foundersOf({ founders, members }: ClusterRecord): readonly strin
 
 /** Changes when connections to the cluster have to be opened again. */
 export function connectionKeyOf({ clusterId, engine, members, password, tls }: ClusterRecord): string {
-  return JSON.stringify([clusterId, engine, members, password ?? null, tls ?? false]);
+  return JSON.stringify([clusterId, engine, storedMembers(members).members, password ?? null, tls ?? false]);
 }
 
 /**
@@ -234,7 +282,7 @@ export function readClusterRecord(home: Home, name: string): ClusterRecord | nul
   if (isRecord(parsed) && parsed.name === name)
     return withoutLeftPorts(
       home,
-      migrateRecord({ ...parsed, ...home.named(name) }, (id) => nameOfCluster(home, id)),
+      migrateRecord({ ...recordFrom(parsed), ...home.named(name) }, (id) => nameOfCluster(home, id)),
     );
   throw new UserError(
     'DAMAGED_REGISTRY',
@@ -376,13 +424,17 @@ const RECORD = v.object({
 });
 
 /** Whether all required fields exist and have the right type. */
-export function isRecord(value: unknown): value is ClusterRecord {
+export function isRecord(value: unknown): value is StoredRecord {
   if (!v.is(RECORD, value) || (value.engine === 'etcd') !== Boolean(value.etcdProgram ?? value.attached))
     return false;
   if (value.sharding === undefined ? value.firstPlacementAlgorithm !== undefined : !canShard(value.engine))
     return false;
   // Without its shards or their first placement, the nodes of a cluster would misread their data.
   return value.version <= versionFor('cluster', value);
+}
+
+export function recordFrom({ learners = [], proxy, ...record }: StoredRecord): ClusterRecord {
+  return { ...record, members: withRoles(record.members, { learners, proxy }) };
 }
 
 /** Every cluster whose file can be read; damaged files are reported separately. */

@@ -10,7 +10,7 @@ import {
   formerPeerUrl,
   LEAVING_SNAPSHOT_ENTRIES,
 } from '../../../contracts/configuration/etcd-sockets.js';
-import type { ClusterRecord, MemberAddress } from './cluster-record.js';
+import { type ClusterRecord, isNode, type MemberAddress } from './cluster-record.js';
 import type { Home } from './home.js';
 import { hasEtcdPorts } from './migrations/etcd-ports.js';
 
@@ -24,8 +24,8 @@ const TRANSACTION_OPERATIONS_MAX = 131_072;
 const HISTORY_KEPT = '5m';
 
 /** The nodes that run a member of etcd: the proxy is only a gateway. */
-export function etcdMembersOf({ members, proxy }: ClusterRecord): readonly MemberAddress[] {
-  return members.filter(({ id }) => id !== proxy);
+export function etcdMembersOf({ members }: ClusterRecord): readonly MemberAddress[] {
+  return members.filter(isNode);
 }
 
 /** A node prefers its own member. */

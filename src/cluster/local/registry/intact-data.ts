@@ -19,6 +19,7 @@ import {
   neededMembersOf,
   nodeDataFolder,
   votingMembersOf,
+  withVotes,
 } from './cluster-record.js';
 import { checkDataFolders } from './data-folders.js';
 import type { Home } from './home.js';
@@ -119,7 +120,7 @@ export function withoutRemovedVoters(home: Home, record: ClusterRecord): Cluster
       throw error;
     }
   });
-  return { ...record, learners: [...(record.learners ?? []), ...removed] };
+  return withVotes(record, removed, false);
 }
 
 /** Null if it lost nothing. Throws `HOME_NOT_READABLE`, or `DAMAGED_FILE` if the note cannot be parsed. */

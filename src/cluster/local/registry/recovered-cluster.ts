@@ -30,9 +30,9 @@ export function recoveredFrom(
     clusterId: randomUUID(),
     clusterSecret: randomBytes(32).toString('hex'),
     founders: foundersOf(record),
-    members: record.members.filter(({ id }) => id === survivor),
-    learners: [],
-    proxy: undefined,
+    members: record.members
+      .filter(({ id }) => id === survivor)
+      .map((member) => ({ ...member, role: 'voter' })),
     runs: Object.fromEntries(runs),
     operations: [
       ...(record.operations ?? []).filter((one) => !('joining' in one) && one.kind !== 'recover'),

@@ -6,15 +6,20 @@ import { markStep } from '../../../base/system/step.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
 import type { ClusterRecord } from './cluster-record.js';
 import type { Home } from './home.js';
+import { storedMembers } from './stored-members.js';
 import { writeJson } from './write-whole.js';
 
 /** Throws a `UserError` if the home folder cannot be written. The caller holds the operation lock. */
 export function saveClusterRecord(home: Home, record: ClusterRecord): void {
   const { needsOption: _, operations = [], ...settled } = record;
+  const { learners, members, proxy } = storedMembers(record.members);
   const saved = {
     ...settled,
+    members,
+    ...((learners.length > 0 || record.founders !== undefined) && { learners }),
+    proxy,
     ...(operations.length > 0 && { operations }),
-    version: versionFor('cluster', record),
+    version: versionFor('cluster', { ...record, proxy }),
   };
   markStep();
   writeJson(home, home.recordFile(record.name), saved);

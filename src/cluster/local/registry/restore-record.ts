@@ -8,7 +8,7 @@ import type { NodeConfiguration } from '../../../contracts/configuration/configu
 import { storedSettingsOf } from '../../../contracts/settings/cluster-settings.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
-import { type ClusterRecord, isRecord } from './cluster-record.js';
+import { type ClusterRecord, isRecord, recordFrom } from './cluster-record.js';
 import { runsOnDisk } from './data-folders.js';
 import type { Home } from './home.js';
 import { writeWhole } from './write-whole.js';
@@ -80,13 +80,13 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
     ...(engine === 'etcd' ? { hasParts: true } : {}),
     ...(configuration.skipsSync ? { skipsSync: true } : {}),
     ...(configuration.pastBeginning ? { pastBeginning: configuration.pastBeginning } : {}),
-    ...(configuration.proxy ? { proxy: configuration.proxy, learners: [configuration.proxy] } : {}),
+    ...(configuration.proxy ? { proxy: configuration.proxy } : {}),
     ephemeral: dirname(configuration.dataFolder) === home.ephemeralFolder(name),
     portsFixed: false,
     formed: true,
     createdMs: home.machine.wallMs(),
   };
-  return isRecord(record) ? record : null;
+  return isRecord(record) ? recordFrom(record) : null;
 }
 
 /** Whether the members are still those that the cluster was created with. */

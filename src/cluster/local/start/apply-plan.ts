@@ -18,8 +18,11 @@ import { arrangeCertificates, tlsAddressOf } from '../registry/certificates.js';
 import {
   type ClusterRecord,
   connectionKeyOf,
+  isNode,
   isProxyArranged,
+  proxyOf,
   requireClusterRecord,
+  roleIn,
 } from '../registry/cluster-record.js';
 import { ENDPOINT, endpointAfter, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
@@ -118,11 +121,14 @@ async function startExisting(
 ): Promise<RunningNodes> {
   try {
     const nodes = await startMissingNodes(home, record, plan.nodes, options);
-    const isRevived = plan.outcome !== 'restarted' && nodes.started.some((id) => id === record.proxy);
+    const isRevived =
+      plan.outcome !== 'restarted' && nodes.started.some((id) => roleIn(record, id) === 'proxy');
     return isRevived ? { ...nodes, proxyChange: 'repaired' } : nodes;
   } catch (error) {
     // Nodes that have failed have exited on their own, and the others are sound. But without a majority, the proxy is of no use.
-    const unwanted = plan.nodes.filter((id) => !(error instanceof NodesFailedError) || id === record.proxy);
+    const unwanted = plan.nodes.filter(
+      (id) => !(error instanceof NodesFailedError) || roleIn(record, id) === 'proxy',
+    );
     if (request.rollback) await stopNodes(home, record.name, unwanted, ROLLBACK_GRACE_MS);
     throw error;
   }
@@ -149,7 +155,7 @@ async function finish(start: Start, running: RunningNodes, load: Load | null): P
   return {
     ...nodes,
     record,
-    started: nodes.started.filter((id) => id !== record.proxy),
+    started: nodes.started.filter((id) => roleIn(record, id) !== 'proxy'),
     outcome: plan.outcome,
     status: withUnfinished(home, record, withEndpoint(record, nodes.status, endpoint?.status ?? null)),
     endpointChange: endpoint?.change,
@@ -164,7 +170,8 @@ async function finish(start: Start, running: RunningNodes, load: Load | null): P
 }
 
 async function withProxy(home: Home, nodes: RunningNodes, options: NodesOptions): Promise<RunningNodes> {
-  const { keepsConnections, name, proxy } = nodes.record;
+  const { keepsConnections, name } = nodes.record;
+  const proxy = proxyOf(nodes.record);
   const isRunning = nodes.status.nodes.every(({ id, process }) => id !== proxy || process === 'running');
   if (isRunning && isProxyArranged(nodes.record)) return nodes;
   saveClusterRecord(home, { ...requireClusterRecord(home, name), keepsConnections });
@@ -172,7 +179,7 @@ async function withProxy(home: Home, nodes: RunningNodes, options: NodesOptions)
   await arrangeProxy(home, name, options, options.endpointPort);
   const record = requireClusterRecord(home, name);
   const failed = nodes.failed.filter(({ id }) => id !== proxy);
-  const proxyChange = record.proxy === undefined ? 'removed' : proxy === undefined ? 'added' : 'repaired';
+  const proxyChange = record.members.every(isNode) ? 'removed' : proxy === undefined ? 'added' : 'repaired';
   const started = nodes.started.filter((id) => id !== proxy);
   return { ...nodes, record, started, failed, proxyChange, status: await clusterStatus(home, record) };
 }

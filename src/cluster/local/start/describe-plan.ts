@@ -3,6 +3,7 @@
 import { formatCount, listed } from '../../../base/text/count.js';
 import type { UpPlan, UpRequest } from '../../api/clusters.js';
 import { describeSharding } from '../../api/sharding.js';
+import { roleIn } from '../registry/cluster-record.js';
 import { endpointAfter } from '../registry/endpoint-file.js';
 import type { Observed } from './observe.js';
 import type { StartPlan } from './plan.js';
@@ -31,7 +32,8 @@ export function describePlan({ name }: UpRequest, observed: Observed, plan: Star
     ],
     [
       'start',
-      nodes.length > 0 && `Start ${nodes.map((id) => (id === record?.proxy ? 'the proxy' : id)).join(', ')}.`,
+      nodes.length > 0 &&
+        `Start ${nodes.map((id) => (record !== null && roleIn(record, id) === 'proxy' ? 'the proxy' : id)).join(', ')}.`,
     ],
     [
       'load',

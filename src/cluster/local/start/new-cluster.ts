@@ -46,7 +46,11 @@ export async function newRecord(home: Home, request: UpRequest, plan: StartPlan)
     ...shape,
     ...kind,
     ...placement,
-    members: zones ? members.map((member) => ({ ...member, zone: zones[member.id] })) : members,
+    members: members.map((member) => ({
+      ...member,
+      ...(zones && { zone: zones[member.id] }),
+      role: 'voter',
+    })),
     // etcd makes no promise about its data without syncs, so it keeps them.
     ...(request.skipsSync && hasOwnData && { skipsSync: true }),
     ...(password !== undefined && { password }),

@@ -9,7 +9,7 @@ import {
   type UpResult,
 } from '../../api/clusters.js';
 import { kindOf, removalCommand, upgradeCommand } from '../registry/cluster-kind.js';
-import { type CommonRecord, isProxyArranged } from '../registry/cluster-record.js';
+import { type CommonRecord, isNode, isProxyArranged, roleIn } from '../registry/cluster-record.js';
 import {
   ASPECTS,
   type Aspect,
@@ -142,7 +142,7 @@ function planChanges(
   // A choice that changes nothing now must still be stored, since it keeps a later default away.
   const stored = STORED_SETTINGS.map(({ field }) => field).filter((field) => shape[field] !== own[field]);
   const isLoading = unfinishedLoad(request, existing) !== undefined;
-  const isCompleted = down.some((id) => id !== record.proxy);
+  const isCompleted = down.some((id) => roleIn(record, id) !== 'proxy');
   return {
     outcome: isStopped ? 'restarted' : isCompleted ? 'completed' : 'already running',
     changes: {
@@ -177,7 +177,7 @@ function otherRefusals(
       hint: 'Leave out --etcd-binary, or create another cluster: conclave up --engine etcd --cluster NAME',
     });
   // Other releases may not tell a proxy what became of its writes.
-  if (hasOtherRelease && shape.keepsConnections && record.proxy === undefined)
+  if (hasOtherRelease && shape.keepsConnections && record.members.every(isNode))
     refused.push({
       key: 'keep-connections',
       reason: `The cluster "${record.name}" runs another version of conclave, so it cannot keep connections yet.`,

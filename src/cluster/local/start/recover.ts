@@ -26,7 +26,9 @@ import {
   idsOf,
   neededMembersOf,
   nodeDataFolder,
+  proxyOf,
   requireClusterRecord,
+  roleIn,
   votingMembersOf,
   zonesOf,
 } from '../registry/cluster-record.js';
@@ -107,7 +109,7 @@ async function beginningAfterRecovery(
 
 async function chooseSurvivor(home: Home, record: ClusterRecord, typed: string | null): Promise<Survivor> {
   const ids = neededMembersOf(record);
-  const wanted = typed === null ? null : oneName(typed, ids, record.proxy, zonesOf(record));
+  const wanted = typed === null ? null : oneName(typed, ids, proxyOf(record), zonesOf(record));
   if (wanted !== null && !ids.includes(wanted)) {
     refuseMissingProxy(wanted, ids);
     throw usageError(
@@ -189,7 +191,7 @@ async function requireLostMajority(
   if (!isIntactMajority(home, record, intact)) return;
   throw new UserError(
     'HAS_MAJORITY',
-    `The data of ${intact.filter((id) => id !== record.proxy).join(', ')} is intact, which is a majority: nothing has to be lost.`,
+    `The data of ${intact.filter((id) => roleIn(record, id) !== 'proxy').join(', ')} is intact, which is a majority: nothing has to be lost.`,
     `Run: conclave up${option} ; if that does not help: conclave doctor`,
   );
 }

@@ -7,7 +7,7 @@ import { checkEndpointPlace } from '../endpoint/endpoint-process.js';
 import { warnOfEarlierData } from '../launch/migrations/earlier-data.js';
 import { refuseOldProcesses } from '../processes/old-processes.js';
 import { requireInSight, withNodesInSight } from '../processes/out-of-sight.js';
-import { neededMembersOf, readClusterRecord } from '../registry/cluster-record.js';
+import { neededMembersOf, proxyOf, readClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { type LockOwner, RESTING_OPERATION } from '../registry/operation-lock.js';
 import { withAddress } from './address.js';
@@ -70,11 +70,12 @@ async function bestPlan(home: Home, request: UpRequest, observed: Observed): Pro
   const obstacles = ({ refused, unapplied }: StartPlan): number => refused.length + unapplied.length;
   const plan = await planFor(observed);
   const { down, record } = observed;
-  if (record?.proxy === undefined || obstacles(plan) === 0) return plan;
+  if (record === null || obstacles(plan) === 0) return plan;
   const ids = neededMembersOf(record);
-  if (ids.filter((id) => !down.includes(id)).join() !== record.proxy) return plan;
+  const running = ids.filter((id) => !down.includes(id));
+  if (running.join() !== proxyOf(record)) return plan;
   const afterStop = await planFor({ ...observed, down: ids, isStopped: true, hasOtherRelease: false });
-  return obstacles(afterStop) < obstacles(plan) ? { ...afterStop, stopping: [record.proxy] } : plan;
+  return obstacles(afterStop) < obstacles(plan) ? { ...afterStop, stopping: running } : plan;
 }
 
 function requireNoRefusal({ refused }: StartPlan): void {

@@ -7,7 +7,7 @@ import type { ShardId } from '../../../contracts/shards/slots.js';
 import { clusterOption } from '../../api/clusters.js';
 import { leaderlessError } from '../../api/selectors.js';
 import { kindOf } from '../registry/cluster-kind.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
+import { type ClusterRecord, roleIn } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { queryNode } from './node-probe.js';
 import { shardGroups } from './shard-status.js';
@@ -73,7 +73,7 @@ export async function requireAbleToLead(
     throw new UserError(
       'NO_VOTE',
       `${id} cannot lead, because it has no vote.`,
-      id === record.proxy
+      roleIn(record, id) === 'proxy'
         ? 'It is the proxy. Choose another node.'
         : `Give it one first: conclave node promote ${id}${clusterOption(record)}`,
     );

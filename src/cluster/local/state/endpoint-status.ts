@@ -5,7 +5,7 @@ import { answerTimeoutMs } from '../../api/timeouts.js';
 import { type RecordedProcess, readIfAllowed } from '../processes/node-files.js';
 import { outOfSightAmong } from '../processes/out-of-sight.js';
 import { processesOf } from '../processes/process-table.js';
-import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
+import { type ClusterRecord, type MemberAddress, roleIn } from '../registry/cluster-record.js';
 import { ENDPOINT, hostOf, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { otherEndpointVersions } from './other-versions.js';
@@ -45,7 +45,7 @@ export async function endpointStatus(
     reachable || distance === 'hidden'
       ? 'running'
       : nodeProcessStateNow(home, name, ENDPOINT, alive ?? onFile);
-  const proxy = record.members.find(({ id }) => id === record.proxy);
+  const proxy = record.members.find(({ role }) => role === 'proxy');
   const [otherVersion] = otherEndpointVersions(home, record, distance === 'hidden');
   return {
     host,
@@ -80,7 +80,7 @@ export function withEndpoint(
   status: ClusterStatus,
   endpoint: EndpointStatus | null,
 ): ClusterStatus {
-  const proxy = status.nodes.find(({ id }) => id === record.proxy);
+  const proxy = status.nodes.find(({ id }) => roleIn(record, id) === 'proxy');
   const nodes = status.nodes.filter((node) => node !== proxy);
   return { ...status, nodes, ...(endpoint && { endpoint: { ...endpoint, ...(proxy && { proxy }) } }) };
 }

@@ -4,7 +4,7 @@ import { errorMessage } from '../../../base/errors/user-error.js';
 import type { ListedCluster } from '../../api/clusters.js';
 import { outOfSightAmong } from '../processes/out-of-sight.js';
 import { processesOf } from '../processes/process-table.js';
-import { listClusterNames, requireClusterRecord } from '../registry/cluster-record.js';
+import { isNode, listClusterNames, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { endpointStatus } from './endpoint-status.js';
 
@@ -22,7 +22,7 @@ export function listClusters(home: Home): Promise<readonly ListedCluster[]> {
 
 async function describe(home: Home, name: string): Promise<ListedCluster> {
   const record = requireClusterRecord(home, name);
-  const members = record.members.filter(({ id }) => id !== record.proxy);
+  const members = record.members.filter(isNode);
   const ids = members.map(({ id }) => id);
   const states = [...processesOf(home, name, ids).values()].map((processes) =>
     processes.map(home.machine.stateOf),

@@ -12,7 +12,7 @@ import { type Sharding, slotsOf } from '../../../contracts/shards/slots.js';
 import { describeZones } from '../../../contracts/zones/zone-loss.js';
 import type { ClusterStatus, ShardStatus } from '../../api/status.js';
 import { outlookWithout } from '../../api/zone-outlook.js';
-import { type ClusterRecord, votingMembersOf, zonesOf } from '../registry/cluster-record.js';
+import { type ClusterRecord, roleIn, votingMembersOf, zonesOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { queryNode } from './node-probe.js';
 import { asSeen, type ObservedNode, reportsOf } from './observed-node.js';
@@ -38,7 +38,7 @@ export function describeShards(
   const { commitIndex, leader, quorum, term } = group;
   const replicas = votingMembersOf(record);
   const others = group.nodes.filter(
-    ({ id, membership }) => membership !== 'none' && !replicas.includes(id) && id !== record.proxy,
+    ({ id, membership }) => membership !== 'none' && roleIn(record, id) === 'learner',
   );
   const learners = others.map(({ id }) => id);
   const isSettled = others.every(({ membership }) => membership === undefined);

@@ -211,7 +211,7 @@ export function membersAmong(
   const report = bestInformed(reportsOf(nodes));
   if (report === null) return null;
   // Gateways do not know the proxy beside them.
-  const unknown = kindOf(record).runsEtcd && record.proxy !== undefined ? [record.proxy] : [];
+  const unknown = kindOf(record).runsEtcd ? idsOf(record, ({ role }) => role === 'proxy') : [];
   return [...new Set([...membersOf(report), ...unknown])];
 }
 

@@ -86,6 +86,6 @@ export function nodesAfter({ losesProxy, nodes }: TriedOperation): readonly stri
 export function nodesOf({ home }: Computer): readonly string[] {
   const record = readClusterRecord(home, 'default');
   return (record?.members ?? [])
-    .map(({ id }) => (FOUNDERS.includes(id) ? id : id === record?.proxy ? 'proxy' : 'new'))
+    .map(({ id, role }) => (FOUNDERS.includes(id) ? id : role === 'proxy' ? 'proxy' : 'new'))
     .sort();
 }

@@ -180,7 +180,7 @@ class Trial {
       roles.sort(),
       [
         ...votingMembersOf(record).map((id) => `${id} voter`),
-        ...(record.proxy ? [`${record.proxy} learner`] : []),
+        ...record.members.filter(({ role }) => role === 'proxy').map(({ id }) => `${id} learner`),
       ].sort(),
     );
   }

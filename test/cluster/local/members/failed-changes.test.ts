@@ -38,7 +38,7 @@ test('what the cluster cannot have is refused before a node starts', async () =>
 test('a learner that is down gets no vote', async () => {
   const desk = await deskAfter('up --nodes 1', 'node add --learner', 'node kill n2');
   expect((await desk.fails('node promote n2', 'NODE_ENDED')).hint).toContain('node start n2');
-  expect(desk.record().learners).toEqual(['n2']);
+  expect(desk.stored().learners).toEqual(['n2']);
 });
 
 test.for(['remove', 'replace'])('node %s drains only the node that leaves', async (action) => {

@@ -36,7 +36,7 @@ test('the proxy takes no port that the endpoint or the next node would get', asy
 
 test('a release that has no proxy under Paxos must refuse the record', async () => {
   const desk = await deskAfter('up --endpoint --engine paxos --nodes 1');
-  expect(desk.record()).toMatchObject({ version: 7, proxy: 'p1' });
+  expect(desk.stored()).toMatchObject({ version: 7, proxy: 'p1' });
 });
 
 test('status shows the proxy, which counts neither as one of the nodes nor for a majority', async () => {
@@ -96,7 +96,7 @@ test.for(['up', 'doctor --fix'])('%s repairs the proxy', async (repair) => {
   await desk.output('node kill p1');
   desk.lose('p1');
   await desk.output(repair);
-  expect([desk.members(), desk.record().proxy, await desk.findings()]).toEqual([['n1', 'p2'], 'p2', []]);
+  expect([desk.members(), desk.stored().proxy, await desk.findings()]).toEqual([['n1', 'p2'], 'p2', []]);
 });
 
 test('a new cluster whose proxy cannot start is taken back', async () => {
@@ -110,7 +110,16 @@ test('a lost record is restored with its proxy', async () => {
   const desk = await deskAfter(`${KEEPING} --nodes 1`);
   desk.files.remove(desk.home.recordFile('default'));
   await desk.output('doctor --fix');
-  expect(desk.record()).toMatchObject({ version: 6, keepsConnections: true, proxy: 'p1', learners: ['p1'] });
+  expect(desk.stored()).toMatchObject({ version: 6, keepsConnections: true, proxy: 'p1', learners: ['p1'] });
+});
+
+test('each member has a role, which no file stores with the member', async () => {
+  const desk = await deskAfter(`${KEEPING} --nodes 1`, 'node add --learner');
+  expect(desk.record().members.map(({ role }) => role)).toEqual(['voter', 'proxy', 'learner']);
+  expect(desk.stored()).toMatchObject({ learners: ['p1', 'n2'], proxy: 'p1' });
+  expect(JSON.stringify([desk.stored(), desk.node('n2').configuration])).not.toMatch(/"role"|"state"/);
+  const { voters } = faultCluster(desk.clusters.open('default'), 1000);
+  expect(voters).toEqual(['n1']);
 });
 
 test('a recovered cluster gets a new proxy', async () => {

@@ -27,7 +27,7 @@ test('a new node that has run keeps its count of runs, so that it never starts w
   // As starting the node does.
   saveClusterRecord(home, { ...grown, runs: { ...grown.runs, n3: 1 } });
   expect(registerVoters(home, grown, ['n3'], true)).toMatchObject({
-    learners: [],
+    members: [{ role: 'voter' }, { role: 'voter' }, { role: 'voter' }],
     runs: { n1: 1, n2: 1, n3: 1 },
   });
   forgetMembers(home, grown, ['n1']);

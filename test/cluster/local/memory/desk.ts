@@ -148,6 +148,11 @@ export class Desk extends Computer {
     return program;
   }
 
+  /** The file of the record. */
+  stored(): Record<string, unknown> {
+    return Object(this.home.machine.readJson(this.home.recordFile('default')));
+  }
+
   record(cluster = 'default') {
     return requireClusterRecord(this.home, cluster);
   }

@@ -7,7 +7,7 @@ import type { NodeActionResult, Patience } from '../../../../src/cluster/api/con
 import type { NodeProcessState } from '../../../../src/cluster/api/status.js';
 import type { Restartable } from '../../../../src/cluster/local/nodes/restartable.js';
 import { realHome } from '../../../../src/cluster/local/real-machine/real-machine.js';
-import type { ClusterRecord } from '../../../../src/cluster/local/registry/cluster-record.js';
+import type { ClusterRecord, MemberAddress } from '../../../../src/cluster/local/registry/cluster-record.js';
 import type { ObservedNode } from '../../../../src/cluster/local/state/observed-node.js';
 import type { EngineName } from '../../../../src/contracts/report/engines.js';
 import { clusterRecord } from '../cluster-record.js';
@@ -80,7 +80,7 @@ export class ScriptedCluster implements Restartable {
   }
 
   async observe(): Promise<readonly ObservedNode[]> {
-    return this.record.members.map((member) => {
+    return this.record.members.map((member: MemberAddress) => {
       const state = this.states[member.id] ?? 'running';
       return {
         member,

@@ -91,7 +91,11 @@ test('the members of etcd keep their ports for each other when they move', async
     peerPort: first + 105,
     etcdPort: first + 200,
   };
-  const { home, record } = saved(first, { engine: 'etcd', etcdProgram: '/etcd', members: [member] });
+  const { home, record } = saved(first, {
+    engine: 'etcd',
+    etcdProgram: '/etcd',
+    members: [{ ...member, role: 'voter' }],
+  });
   running(first);
   const { members } = await reclaimPorts(home, record);
   expect(members).toMatchObject([{ clientPort: first + 1, peerPort: member.peerPort }]);

@@ -55,7 +55,14 @@ test.each(
     },
     'a member of etcd that still has its ports, after down': async (home: Home, port: number) => {
       const members = [
-        { id: 'n1', host: '127.0.0.1', clientPort: port - 100, peerPort: port, etcdPort: port + 100 },
+        {
+          id: 'n1',
+          host: '127.0.0.1',
+          clientPort: port - 100,
+          peerPort: port,
+          etcdPort: port + 100,
+          role: 'voter' as const,
+        },
       ];
       await stopCluster(
         home,

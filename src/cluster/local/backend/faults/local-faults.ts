@@ -14,7 +14,7 @@ import { clusterOption } from '../../../api/clusters.js';
 import type { ClusterFault, FaultControl, HealChoice } from '../../../api/faults/fault-control.js';
 import { applyFaults, withFaultsLock } from '../../processes/apply-faults.js';
 import { refuseOldProcesses } from '../../processes/old-processes.js';
-import { type ClusterRecord, idsOf } from '../../registry/cluster-record.js';
+import { type ClusterRecord, idsOf, roleIn } from '../../registry/cluster-record.js';
 import {
   readFaults,
   readJournal,
@@ -112,7 +112,7 @@ export class LocalFaults implements FaultControl {
         .toLowerCase()
         .split(/[ ,]/)
         .some((word) => word === node || word === PROXY_WORD);
-    const shown = nodes.filter((node) => node !== this.record.proxy || isNamed(node));
+    const shown = nodes.filter((node) => roleIn(this.record, node) !== 'proxy' || isNamed(node));
     const sides = sidesOf(text, shown, partsAt);
     const counts = this.countsOf({ id, sinceMs }, parts);
     return {

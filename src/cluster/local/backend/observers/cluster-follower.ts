@@ -10,7 +10,12 @@ import type { ShardId } from '../../../../contracts/shards/slots.js';
 import type { Membership, Observation } from '../../../api/observation.js';
 import type { Observing } from '../../../api/observer.js';
 import { type EndpointStatus, modeOf } from '../../../api/status.js';
-import { type ClusterRecord, connectionKeyOf, readClusterRecord } from '../../registry/cluster-record.js';
+import {
+  type ClusterRecord,
+  connectionKeyOf,
+  proxyOf,
+  readClusterRecord,
+} from '../../registry/cluster-record.js';
 import type { Home } from '../../registry/home.js';
 import { isSameCluster } from '../../registry/present-record.js';
 import { endpointStatus } from '../../state/endpoint-status.js';
@@ -137,7 +142,7 @@ export class ClusterFollower implements Observing {
       engine,
       shards: sharding?.shards,
       mode: modeOf(record),
-      proxy: record.proxy,
+      proxy: proxyOf(record),
       zones: record.zones,
       zoneDelay: record.zoneDelay,
       nodes: members.map(({ id, clientPort, zone }) => ({ id, port: clientPort, zone })),

@@ -13,7 +13,7 @@ const CLOSE_MS_MAX = 1000;
 
 /** Undefined once etcd has left its ports. */
 export function formerPortsOf(record: ClusterRecord): FormerPorts | undefined {
-  const members = record.members.flatMap(({ etcdPort, ...member }) =>
+  const members = record.members.flatMap(({ etcdPort, role: _, ...member }) =>
     etcdPort ? { ...member, etcdPort } : [],
   );
   return hasEtcdPorts(record) ? { members } : undefined;
