@@ -129,6 +129,10 @@ export function countedNodesOf({ nodes }: Pick<Backend, 'nodes'>): readonly Node
   return nodes.filter(({ role }) => role !== 'proxy');
 }
 
+export function votersAmong(nodes: readonly NodeAddress[]): readonly string[] {
+  return nodes.filter(({ role }) => role === 'voter').map(({ id }) => id);
+}
+
 /** Throws `NOT_SUPPORTED` if conclave did not start the processes of the cluster. */
 export function controlOf({ control, name }: Backend): Control {
   if (control !== null) return control;

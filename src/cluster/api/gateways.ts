@@ -7,9 +7,10 @@ export interface PrefixGateways {
   readonly gateways: readonly GatewayReport[] | null;
 }
 
-/** Takes the list of the first gateway that has one. */
-export function gatewaysAmong(reports: readonly PrefixGateways[]): PrefixGateways {
-  return { gateways: reports.find(({ gateways }) => gateways !== null)?.gateways ?? null };
+/** Takes the list of the first gateway that has one. The proxy is left out, because it belongs to the endpoint. */
+export function gatewaysAmong(reports: readonly PrefixGateways[], proxyPid?: number): PrefixGateways {
+  const all = reports.find(({ gateways }) => gateways !== null)?.gateways;
+  return { gateways: all?.filter(({ pid }) => pid !== proxyPid) ?? null };
 }
 
 export function describeGateways(gateways: PrefixGateways['gateways']): string {

@@ -3,7 +3,7 @@
 import { processName } from '../../contracts/members/proxy-name.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import { shownEvent } from '../../contracts/trace/shown-event.js';
-import type { NodeAddress } from '../api/backend.js';
+import { type NodeAddress, votersAmong } from '../api/backend.js';
 import type { ClientError } from '../api/client-error.js';
 import type { EventStream, FollowedEvents, RecentEvents } from '../api/observer.js';
 import type { ClusterAccess } from './connect-to-node.js';
@@ -67,14 +67,14 @@ export class ClusterEvents implements EventStream {
           }
         : { host, password, cluster, shard, recentCount };
     const event = (reported: ClusterEvent): void => {
-      const one = shownEvent(reported);
-      if (one === null) return;
+      const [one] = shownEvents([reported], this.options);
+      if (one === undefined) return;
       if (this.awaited.size === 0) this.merge.add(one);
       else this.waiting.push(one);
     };
     const recent = (events: readonly ClusterEvent[]): void => {
       if (recentCount === null) events.forEach(event);
-      else this.release(member.id, shownEvents(events));
+      else this.release(member.id, shownEvents(events, this.options));
     };
     const node = new NodeEvents(member, options, { recent, event, failed: (error) => this.end(error) });
     this.nodes.set(member.id, node);
@@ -105,7 +105,7 @@ export async function recentEvents(
     options.members.map((member) => rememberedEvents(member, options)),
   );
   const lists = results.flatMap((result) =>
-    result.status === 'fulfilled' ? [shownEvents(result.value)] : [],
+    result.status === 'fulfilled' ? [shownEvents(result.value, options)] : [],
   );
   if (lists.length === 0 && results.length > 0) {
     throw results.find((result) => result.status === 'rejected')?.reason;
@@ -116,6 +116,6 @@ export async function recentEvents(
   return count <= 0 ? [] : chosen.slice(-count);
 }
 
-function shownEvents(events: readonly ClusterEvent[]): readonly ClusterEvent[] {
-  return events.flatMap((event) => shownEvent(event) ?? []);
+function shownEvents(events: readonly ClusterEvent[], { members }: ClusterAccess): readonly ClusterEvent[] {
+  return events.flatMap((event) => shownEvent(event, votersAmong(members)) ?? []);
 }

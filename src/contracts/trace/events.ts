@@ -58,7 +58,7 @@ export type ClusterEvent = ReplicaEvent & {
   /** Milliseconds since the epoch, on the clock of `node`. */
   readonly time: number;
   readonly node: NodeId;
-  /** Counts up from 1 since the node's process started, so that readers of all its events can detect gaps. */
+  /** Counts up from 1 since the node's process started, so that readers of all its events can detect gaps. The proxy has some. */
   readonly sequence: number;
 };
 

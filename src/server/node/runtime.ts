@@ -74,8 +74,9 @@ export class Runtime {
     // All nodes of this machine share this clock, while `performance.now()` starts with its process.
     this.steps = new StepFeed(self.id, systemFacts.machineMs);
     this.messages = new MessageFeed(self.id, Date.now);
+    const nodes = configuration.members.flatMap(({ id }) => (id === configuration.proxy ? [] : id));
     this.events.subscribe((event) => {
-      const shown = isSample(event) ? null : shownEvent(event);
+      const shown = isSample(event) ? null : shownEvent(event, nodes);
       if (shown !== null) log.info({ event: event.type, shard: event.shard }, describeEvent(shown));
     });
     this.lifeSigns = new LifeSigns(configuration.heartbeatMs, {

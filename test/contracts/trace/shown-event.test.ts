@@ -14,10 +14,11 @@ test.for<[string, ReplicaEvent, string | null]>([
   ['n1', { type: 'peerDown', term: 1, peer: 'p1' }, 'n1 lost its connection to proxy'],
   ['p2', { type: 'nodeStopping', term: 1 }, 'proxy is stopping'],
   ['p1', { type: 'leaderChanged', term: 1, leader: 'n1' }, null],
+  ['p9', { type: 'leaderChanged', term: 1, leader: 'p9' }, 'p9 leads'],
   ['p1', { ...conflict, winner: null }, 'endpoint had its accept'],
   ['n1', { ...conflict, winner: { counter: 5, nodeId: 'p1' } }, 'endpoint has ballot 5'],
 ])('%s reports %j', ([node, event, text]) => {
-  const shown = shownEvent({ ...event, node, time: 0, sequence: 1 });
+  const shown = shownEvent({ ...event, node, time: 0, sequence: 1 }, ['n1', 'p9']);
   expect(shown && describeEvent(shown)).toEqual(text && expect.stringContaining(text));
 });
 

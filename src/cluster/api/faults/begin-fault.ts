@@ -2,7 +2,7 @@
 
 import type { FaultCluster, FaultPlan } from '../../../contracts/faults/fault-kind.js';
 import { planFault } from '../../../contracts/faults/plan-fault.js';
-import { type Backend, controlOf } from '../backend.js';
+import { type Backend, controlOf, votersAmong } from '../backend.js';
 import { chooseMigration } from './choose-migration.js';
 import { evictKeys } from './evict-keys.js';
 import type { ClusterFault } from './fault-control.js';
@@ -13,7 +13,7 @@ export function faultCluster(backend: Backend, timeoutMs: number, atOnce = false
     backend.resolve([selector], timeoutMs, atOnce);
   return {
     members: backend.nodes.map(({ id }) => id),
-    voters: backend.nodes.filter(({ role }) => role === 'voter').map(({ id }) => id),
+    voters: votersAmong(backend.nodes),
     proxy: backend.proxy,
     shards: backend.sharding?.shards ?? 1,
     sharding: backend.sharding,

@@ -150,7 +150,7 @@ export interface CommonRecord extends NamedCluster, StoredSettings {
 }
 
 /** All members. Every other list of them is a filter on this one. */
-export function membersIn({ members, operations = [], runs = {} }: Membership): readonly Member[] {
+function membersIn({ members, operations = [], runs = {} }: Membership): readonly Member[] {
   const added = operations.flatMap((one) => ('joining' in one ? one.joining : []));
   return members.map((member) => {
     const ofAdded = (runs[member.id] ?? 0) > 0 ? 'joining' : 'unstarted';

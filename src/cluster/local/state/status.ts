@@ -32,7 +32,13 @@ import { readIfAllowed } from '../processes/node-files.js';
 import { outOfSightAmong } from '../processes/out-of-sight.js';
 import { processesOf } from '../processes/process-table.js';
 import { kindOf } from '../registry/cluster-kind.js';
-import { type ClusterRecord, idsOf, joiningOf, type MemberAddress } from '../registry/cluster-record.js';
+import {
+  type ClusterRecord,
+  idsOf,
+  joiningOf,
+  type MemberAddress,
+  proxyOf,
+} from '../registry/cluster-record.js';
 import { faultNames } from '../registry/fault-files.js';
 import type { Home } from '../registry/home.js';
 import { NO_PORT } from '../registry/node-ports.js';
@@ -253,6 +259,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
   const unknown = kindOf(record).ownsNodes ? [] : describeUnknown(nodes);
   const figures = described.flatMap(({ paxos }) => paxos ?? []);
   const gateways = reportsOf(nodes).filter((report) => report.engine === 'etcd');
+  const proxy = nodes.find(({ member }) => member.id === proxyOf(record));
   const ring = record.sharding && newestSharding(reportsOf(nodes));
   const status = {
     cluster: record.name,
@@ -272,7 +279,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
     ...modeOf(record),
     ...(record.tlsCaCertFile !== undefined && { clientCertificates: true as const }),
     ...(otherVersions.length === 0 ? {} : { otherVersions }),
-    ...(gateways.length > 0 && gatewaysAmong(gateways)),
+    ...(gateways.length > 0 && gatewaysAmong(gateways, proxy?.identity?.pid)),
     nodes: described,
     ...(record.sharding === undefined ? {} : { sharding: record.sharding }),
     ...(ring ? { holders: ring.holders, placementAlgorithm: ring.placementAlgorithm } : {}),

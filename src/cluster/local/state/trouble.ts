@@ -2,7 +2,7 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { shellWord } from '../../../base/text/shell-word.js';
-import { processName } from '../../../contracts/members/proxy-name.js';
+import { PROXY_WORD, processName } from '../../../contracts/members/proxy-name.js';
 import { hiddenLeaderReason, provenQuorum, unknownMembers } from '../../../contracts/report/attached-etcd.js';
 import { isLeaderUnknown, refusesClients } from '../../../contracts/report/leadership.js';
 import { cuttersOf } from '../../../contracts/report/links.js';
@@ -11,7 +11,13 @@ import { clusterOption } from '../../api/clusters.js';
 import { nameShards } from '../../api/sharding.js';
 import { isStopped, OUT_OF_SIGHT_HINT } from '../../api/status.js';
 import { kindOf, removalCommand } from '../registry/cluster-kind.js';
-import { type ClusterRecord, idsOf, isMajority, settledMembersOf } from '../registry/cluster-record.js';
+import {
+  type ClusterRecord,
+  idsOf,
+  isMajority,
+  roleIn,
+  settledMembersOf,
+} from '../registry/cluster-record.js';
 import { PREFIX } from '../registry/etcd-settings.js';
 import type { Home } from '../registry/home.js';
 import { canStart, lossHint, withoutRemovedVoters } from '../registry/intact-data.js';
@@ -133,7 +139,9 @@ export function remediesFor(
       .filter((id) => !failed.includes(id));
   const cluster = clusterOption(record);
   const command = (action: string, ids: readonly string[]): readonly string[] =>
-    ids.length === 0 ? [] : [`conclave ${action} ${ids.map(processName).join()}${cluster}`];
+    ids.length === 0
+      ? []
+      : [`conclave ${action} ${ids.map((id) => selectorOf(record, id)).join()}${cluster}`];
   const down = of('stopped', 'crashed');
   return [
     ...(down.length === settledMembersOf(record).length
@@ -143,9 +151,13 @@ export function remediesFor(
     ...unlockingCommands(record, of('locked')),
     ...command('fault heal', of('refusing', 'isolated')),
     ...(kindOf(record).ownsNodes
-      ? of('silent').map((id) => `conclave logs ${processName(id)}${cluster}`)
+      ? of('silent').map((id) => `conclave logs ${selectorOf(record, id)}${cluster}`)
       : []),
   ];
+}
+
+function selectorOf(record: ClusterRecord, id: string): string {
+  return roleIn(record, id) === 'proxy' ? PROXY_WORD : id;
 }
 
 function unlockingCommands(record: ClusterRecord, ids: readonly string[]): readonly string[] {
@@ -158,7 +170,7 @@ function unlockingCommands(record: ClusterRecord, ids: readonly string[]): reado
 
 /** The command that ends all faults that a node takes part in. */
 export function healCommand(record: ClusterRecord, id: string): string {
-  return `conclave fault heal ${processName(id)}${clusterOption(record)}`;
+  return `conclave fault heal ${selectorOf(record, id)}${clusterOption(record)}`;
 }
 
 export interface Diagnosis {

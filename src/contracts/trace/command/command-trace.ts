@@ -7,7 +7,7 @@
  */
 
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import { isProxyName, senderName } from '../../members/proxy-name.js';
+import { senderName } from '../../members/proxy-name.js';
 import type { ShardId } from '../../shards/slots.js';
 import type { PlacedStep } from '../steps.js';
 import { type Arrow, inOrder, pairMessages } from './arrows.js';
@@ -41,6 +41,7 @@ export function traceCommand(
   reported: readonly PlacedStep[],
   nodes: readonly TracedNode[],
   waitsForDisk: boolean,
+  proxy?: NodeId,
 ): CommandTrace | null {
   const [first] = asked;
   if (first === undefined) return null;
@@ -58,12 +59,12 @@ export function traceCommand(
     ...shardsIn(steps).flatMap((shard) => shardItems(shard, asked, steps, followed)),
   ];
   // The proxy takes no part in a decision, so its messages belong only to the commands of its own clients.
-  const isAtEndpoint = asked.some(({ node }) => isProxyName(node));
-  const items = all.filter((item) => isAtEndpoint || !lanesOf(item).some(isProxyName));
+  const isAtEndpoint = asked.some(({ node }) => node === proxy);
+  const items = all.filter((item) => isAtEndpoint || !lanesOf(item).some((id) => id === proxy));
   const takesPart = ({ id }: TracedNode): boolean => items.some((item) => lanesOf(item).includes(id));
   return {
     nodes: nodes
-      .filter((node) => takesPart(node) || (shardsIn(items).length === 0 && !isProxyName(node.id)))
+      .filter((node) => takesPart(node) || (shardsIn(items).length === 0 && node.id !== proxy))
       .map((node) => ({ ...node, id: senderName(node.id) })),
     startMs: first.askedMs,
     items: items.map(withShownNames).sort((left, right) => startOf(left) - startOf(right)),

@@ -17,7 +17,7 @@ import { type ScopedClient, selectedShard } from '../shards/shard-scope.js';
 import { followCommands } from './monitor.js';
 import { applicationClients, clientsReply } from './trace-clients.js';
 
-type EventsCaller = ScopedClient & Uses<'feeds' | 'isProbe', 'events'>;
+type EventsCaller = ScopedClient & Uses<'feeds' | 'isProbe', 'engine' | 'events'>;
 type TraceCaller = ScopedClient &
   Uses<
     'feeds' | 'output',
@@ -67,8 +67,8 @@ function recent(client: EventsCaller, count: number, withSamples: boolean): Repl
 }
 
 /** The dashboard follows the state of the proxy too. */
-function seenBy({ isProbe }: EventsCaller, event: ClusterEvent): ClusterEvent | null {
-  return isProbe ? event : shownEvent(event);
+function seenBy({ isProbe, server }: EventsCaller, event: ClusterEvent): ClusterEvent | null {
+  return isProbe ? event : shownEvent(event, server.engine.configuration.voters);
 }
 
 /**

@@ -4,6 +4,7 @@ import { durationText } from '../../../base/text/duration.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { clusterOption, resizeCommands } from '../../../cluster/api/clusters.js';
 import type { LostShards, Survivor } from '../../../cluster/api/control.js';
+import { isProxyName } from '../../../contracts/members/proxy-name.js';
 
 /** What may be lost, as whole sentences without a final line break. */
 export function lossText(survivor: Survivor, nowMs: number): string {
@@ -46,5 +47,8 @@ export function nextStepText(
   const next = traits.hasOwnData
     ? `To add nodes: conclave node add ${others.length}${clusterOption(backend)}`
     : `To copy its data to a cluster with more nodes: ${resizeCommands({ engine, name })}`;
-  return `"${name}" continues with ${id} alone.\n\n${next}\n`;
+  const renaming = isProxyName(id)
+    ? `Some messages still call ${id} the proxy, so replace it then: conclave node replace ${id}${clusterOption(backend)}\n`
+    : '';
+  return `"${name}" continues with ${id} alone.\n\n${next}\n${renaming}`;
 }

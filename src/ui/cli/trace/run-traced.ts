@@ -34,6 +34,7 @@ export async function runTraced(
       stream.steps,
       backend.nodes.map(({ id }) => ({ id, presence: stream.presenceOf(id) })),
       !backend.syncsInBackground && !backend.skipsSync,
+      backend.proxy,
     );
   try {
     await table.run(command.name, command.argv, outcome);

@@ -1,6 +1,6 @@
 /** Computes the next state from the current state and one observation. */
 
-import { isProxyName, PROXY_WORD, processName } from '../../../contracts/members/proxy-name.js';
+import { PROXY_WORD } from '../../../contracts/members/proxy-name.js';
 import { ENGINES, isLedReport } from '../../../contracts/report/engines.js';
 import { nameScript } from '../../../contracts/report/long-script.js';
 import { statusWithoutProxy } from '../../../contracts/report/membership.js';
@@ -75,7 +75,7 @@ function take(state: ClusterState, observation: Observation): ClusterState {
       return takeReport(state, observation);
     case 'message':
       // The picture has no place for the proxy.
-      if ([observation.from, observation.to].some(isProxyName)) return state;
+      if ([observation.from, observation.to].some((id) => id === state.proxy?.id)) return state;
       return { ...state, traffic: trafficAfterMessage(state.traffic, observation) };
     case 'ballot':
       return { ...state, ballots: ballotsAfter(state, observation.fact) };
@@ -135,8 +135,11 @@ function takeOfShard(opened: ClusterState, observation: Observation): ClusterSta
   return event === null ? opened : observe(opened, { type: 'event', event });
 }
 
-function timelineAfter({ shards, timeline }: ClusterState, reported: ClusterEvent): Timeline {
-  const event = shownEvent(reported);
+function timelineAfter({ nodes, shards, timeline }: ClusterState, reported: ClusterEvent): Timeline {
+  const event = shownEvent(
+    reported,
+    nodes.map(({ id }) => id),
+  );
   // The picture has no links of the proxy.
   if (event === null || ('peer' in event && [event.node, event.peer].includes(PROXY_WORD))) return timeline;
   if (shards === null) return addEvent(timeline, event);
@@ -180,7 +183,7 @@ function takeReport(
   });
   // The first report after a restart may arrive before the event that the node has started.
   const isRestartReported = node.isReachable && node.skippedFrom === before.skippedFrom;
-  const named = { ...node, id: processName(node.id) };
+  const named = node.id === state.proxy?.id ? { ...node, id: PROXY_WORD } : node;
   const news = [
     processChange(before, named),
     ...(isRestartReported ? restartNews(named, observation.timeMs) : []),

@@ -130,6 +130,17 @@ test('a recovered cluster gets a new proxy', async () => {
   expect((await desk.json('status')).endpoint?.proxy).toMatchObject({ role: 'learner' });
 });
 
+test('a proxy from which the cluster is recovered becomes a node', async () => {
+  const desk = await deskAfter(KEEPING, 'node kill n1,n2,n3,proxy');
+  desk.lose('n1', 'n2', 'n3');
+  expect(await desk.output('recover --yes')).toContain('node replace p1');
+  expect(await desk.json('status')).toMatchObject({
+    leader: 'p1',
+    nodes: [{ id: 'p1' }],
+    endpoint: { proxy: { id: 'p2' } },
+  });
+});
+
 test('upgrade restarts the proxy too', async () => {
   const desk = await deskAfter(`${KEEPING} --nodes 1`);
   for (const id of ['n1', 'p1']) desk.node(id).release = { ...INSTALLED_RELEASE, version: '0.11.9' };

@@ -205,3 +205,13 @@ it('a message to a node that does not report its steps is neither received nor l
   expect(toSilent.length).toBeGreaterThan(0);
   for (const { arrival } of toSilent) expect(arrival).toBe('unknown');
 });
+
+it('shows the proxy as the endpoint, and only in the commands of its own clients', () => {
+  const lanesOf = (name: string): readonly string[] => {
+    const trace = traceOf(JSON.parse(JSON.stringify(recorded(name)).replaceAll('"n2"', '"p1"')), 'p1');
+    expect(JSON.stringify(trace)).not.toContain('p1');
+    return trace.nodes.map(({ id }) => id);
+  };
+  expect(lanesOf('raft-put-forwarded')).toEqual(['n1', 'endpoint', 'n3']);
+  expect(lanesOf('raft-put')).toEqual(['n1', 'n3']);
+});

@@ -24,8 +24,8 @@ export function recorded(name: string): Recording {
   return JSON.parse(readFileSync(file, 'utf8'));
 }
 
-export function traceOf({ asked, nodes, steps }: Recording): CommandTrace {
-  const trace = traceCommand(asked, steps, nodes, true);
+export function traceOf({ asked, nodes, steps }: Recording, proxy?: string): CommandTrace {
+  const trace = traceCommand(asked, steps, nodes, true, proxy);
   if (trace === null) throw new Error('the recording has no request');
   return trace;
 }
