@@ -74,7 +74,7 @@ const CASES: readonly Case[] = [
   },
   {
     kind: 'restore',
-    line: ({ backup }) => `restore ${backup} --nodes 1 --no-endpoint ${ENGINE}`,
+    line: ({ backup }) => `restore ${backup} --nodes 1 ${ENGINE}`,
     prepare: source,
     nodes: ['n1'],
   },
