@@ -136,6 +136,21 @@ test('a client that only writes can finish once its node is given up, and then l
   expect(await client.toArray()).toEqual([]);
 });
 
+test('a node that is given up is told to close its copies', async () => {
+  const { channel, route } = await handedOver();
+  const send = vi.spyOn(channel, 'send');
+  route.remove();
+  expect(send).toHaveBeenCalledWith({ type: 'giveUp' });
+});
+
+test('a client that has reset its connection while it waited for a node is not handed over', async () => {
+  const { handed, sender } = newSender();
+  const { client, kept, offerRoute } = await oneClient({ sender, first: 'SET k late\r\n', waits: true });
+  await once(client.resetAndDestroy(), 'close');
+  offerRoute();
+  await eventually(() => expect([kept.destroyed, handed]).toEqual([true, []]));
+});
+
 test('if the fence has failed, the endpoint closes the socket without taking bytes from it', async () => {
   const { beginGeneration, client, kept, route } = await handedOver();
   await new Promise((resolve) => client.write('T k\r\n', resolve));

@@ -34,11 +34,22 @@ interface Options {
   readonly first?: string;
   readonly allowHalfOpen?: boolean;
   readonly canFence?: boolean;
+  /** It has no node until `offerRoute` is called. */
+  readonly waits?: boolean;
 }
 
 /** The route is offered once. `link` is the node's end of the endpoint's own connection, if that opens one. */
-export async function oneClient({ sender, first, allowHalfOpen = true, canFence = true }: Options = {}) {
-  const [node, endpoint] = [await listen(), await listen({ highWaterMark: HELD_BYTES_MAX, pauseOnConnect: true })];
+export async function oneClient({
+  sender,
+  first,
+  allowHalfOpen = true,
+  canFence = true,
+  waits = false,
+}: Options = {}) {
+  const [node, endpoint] = [
+    await listen(),
+    await listen({ highWaterMark: HELD_BYTES_MAX, pauseOnConnect: true }),
+  ];
   const client = owned(connect({ port: endpoint.port, host: '127.0.0.1', allowHalfOpen }));
   const kept = await endpoint.accepted;
   // Other tests of this process start timeouts too. These ones never end, so the client has all the time that it needs.
@@ -49,9 +60,11 @@ export async function oneClient({ sender, first, allowHalfOpen = true, canFence 
   const routing = { cluster, routes: [], log() {}, served() {}, requested: vi.fn() };
   const address = { id: 'n1', host: '127.0.0.1', clientPort: node.port };
   const route = new Route(host, address, routing, () => sender);
+  let offer = () => {};
   const assign: Router['assign'] = (_, declined, chosen) => {
     route.open();
-    chosen(declined.has(route) ? null : route, false);
+    offer = () => chosen(declined.has(route) ? null : route, waits);
+    if (!waits) offer();
   };
   const incidents = { report() {}, wakeReader: vi.fn() };
   const connection = new Connection(
@@ -76,6 +89,7 @@ export async function oneClient({ sender, first, allowHalfOpen = true, canFence 
     incidents,
     kept,
     link: node.accepted,
+    offerRoute: () => offer(),
     route,
     routing,
     timeouts,

@@ -66,6 +66,22 @@ test('beyond the limit, an application is refused, and a tool gets in', async ()
   expect(await direct.call('INFO stats')).toContain('rejected_connections:1\r\n');
 });
 
+test('the connections for tools have a bound too', async () => {
+  const host = await startHost({ limits: { connectionsMax: 0 } });
+  const replies: unknown[] = [];
+  while (replies.length < 130)
+    replies.push(await (await host.connect()).call('CLIENT SETNAME conclave-tool'));
+  expect(replies.indexOf('-ERR max number of clients reached')).toBe(128);
+});
+
+test('the endpoint learns that a fault has reset a connection', async () => {
+  const { endings, handOver, host } = await partner();
+  const client = await handOver();
+  await client.next(1);
+  (await host.connect()).send('FAULT CLIENT RESET');
+  await eventually(() => expect(endings()).toEqual([[1, 'reset']]));
+});
+
 test('a node whose port is closed declines a socket, and runs nothing of it', async () => {
   const { endings, handOver, host } = await partner();
   host.server.stopListening();
