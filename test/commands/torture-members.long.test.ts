@@ -15,7 +15,7 @@ test('nodes that leave or lose their disk on schedule are no finding', async () 
   const { stdout } = await conclave.start(['torture', '--rate', '50', ...flags]).outcome;
   const [run] = JSON.parse(stdout).runs;
   expect(run).toMatchObject({ verdict: 'Ok', nodes: ['n1', 'n2', 'n3'], figures: { faults: 4 } });
-  expect(readdirSync(join(run.folder, 'logs'))).toEqual(['n1.log', 'n3.log', 'n4.log', 'p1.log']);
+  expect(readdirSync(join(run.folder, 'logs'))).toEqual(['n1.log', 'n3.log', 'n4.log', 'proxy.log']);
   expect(readFileSync(join(run.folder, 'events.ndjson'), 'utf8')).toContain('recoveryEnded');
   const simulated = await conclave.start(['sim', ...flags]).outcome;
   expect(simulated.code).toBe(0);
