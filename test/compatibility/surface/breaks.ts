@@ -12,4 +12,8 @@ export const LISTED_BREAKS: readonly { readonly facts: RegExp; readonly step: st
     facts: /^gone: .*\.proxies\.mayGrant\b/,
     step: 'In `conclave/raft`, remove `mayGrant` from `lease.proxies`.',
   },
+  {
+    facts: /^gone: .*: \.shards\[\]\.learners\[\]/,
+    step: 'The proxy is no longer a member in any list.',
+  },
 ];
