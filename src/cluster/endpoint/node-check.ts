@@ -30,6 +30,8 @@ export interface ServedCluster extends ClusterIdentity {
   isRestarting(): boolean;
   /** Whether an injected fault keeps the node's port closed. */
   refusesClients?(id: string): boolean;
+  /** Whether an injected fault cuts links of the node. */
+  isPartitioned?(id: string): boolean;
   /** See `generations.ts`. Null if the generation cannot be stored. */
   beginGeneration(id: string): number | null;
 }

@@ -4,6 +4,7 @@ import type { ClientHost } from '../../base/host/client-host.js';
 import { KEEPALIVE_SECONDS } from '../../base/host/keepalive.js';
 import { Chances } from '../../base/progress/chances.js';
 import { delaysOf, type Excuses } from '../../base/progress/timeouts.js';
+import { processName } from '../../contracts/members/proxy-name.js';
 import type { Sender } from '../../door/handover/sender.js';
 import { invariant } from '../../protocols/consensus/invariant.js';
 import type { NodeAddress } from '../api/backend.js';
@@ -53,7 +54,7 @@ export class Route implements Candidate {
   private readonly clients = new Set<RouteClient>();
   /** The ticks since its last successful check in which another node had one. */
   private misses = 0;
-  /** When long work last kept all nodes from serving. */
+  /** When it last had an excuse for not serving: long work that holds up all nodes, or a partition. */
   private heldUpMs = 0;
   /** The time that it has had for itself in its misses. A slow machine does not explain those. */
   private readonly chances: Chances;
@@ -105,6 +106,12 @@ export class Route implements Candidate {
     return Math.abs(this.host.wallMs() - cluster.progressedAtMs(this.address.id)) < doubtMsOf(cluster);
   }
 
+  /** The proxy is the application's side of a partition. So it keeps its clients, even if only the other side can serve. */
+  get isCutOffProxy(): boolean {
+    const { address, check, cluster } = this;
+    return this.isProxy && !check.isDraining && this.answers && cluster.isPartitioned?.(address.id) === true;
+  }
+
   /** Closing makes the outcome of commands unknown, so a node gets more time if no other one does better. */
   get hasFailed(): boolean {
     return this.hasFailedForLong() && this.misses >= MISSES_MAX;
@@ -131,6 +138,10 @@ export class Route implements Candidate {
   /** Call this at each tick. `hasOtherServed`: whether any node has passed a check since the last one. */
   judge(hasOtherServed: boolean): void {
     if (this.check.doubtedMs !== null && hasOtherServed) this.misses += 1;
+    if (this.check.doubtedMs !== null && this.isCutOffProxy) {
+      this.forgive();
+      this.heldUpMs = this.host.nowMs();
+    }
     if (this.misses >= MISSES_MAX && (this.isOccupied || this.isProxy))
       this.chances.look(hasOtherServed && !this.isWorking);
     if (!this.isOccupied) return;
@@ -145,9 +156,13 @@ export class Route implements Candidate {
     this.check.close();
   }
 
-  private served(): void {
+  private forgive(): void {
     this.misses = 0;
     this.chances.reset();
+  }
+
+  private served(): void {
+    this.forgive();
     if (this.keepaliveSeconds !== this.check.keepaliveSeconds) {
       this.keepaliveSeconds = this.check.keepaliveSeconds;
       for (const client of this.clients) client.probeAfter(this.keepaliveSeconds);
@@ -166,7 +181,7 @@ export class Route implements Candidate {
     const { address, clients } = this;
     if (!this.isOccupied) return;
     if (clients.values().some(({ hasLeft }) => !hasLeft)) this.fence();
-    this.routing.log(`${address.id} ${reason}; connections closed: ${clients.size}`);
+    this.routing.log(`${processName(address.id)} ${reason}; connections closed: ${clients.size}`);
     this.senderTo(address.id)?.giveUp();
     for (const client of clients) client.cutOff();
     invariant(!this.isOccupied, 'a node that was given up still has clients');

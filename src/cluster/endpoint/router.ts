@@ -177,7 +177,8 @@ export class Router implements Routing {
     const { cluster, proxy } = this;
     if (proxy === undefined) return;
     // The clients would otherwise escape the fault, and lose their connections when it ends.
-    if (proxy.check.isUnreachable && cluster.refusesClients?.(proxy.address.id)) return;
+    if (proxy.check.isUnreachable && (proxy.isCutOffProxy || cluster.refusesClients?.(proxy.address.id)))
+      return;
     const isGone = proxy.check.isUnreachable || proxy.check.isDraining;
     if (isGone && !proxy.isFenced && cluster.isRestarting()) return;
     if (isGone || proxy.hasFailed) this.isProxyAway = true;

@@ -17,6 +17,7 @@ type Phase = {
   n2?: Conduct;
   isRestarting?: boolean;
   refusesClients?: boolean;
+  isPartitioned?: boolean;
   /** n1 keeps running or sleeping, whatever the evidence says. */
   hasTime?: boolean;
   keepaliveSeconds?: number;
@@ -103,6 +104,7 @@ async function connected(proxy?: 'n1') {
     beginGeneration: (id: string) => generations.push([id, !client.isGone]),
     isRestarting: () => phase.isRestarting === true,
     refusesClients: () => phase.refusesClients === true,
+    isPartitioned: () => phase.isPartitioned === true,
     progressedAtMs: (id: string) => (phase.evidence?.[id] === 'work' ? Date.now() : 0),
   };
   const router = new Router(processHost, cluster, () => {});
@@ -242,6 +244,16 @@ it('keeps the clients of a proxy for as long as their requests may wait for a le
   const staysFor = await connected('n1');
   expect(await staysFor(2800, { n1: 'refuses' })).toBe(true);
   expect(await staysFor(600, { n1: 'refuses' })).toBe(false);
+});
+
+it('keeps clients on the side of the proxy during a partition, and when that heals, unless the proxy hangs', async () => {
+  const staysFor = await connected('n1');
+  const cutOff = { n1: 'refuses', isPartitioned: true } as const;
+  expect(await staysFor(5000, cutOff)).toBe(true);
+  const given = staysFor.arrive(cutOff);
+  expect([await staysFor(2500, cutOff), given]).toEqual([true, ['n1']]);
+  expect(await staysFor(1000, { n1: 'refuses' })).toBe(true);
+  expect(await staysFor(4500, { n1: 'is silent', isPartitioned: true })).toBe(false);
 });
 
 it('lets another node stand in for a proxy that hangs, and drains that node once the proxy is back', async () => {

@@ -12,6 +12,8 @@ import { isExposed } from '../../../base/system/bind-address.js';
 import { FileChanges } from '../../../base/system/file-changes.js';
 import { isLoopback } from '../../../base/system/loopback.js';
 import { processHost } from '../../../base/system/process-host.js';
+import { losesAll } from '../../../contracts/faults/link-rule.js';
+import type { NodeFault } from '../../../contracts/faults/node-fault.js';
 import { certificateFaultIn } from '../../../contracts/faults/saved-fault.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import { progressedAtMs, witnessCluster } from '../../../contracts/liveness/cluster-witness.js';
@@ -188,14 +190,14 @@ function readCluster(): ServedCluster & TlsSettings & { readonly clusterSecret: 
     requestTimeoutMs,
     isRestarting: () => isRestartingNodes(home, name),
     progressedAtMs: (id) => progressedAtMs(home.nodeFolder(name, id)),
-    refusesClients,
+    refusesClients: (id) => faultsOf(id).some((part) => part.of === 'clients' && part.rule.type === 'refuse'),
+    isPartitioned: (id) => faultsOf(id).some((part) => part.of === 'links' && losesAll(part.rule)),
     beginGeneration: tryGeneration,
   };
 }
 
-function refusesClients(id: string): boolean {
-  const parts = attempt(() => readFaults(home, name, id))?.flatMap((fault) => fault.parts) ?? [];
-  return parts.some((part) => part.of === 'clients' && part.rule.type === 'refuse');
+function faultsOf(id: string): readonly NodeFault[] {
+  return attempt(() => readFaults(home, name, id))?.flatMap((fault) => fault.parts) ?? [];
 }
 
 /** A full disk must not keep clients from a node that serves. */
