@@ -70,6 +70,10 @@ export function oneName(
   return actualName(only, members, proxy);
 }
 
+export function nodeList(members: readonly string[]): string {
+  return members.filter((id) => !isProxyName(id)).join(', ');
+}
+
 function meansProxy(name: string, members: readonly string[]): boolean {
   return name.toLowerCase() === PROXY_WORD && findChoice(name, members) === undefined;
 }
@@ -141,7 +145,7 @@ export function checkSelector(selector: string, members: readonly string[], hasL
       throw usageError(
         'UNKNOWN_NODE',
         'There is no node "follower".',
-        `Name one follower: the nodes are ${members.join(', ')}. "followers" means all of them.`,
+        `Name one follower: the nodes are ${nodeList(members)}. "followers" means all of them.`,
       );
     // Whoever names a former proxy must not be sent to a voter.
     const meant = isProxyName(name.toLowerCase())
@@ -150,7 +154,7 @@ export function checkSelector(selector: string, members: readonly string[], hasL
     throw usageError(
       'UNKNOWN_NODE',
       `There is no node "${name}".`,
-      `${meant === null ? '' : `Did you mean ${meant}? `}Known nodes: ${members.join(', ')}. Or: ${words.join(', ')}.`,
+      `${meant === null ? '' : `Did you mean ${meant}? `}Known nodes: ${nodeList(members)}. Or: ${words.join(', ')}.`,
     );
   }
 }

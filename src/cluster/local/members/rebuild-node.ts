@@ -13,7 +13,7 @@ import { NEW_REPLICA } from '../../../server/wal/shared/group-folders.js';
 import { wipeLastBatch } from '../../../server/wal/wipe-last-batch.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { NodeActionResult, OnRebuilding } from '../../api/control.js';
-import { refuseMissingProxy } from '../../api/selectors.js';
+import { nodeList, refuseMissingProxy } from '../../api/selectors.js';
 import { answerTimeoutMs, electionMsMax } from '../../api/timeouts.js';
 import { start } from '../nodes/start-actions.js';
 import { awaitWholeShards } from '../nodes/whole-shards.js';
@@ -113,7 +113,7 @@ export function folderAside(dataFolder: string): string {
 function checkRequest(record: ClusterRecord, members: readonly string[], id: string): void {
   if (!members.includes(id)) {
     refuseMissingProxy(id, members);
-    throw usageError('UNKNOWN_NODE', `There is no node "${id}". Nodes: ${members.join(', ')}.`);
+    throw usageError('UNKNOWN_NODE', `There is no node "${id}". Nodes: ${nodeList(members)}.`);
   }
   if (!hasOwnLog(kindOf(record))) requireNoProxy(record, [id], 'rebuild');
   if (kindOf(record).hasSharedLog) return;

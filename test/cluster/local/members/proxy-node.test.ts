@@ -216,3 +216,11 @@ test('a fault strikes the proxy if a selector is "proxy"', async () => {
   expect(await partsOf('isolate proxy')).toEqual(await partsOf('isolate p1'));
   expect(await partsOf('partition n1,proxy')).toEqual(await partsOf('partition n1,p1'));
 });
+
+test('the nodes that an error lists do not include the proxy', async () => {
+  const desk = await deskAfter(KEEPING);
+  const cluster = faultCluster(desk.clusters.open('default'), 1000);
+  await expect(planFault(['isolate', 'n9'], cluster)).rejects.toMatchObject({
+    hint: expect.stringContaining('Known nodes: n1, n2, n3. Or'),
+  });
+});

@@ -9,6 +9,7 @@ import type { Observation } from '../../../../src/ui/dashboard/model/observation
 import { observe } from '../../../../src/ui/dashboard/model/observe.js';
 import { sentenceOf } from '../../../../src/ui/dashboard/model/timeline/timeline.js';
 import { statusLine, toJson } from '../../../../src/ui/dashboard/plain/status-line.js';
+import { faultSentences } from '../../../../src/ui/dashboard/view/panels/fault-sentences.js';
 import {
   event,
   HEALTHY,
@@ -134,4 +135,22 @@ it('counts the proxy as no node, and keeps it off the ring', () => {
     'proxy crashed: its process is gone',
   ]);
   expect(ringMembersOf(state).all).toEqual(['n1', 'n2', 'n3']);
+});
+
+it.each([
+  [['n1'], []],
+  [['n2', 'n3'], ['The endpoint cannot reach n2,n3.']],
+])('says that the proxy is cut off from %s only if it has no majority', (cut, sentences) => {
+  const before = membership();
+  const joined = { ...before, proxy: 'p1', nodes: [...before.nodes, { id: 'p1', port: 7405 }] };
+  const peers = ['n1', 'n2', 'n3'].map((id) => {
+    const condition = cut.includes(id) ? 'cut' : 'ok';
+    return { id, connected: true, sending: condition, receiving: condition } as const;
+  });
+  const state = stateAfter(
+    ...HEALTHY,
+    { type: 'membership', timeMs: NOON_MS + 200, membership: joined },
+    reported('p1', report({ role: 'learner', peers }), 'running', NOON_MS + 300),
+  );
+  expect(faultSentences(state)).toEqual(sentences);
 });

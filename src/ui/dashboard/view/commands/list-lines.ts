@@ -18,6 +18,8 @@ import { type Column, MARK_COLUMNS, tableLines } from '../keys/table.js';
 const WIDE_COLUMNS = 120;
 /** Below this width, the time and the client give way to the command. */
 const NARROW_COLUMNS = 56;
+/** Most commands come through the endpoint, and have that word here. */
+const NODE_COLUMNS = 9;
 const NAME_COLUMNS = 18;
 /** A shorter wait, such as that of a subscription for its start, is not worth the room. */
 const NOTED_BLOCKING_MS = 100;
@@ -78,7 +80,7 @@ function commandFields(
       isWide ? 13 : isNarrow ? 0 : 9,
       own(({ timeMs }) => ({ text: timeOfDay(timeMs).slice(0, isWide ? 12 : 8), dim: true })),
     ],
-    ['NODE', isWide ? 5 : 0, own(({ node }) => node)],
+    ['NODE', isWide ? NODE_COLUMNS : 0, own(({ node }) => node)],
     [
       'CLIENT',
       isWide ? 18 : isNarrow ? 0 : 8,
@@ -133,7 +135,7 @@ function groupFields(groups: readonly CommandGroup[], width: number): readonly F
 function clientFields(rows: readonly ClientRow[], width: number): readonly Field<ClientRow>[] {
   const isWide = width >= WIDE_COLUMNS;
   return [
-    ['NODE', 5, ({ node }) => node],
+    ['NODE', NODE_COLUMNS, ({ node }) => node],
     ['ADDRESS', isWide ? 22 : 8, ({ client }) => (isWide ? client.address : portText(client.address))],
     [
       'NAME',

@@ -1,5 +1,5 @@
 /** The injected faults of a cluster in short sentences: how it is split, links by direction, then single nodes. */
-import { type ClusterState, ownFaults } from '../../model/cluster-state.js';
+import { type ClusterState, isPresent, ownFaults } from '../../model/cluster-state.js';
 import { type Link, type LinkState, linkMatrix } from '../../model/links.js';
 import { groupsOf } from '../../model/partition.js';
 
@@ -9,6 +9,7 @@ export function faultSentences(state: ClusterState): readonly string[] {
   const links = linkMatrix(state).flat();
   return [
     ...(groups === null ? linkSentence('Cut', links, 'cut') : partitionSentence(groups)),
+    ...endpointSentence(state),
     ...linkSentence('Slow', links, 'slow'),
     ...linkSentence('Lossy', links, 'lossy'),
     ...nodeSentences(state),
@@ -17,6 +18,15 @@ export function faultSentences(state: ClusterState): readonly string[] {
 
 function partitionSentence(groups: readonly (readonly string[])[]): readonly string[] {
   return groups.length < 2 ? [] : [`Partition: ${groups.map((group) => group.join()).join(' | ')}.`];
+}
+
+/** The application is on the side of the proxy, which is worth saying if that has no majority. */
+function endpointSentence({ nodes, proxy }: ClusterState): readonly string[] {
+  if (proxy === undefined || !isPresent(proxy)) return [];
+  const cut = proxy.report.peers.filter(({ receiving, sending }) => [receiving, sending].includes('cut'));
+  return 2 * cut.length < nodes.length
+    ? []
+    : [`The endpoint cannot reach ${cut.map(({ id }) => id).join()}.`];
 }
 
 /** `with` means both directions, as in `Slow: n1 with n2; n3 to n1,n2.` */
