@@ -133,8 +133,8 @@ for (const { flags, name, nodes, refusal, ways } of SETUPS) {
           await client.call('HELLO 3');
           await checkInspection(
             client,
-            // The proxy is a peer too. Gateways have no links to each other.
-            name === 'etcd' ? 0 : nodes,
+            // Gateways have no links to each other.
+            name === 'etcd' ? 0 : nodes - 1,
             name !== 'shards' || way === 'the leader' || way === 'a follower',
           );
           if (name !== 'Paxos') await checkSubscribing(client);

@@ -11,7 +11,6 @@ import {
   VerbatimReply,
 } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
-import { isProxyIn } from '../../../contracts/report/membership.js';
 import { shardOfSlot } from '../../../contracts/shards/slots.js';
 import type { Answer } from '../../replica/contract/engine.js';
 import { singleCommand } from '../../store/command.js';
@@ -111,9 +110,10 @@ function shardNameOf({ server }: Caller, topology: Topology): string | number {
 
 /** A frame is held only until it is written, so a link has no more room than it uses. */
 function describeLinks(client: Caller): Reply {
+  const { members, myself } = new Topology(client.server);
   return client.server.information
     .links()
-    .filter(({ peer }) => !isProxyIn(client.server.engine.configuration, peer))
+    .filter(({ peer }) => peer !== myself.id && members.some(({ id }) => id === peer))
     .map(
       ({ createdAtMs, direction, peer, unsentBytes }) =>
         new MapReply([
