@@ -8,7 +8,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { alternately, BenchmarkCluster, requireProgram, timed } from './harness.js';
+import { alternately, BenchmarkCluster, median, requireProgram, timed } from './harness.js';
 
 const SECONDS = Number(process.argv[3] ?? 60);
 const PART_SECONDS = 10;
@@ -37,7 +37,8 @@ async function visitFor(seconds: number, port: number): Promise<number> {
 
 requireProgram('redis-server');
 await BenchmarkCluster.run(async (cluster) => {
-  await cluster.conclave('up');
+  // The harness would otherwise leave the endpoint out.
+  await cluster.conclave('up', '--standalone');
   const endpoint = Number(JSON.parse(await cluster.conclave('env', '--json')).REDIS_PORT);
   const node = cluster.members[0]?.clientPort ?? 0;
   const redisPort = endpoint + 50;
@@ -45,14 +46,14 @@ await BenchmarkCluster.run(async (cluster) => {
   try {
     await once(redis.stdout, 'data');
     await sleep(500);
-    const parts: number[] = [];
-    const before = await visitFor(PART_SECONDS, redisPort);
-    while (parts.length < SECONDS / PART_SECONDS) parts.push(await visitFor(PART_SECONDS, endpoint));
-    const onRedis = (before + (await visitFor(PART_SECONDS, redisPort))) / 2;
-    const mean = parts.length / parts.reduce((sum, time) => sum + 1 / time, 0);
-    const growth = (parts.at(-1) ?? 0) / (parts[0] ?? 0);
+    // The machine's speed varies, so Redis has a short turn after each second.
+    const turns: { own: number; onRedis: number }[] = [];
+    while (turns.length < SECONDS)
+      turns.push({ own: await visitFor(1, endpoint), onRedis: await visitFor(0.25, redisPort) });
+    const ratios = turns.map(({ onRedis, own }) => own / onRedis);
+    const growth = median(ratios.slice(-PART_SECONDS)) / median(ratios.slice(0, PART_SECONDS));
     console.log(
-      `one after another: ${mean.toFixed(0)} µs at the endpoint, ${onRedis.toFixed(0)} µs on Redis; ratio ${(mean / onRedis).toFixed(2)}; last to first 10 s ${growth.toFixed(2)}`,
+      `one after another: ${median(turns.map(({ own }) => own)).toFixed(0)} µs, ${median(ratios).toFixed(2)} times as long as on Redis; last to first 10 s ${growth.toFixed(2)}`,
     );
   } finally {
     redis.kill();
