@@ -63,7 +63,7 @@ export class Admission {
       closeGently(link, scheduler, reply);
       return null;
     }
-    const reason = owners && (await checkOwner(link, first, owners, scheduler));
+    const reason = owners && (await checkOwner(link, first, owners));
     if (reason === null) return link.destroyed ? null : first;
     // A client that has closed its socket cannot read the refusal, so only the log can explain it.
     const advice = reason === UNKNOWN_USER ? '; a client must wait for its first reply before it closes' : '';

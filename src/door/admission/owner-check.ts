@@ -5,7 +5,6 @@
 
 import { errorMessage } from '../../base/errors/user-error.js';
 import type { Link } from '../../base/host/link.js';
-import type { Scheduler } from '../../base/host/scheduler.js';
 import type { FirstBytes } from './first-bytes.js';
 
 /** How long a connection that the lookup has not admitted may still send a proof. */
@@ -22,15 +21,9 @@ export interface Owners {
 }
 
 /** Resolves with the reason for a refusal, or null. A proof that comes late still counts, since a lookup may be slow or fail. */
-export async function checkOwner(
-  link: Link,
-  first: FirstBytes,
-  owners: Owners,
-  scheduler: Scheduler,
-): Promise<string | null> {
-  if (first.bytes !== undefined)
-    return owners.isProof(link, first.bytes) ? null : lookUp(link, owners, scheduler);
-  const lookup = lookUp(link, owners, scheduler);
+export async function checkOwner(link: Link, first: FirstBytes, owners: Owners): Promise<string | null> {
+  if (first.bytes !== undefined) return owners.isProof(link, first.bytes) ? null : lookUp(link, owners);
+  const lookup = lookUp(link, owners);
   const isProven = first.within(PROOF_MS).then((bytes) => bytes !== undefined && owners.isProof(link, bytes));
   return Promise.race([
     isProven.then((is) => (is ? null : lookup)),
@@ -38,13 +31,11 @@ export async function checkOwner(
   ]);
 }
 
-async function lookUp(link: Link, owners: Owners, scheduler: Scheduler): Promise<string | null> {
+async function lookUp(link: Link, owners: Owners): Promise<string | null> {
   const user = await owners.userAt(link).catch(errorMessage);
   if (typeof user === 'string') return `${UNKNOWN_USER} (${user})`;
   if (user === null) return UNKNOWN_USER;
   if (!owners.users.has(user)) return `it comes from the user with id ${user}`;
   // After a reset, the answer may be about a later connection with the same ports. Writing nothing reveals a reset behind unread input.
-  if (!link.destroyed && !link.writableEnded) link.write('');
-  await new Promise<void>((resolve) => scheduler.defer(resolve));
-  return link.destroyed ? UNKNOWN_USER : null;
+  return !link.destroyed && link.write('') ? null : UNKNOWN_USER;
 }
