@@ -49,13 +49,14 @@ function commandsOfPlugin(main) {
 }
 
 /**
- * The only warnings that are expected say that a lazy import of one of these files saves nothing. `FEWER_FILES` below puts them into
+ * The only warnings that are expected say that a lazy import of one of these files saves nothing. The groups below put them into
  * the same file as their importer on purpose.
  */
 const LOADED_EARLY = [
   'src/ui/cli/error-report.ts',
   'src/base/resp/catalog/catalog.ts',
   'src/cluster/api/selectors.ts',
+  'src/cluster/client/cluster-keys.ts',
 ].map((file) => join(root, file));
 
 /** Any other warning fails the build: an import that is not found, for one, would otherwise fail only when a command runs. */
@@ -179,6 +180,24 @@ const FEWER_FILES = {
   },
 };
 
+const IN_LIBRARY = /\/cluster\/library\/worker\.ts$/;
+const IN_COMPLETION = /\/cli\/completion\/main\.ts$/;
+/** The same for what the library's thread imports, since each small file takes a block of the disk. Completion loads only the first. */
+const FEWER_WORKER_FILES = {
+  codeSplitting: {
+    groups: [
+      {
+        name: (id, graph) =>
+          isNeededBy(IN_LIBRARY, id, graph) && isNeededBy(IN_COMPLETION, id, graph) ? 'worker-basics' : null,
+      },
+      {
+        name: (id, graph) =>
+          isNeededBy(IN_LIBRARY, id, graph) && !IN_LIBRARY.test(id) ? 'worker-common' : null,
+      },
+    ],
+  },
+};
+
 /** In a file of its own, the large client for etcd can do without its layout. */
 const GRPC_APART = { codeSplitting: { groups: [{ name: 'grpc', test: /node_modules\/@grpc\// }] } };
 
@@ -297,6 +316,7 @@ const modules = [
     (input) => ({
       ...SMALLER,
       ...(input === cli && { ...COMMON_JS, ...FEWER_FILES }),
+      ...(input === WORKERS && FEWER_WORKER_FILES),
       ...(input === launch && { ...COMMON_JS, dynamicImportInCjs: true }),
       ...(helpers.includes(input) && COMMON_JS),
     }),
