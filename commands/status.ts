@@ -12,7 +12,7 @@ import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
 export default class Status extends BaseCommand {
   static override summary = 'Show the state of a cluster.';
   static override description =
-    'Queries every node; nothing is cached. A narrow terminal leaves out some columns; a pipe and --json have them all. With shards, it also lists those: a replica that is still to come has a plus, one that is to leave a minus. With --watch in a pipe, prints the status again whenever it changes; with --json, one object per line.\n\nWith --check, exits with code 1 if there is no quorum or no leader, also in a single shard, if the endpoint does not answer or is cut off from a shard, if a long script keeps requests waiting, or if etcd has an alarm. Nodes may be down while the others serve. To wait for a state instead, use "conclave wait".';
+    'Queries every node; nothing is cached. A narrow terminal leaves out some columns; a pipe and --json have them all. With shards, it also lists those: a replica that is still to come has a plus, one that is to leave a minus. With --watch in a pipe, prints the status again whenever it changes; with --json, one object per line.\n\nWith --check, exits with code 1 if there is no quorum or no leader, also in a single shard, if the endpoint does not answer or is cut off from a majority or a shard, if a long script keeps requests waiting, or if etcd has an alarm. Nodes may be down while the others serve. To wait for a state instead, use "conclave wait".';
   static override examples = [
     '<%= config.bin %> status',
     '<%= config.bin %> status --watch',

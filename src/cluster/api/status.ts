@@ -202,7 +202,9 @@ export interface ClusterStatus extends Mode {
   readonly placementAlgorithm?: number;
   /** In order. A Raft cluster without shards has the one shard 0; the other engines have none. */
   readonly shards: readonly ShardStatus[];
-  /** Present if faults cut the endpoint off from the leaders of some shards, but not of all: the ids of those shards. */
+  /** Present without shards, if faults cut the endpoint off from every majority. */
+  readonly endpointCutOff?: true;
+  /** Present with shards, if faults cut the endpoint off from the leaders of some: the ids of those shards. */
   readonly shardsCutOff?: readonly ShardId[];
   /** Present if faults for single commands are in force; each has its number of strikes. */
   readonly commandFaults?: readonly ClusterFault[];
@@ -307,9 +309,9 @@ export function canServe(status: ClusterStatus): boolean {
   const isLed = !ENGINES[engine].hasLeader || leader !== null || leaderUnknown;
   // An alarm of any member makes etcd refuse writes.
   const isBlocked = longScripts !== undefined || nodes.some(({ etcd }) => (etcd?.alarms.length ?? 0) > 0);
-  const hasAllShards =
-    sharding === undefined || (shards.every(isServing) && status.shardsCutOff === undefined);
-  return quorum && isLed && hasAllShards && !isBlocked && endpoint?.reachable !== false;
+  const hasAllShards = sharding === undefined || shards.every(isServing);
+  const isCutOff = status.endpointCutOff === true || status.shardsCutOff !== undefined;
+  return quorum && isLed && hasAllShards && !isBlocked && !isCutOff && endpoint?.reachable !== false;
 }
 
 /** For example `2 of 3 nodes answer`. The status of a start still has the proxy among its nodes. */

@@ -48,17 +48,22 @@ export function describeShards(
   ];
 }
 
-/** A partition can leave the majority of a shard on the other side. A proxy that reaches no shard loses its clients to a node. */
-export function shardsCutOff(
+/** A partition can leave the endpoint on one side, and the majority of the cluster or of a shard on the other. */
+export function cutOffOfEndpoint(
+  record: ClusterRecord,
   nodes: readonly ObservedNode[],
   shards: readonly ShardStatus[],
-): Pick<ClusterStatus, 'shardsCutOff'> {
+): Pick<ClusterStatus, 'endpointCutOff' | 'shardsCutOff'> {
   const reports = reportsOf(nodes);
   const proxy = reports.find((report) => isProxyIn(report, report.id));
-  const far = shards.filter(({ leader }) =>
-    reports.some((report) => proxy && report.id === leader && !canExchange(proxy, report)),
-  );
-  return far.length === 0 || far.length === shards.length ? {} : { shardsCutOff: far.map(({ id }) => id) };
+  const isFar = (id: string | null): boolean =>
+    reports.some((report) => proxy && report.id === id && !canExchange(proxy, report));
+  if (record.sharding === undefined) {
+    const voters = votingMembersOf(record);
+    return 2 * voters.filter(isFar).length < voters.length ? {} : { endpointCutOff: true };
+  }
+  const far = shards.filter(({ leader }) => isFar(leader));
+  return far.length === 0 ? {} : { shardsCutOff: far.map(({ id }) => id) };
 }
 
 /** Empty for a cluster without zones. */

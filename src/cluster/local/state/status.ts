@@ -54,7 +54,7 @@ import {
   reportsOf,
 } from './observed-node.js';
 import { otherVersionsOf } from './other-versions.js';
-import { describeShards, shardsCutOff, zoneStatus } from './shard-status.js';
+import { cutOffOfEndpoint, describeShards, zoneStatus } from './shard-status.js';
 
 export { hasStarted, type ObservedNode, reportsOf };
 
@@ -289,7 +289,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
     ...status,
     ...zoneStatus(record, nodes, electoratesAmong(nodes)),
     shards,
-    ...shardsCutOff(nodes, shards),
+    ...cutOffOfEndpoint(record, nodes, shards),
   };
 }
 

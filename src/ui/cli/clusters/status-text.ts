@@ -211,12 +211,13 @@ function formatProxy(proxy: ProxyStatus | undefined, ofEndpoint: NodeProcessStat
 }
 
 function proxyNotes(
-  { endpoint, nodes, shards, shardsCutOff }: ClusterStatus,
+  { endpoint, endpointCutOff, nodes, shards, shardsCutOff }: ClusterStatus,
   option: string,
 ): readonly string[] {
   const proxy = endpoint?.proxy;
   if (proxy === undefined) return [];
   const faults = (proxy.faults ?? []).map((fault) => `proxy: ${fault}`);
+  if (endpointCutOff) faults.push('Applications get errors: the endpoint is cut off from a majority.');
   if (shardsCutOff !== undefined)
     faults.push(
       `Applications get errors: the endpoint is cut off from ${nameShards(shards.filter(({ id }) => shardsCutOff.includes(id)))}.`,
