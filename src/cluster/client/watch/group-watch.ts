@@ -107,7 +107,11 @@ export class GroupWatch {
     const { host, members, shard, timeoutMs } = this.options;
     const { signal } = this;
     const failed = [...this.failures.keys()];
-    const nodes = members().toSorted((one, other) => failed.indexOf(one.id) - failed.indexOf(other.id));
+    const given = members();
+    // The proxy is no node to users, so it serves a watch only if they have named it alone.
+    const nodes = given
+      .filter(({ role }) => role !== 'proxy' || given.length === 1)
+      .toSorted((one, other) => failed.indexOf(one.id) - failed.indexOf(other.id));
     const open = nodes.filter(({ id }) => !isFinal(this.failures.get(id)));
     const failure = [...this.failures.values()].find(isFinal) ?? this.lastFailure;
     const hasTriedAll = open.every(({ id }) => this.failures.has(id));

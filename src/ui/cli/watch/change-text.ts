@@ -1,8 +1,10 @@
 /** The changes of a watch, for people and for programs. */
+
 import { toJsonField } from '../../../base/text/binary-text.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { toPrintable, visible } from '../../../base/text/printable.js';
 import { type KeyChange, revisionText, type WatchState } from '../../../cluster/api/changes.js';
+import { processName } from '../../../contracts/members/proxy-name.js';
 
 /** Fields are separated by tabs, which a key or value never shows. */
 export function changeLine(change: KeyChange, paint: Paint): string {
@@ -20,6 +22,6 @@ export function changeToJson({ initial, key, position, revision, shard, type, va
 export function stateLine(state: WatchState): string {
   if (state.kind === 'lost') return `Looking for another node: ${visible(state.reason)}\n`;
   return state.revisions === undefined
-    ? `Watching on ${state.node}, after revision ${state.revision}.\n`
-    : `Watching ${state.revisions.length} shards on ${state.node}.\n`;
+    ? `Watching on ${processName(state.node)}, after revision ${state.revision}.\n`
+    : `Watching ${state.revisions.length} shards on ${processName(state.node)}.\n`;
 }
