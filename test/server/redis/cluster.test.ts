@@ -104,6 +104,16 @@ it('does not list connected nodes that are not members, but can disturb the link
   expect(await client.call('FAULT LINK n9 BOTH CUT')).toBe('OK');
 });
 
+it('names its port as one for TLS, and has no other, if it speaks TLS', async () => {
+  const host = await startHost({ configuration: { tls: true } });
+  const client = await host.connect();
+  await client.call('HELLO 3');
+  const [{ nodes }] = (await client.call('CLUSTER SHARDS')) as [{ nodes: object[] }];
+  expect(nodes[0]).toHaveProperty('tls-port', host.port);
+  expect(nodes[0]).not.toHaveProperty('port');
+  expect(await client.call('CONFIG GET port tls-port')).toEqual({ port: '0', 'tls-port': `${host.port}` });
+});
+
 it('reports its shard, its state and the slots of keys', async () => {
   const host = await startHost();
   const client = await host.connect();

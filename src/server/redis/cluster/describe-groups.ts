@@ -24,7 +24,7 @@ export function describeShards(client: Viewer, topology: Topology): Reply {
   const describe = (member: MemberAddress, role: string, offset: number): Reply =>
     new MapReply([
       ['id', nodeHash(client, member.id)],
-      ['port', member.clientPort],
+      [client.server.configuration.tls ? 'tls-port' : 'port', member.clientPort],
       ['ip', member.host],
       ['endpoint', member.host],
       ['role', role],

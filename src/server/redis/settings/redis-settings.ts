@@ -242,7 +242,7 @@ export const REFUSED_SETTINGS: ReadonlyMap<string, string> = new Map([
   ...withReason('conclave takes its password from --password-file', 'requirepass'),
   ...withReason('conclave takes its address from --bind and --port', 'bind bind-source-addr port'),
   ...withReason(
-    'conclave does not support TLS',
+    'conclave takes its settings for TLS from --tls and the flags that begin with it',
     `tls-auth-clients tls-auth-clients-user tls-ca-cert-dir tls-ca-cert-file tls-cert-file tls-ciphers tls-ciphersuites
     tls-client-cert-file tls-client-key-file tls-client-key-file-pass tls-cluster tls-dh-params-file tls-key-file
     tls-key-file-pass tls-port tls-prefer-server-ciphers tls-protocols tls-replication tls-session-cache-size

@@ -133,7 +133,8 @@ function inForce(client: SettingsViewer): Readonly<Record<string, string | numbe
     maxclients: connectionsMax,
     maxmemory: engine.memory?.dataBytesMax ?? 0,
     [NOTIFICATIONS]: notifications.setting,
-    port: portOf(client),
+    port: configuration.tls ? 0 : portOf(client),
     requirepass: configuration.password === null ? '' : '(set)',
+    'tls-port': configuration.tls ? portOf(client) : 0,
   };
 }
