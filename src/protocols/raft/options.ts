@@ -21,7 +21,7 @@ export interface SnapshotChunk {
 export interface ProxyLeaseOptions {
   /** Whether a learner of this name may get a lease; the same on all nodes. */
   readonly includes: (learner: NodeId) => boolean;
-  /** The clock by which this node, as the leader, changes the machine without a request, such as when keys expire. */
+  /** The clock by which this node, as the leader, changes the machine without a request, such as when keys expire. A proxy reads its own. */
   readonly wallMs: () => number;
 }
 

@@ -12,6 +12,8 @@ interface HeldLease {
   readonly endsMs: number;
   /** The leader's wall clock is at most this far ahead of `nowMs`. */
   readonly leaderWallAheadMs: number;
+  /** The same for the proxy's own wall clock, which also counts the time in which the machine sleeps. */
+  readonly leaderWallSkewMs: number;
 }
 
 export class LeaseState {

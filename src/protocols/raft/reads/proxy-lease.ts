@@ -17,7 +17,8 @@
  *    A proxy whose removal is committed has no lease, because a leader has no acknowledgements from a node that it is removing.
  * 5. The proxy reads alone only if it has applied its whole log. Any other entry may be committed without its knowledge.
  * 6. A key's expiry is a write too, but its entry follows only once the leader's clock has passed its time. So a grant has that clock,
- *    and the proxy asks the leader whenever a key may be due by it.
+ *    and the proxy asks the leader whenever a key may be due by it. While the machine sleeps, only wall clocks run. So the proxy
+ *    advances the leader's clock by its monotonic clock or by its wall clock, whichever has gone further since its request.
  *
  * Beyond what the proof needs, a lease ends no later than the leader's, and as soon as the proxy loses its leader or a connection. So
  * a cluster that has lost its majority answers reads no longer at the proxy than at the leader.
@@ -26,6 +27,7 @@ import type { LogIndex, NodeId } from '../../consensus/types.js';
 import type { ProxyLease } from '../messages.js';
 import type { RaftState } from '../state.js';
 import { hasLease } from './lease.js';
+import type { ForwardedReads } from './read-queue.js';
 
 /** The leader is about to answer `to` with `index`. A proxy that lags gets no lease, because it would hold up every write. */
 export function grantLease(state: RaftState, to: NodeId, index: LogIndex): ProxyLease | null {
@@ -67,11 +69,20 @@ export function mayAwaitProxy({ commitIndex, lease, log }: RaftState): boolean {
   return lease !== null && lease.granted.size > 0 && commitIndex < log.lastIndex;
 }
 
-/** The answer to a request that this node sent at `askedMs` has `index` and a lease. */
-export function takeLease({ lease }: RaftState, grant: ProxyLease, index: LogIndex, askedMs: number): void {
+/** The answer to a request of this node has `index` and a lease. */
+export function takeLease(
+  { lease }: RaftState,
+  { durationMs, leaderWallMs }: ProxyLease,
+  index: LogIndex,
+  { askedMs, askedWallMs }: ForwardedReads,
+): void {
   if (lease === null) return;
-  const endsMs = askedMs + grant.durationMs;
-  lease.held = { index, endsMs, leaderWallAheadMs: grant.leaderWallMs - askedMs };
+  lease.held = {
+    index,
+    endsMs: askedMs + durationMs,
+    leaderWallAheadMs: leaderWallMs - askedMs,
+    leaderWallSkewMs: leaderWallMs - askedWallMs,
+  };
 }
 
 export function dropLease({ lease }: RaftState): void {
@@ -81,8 +92,10 @@ export function dropLease({ lease }: RaftState): void {
 /** See `RaftCore.leaderWallMsUnderLease`. */
 export function leaderWallMsUnderLease({ appliedIndex, lease, log, role }: RaftState): number | null {
   if (lease === null || lease.held === null || role !== 'learner') return null;
-  const { endsMs, index, leaderWallAheadMs } = lease.held;
+  const { endsMs, index, leaderWallAheadMs, leaderWallSkewMs } = lease.held;
   if (appliedIndex < index || appliedIndex < log.lastIndex) return null;
   const nowMs = lease.options.nowMs();
-  return nowMs < endsMs ? nowMs + leaderWallAheadMs : null;
+  const { proxies } = lease.options;
+  if (nowMs >= endsMs || proxies === undefined) return null;
+  return Math.max(nowMs + leaderWallAheadMs, proxies.wallMs() + leaderWallSkewMs);
 }

@@ -26,6 +26,8 @@ export interface ForwardedReads {
   readonly contexts: readonly number[];
   /** By the clock of leases; 0 without them. */
   readonly askedMs: number;
+  /** By the wall clock; 0 without leases for proxies. */
+  readonly askedWallMs: number;
   waitedTicks: number;
 }
 

@@ -34,7 +34,8 @@ export function forwardReads(state: RaftState): void {
     reads.forwardedCount += 1;
     const context = reads.forwardedCount;
     const askedMs = state.lease?.options.nowMs() ?? 0;
-    reads.forwarded.set(context, { contexts: reads.toForward, askedMs, waitedTicks: 0 });
+    const askedWallMs = state.lease?.options.proxies?.wallMs() ?? 0;
+    reads.forwarded.set(context, { contexts: reads.toForward, askedMs, askedWallMs, waitedTicks: 0 });
     const { incarnation } = state.options;
     const { groupId, from, term } = state.addressed(leader);
     state.send({ groupId, from, to: leader, term, type: 'readIndex', incarnation, context });
@@ -63,7 +64,7 @@ export function handleReadIndexResponse(state: RaftState, message: ReadIndexResp
     refuseOwn(state, forwarded.contexts, message.refused);
     return;
   }
-  if (message.lease !== undefined) takeLease(state, message.lease, message.index, forwarded.askedMs);
+  if (message.lease !== undefined) takeLease(state, message.lease, message.index, forwarded);
   for (const context of forwarded.contexts) reads.ready.push({ context, index: message.index });
 }
 

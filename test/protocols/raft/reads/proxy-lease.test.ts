@@ -11,10 +11,10 @@ const PROXY = 'n4';
 
 /** n1 leads, and the lease that it assumed for its predecessors is over. The clock stands still, whatever the ticks do. */
 function cluster({ voting = ['n1', 'n2', 'n3'], learners = [PROXY], heartbeatTicks = 1 } = {}) {
-  const clock = { nowMs: 0 };
+  const clock = { nowMs: 0, sleptMs: 0 };
   const proxies = {
     includes: (id: string) => id === PROXY,
-    wallMs: () => WALL_MS + clock.nowMs,
+    wallMs: () => WALL_MS + clock.nowMs + clock.sleptMs,
   };
   const lease = { durationMs: LEASE_MS, nowMs: () => clock.nowMs, proxies };
   const configuration = { ...voters(...voting), learners };
@@ -70,6 +70,16 @@ describe('a proxy', () => {
     expect(proxy.core.leaderWallMsUnderLease).toBe(WALL_MS + 60 + 60);
     clock.nowMs = LEASE_MS;
     expect(readsAlone()).toBe(false);
+  });
+
+  it('adds a sleep of the machine to the clock of the leader, even if the grant was on its way', () => {
+    const { clock, leader, network, proxy } = cluster();
+    proxy.core.requestRead(1);
+    proxy.turn();
+    for (const request of proxy.outbox.splice(0)) leader.core.step(request);
+    clock.sleptMs = 5000;
+    network.settle();
+    expect(proxy.core.leaderWallMsUnderLease).toBe(WALL_MS + 5000);
   });
 
   it('has a lease that ends no later than that of the leader', () => {

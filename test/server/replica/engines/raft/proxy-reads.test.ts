@@ -60,6 +60,21 @@ it('a proxy shows no key whose time is over by the clock of the leader, whatever
   expect(cluster.readAlone('GET k')).toBeUndefined();
 });
 
+it.each([
+  ['a key', 'SET k v PX 5000', 'GET k'],
+  ['a field', 'HSETEX h PX 5000 FIELDS 1 f v', 'HGET h f'],
+])('a proxy does not show %s whose time ran out while the machine slept', async (_, write, read) => {
+  const cluster = await leased();
+  cluster.node('n1').clock.jump(3_600_000);
+  await cluster.ask('p1', 'HSET h kept v', write);
+  await cluster.pass(LEASE_MS);
+  await cluster.ask('p1', read);
+  expect(cluster.readAlone(read)).toBe('v');
+  for (const id of ['n1', 'n2', 'n3', 'p1']) cluster.node(id).clock.jump(5000);
+  expect(cluster.readAlone(read)).toBeUndefined();
+  expect(await cluster.ask('p1', read)).toEqual([null]);
+});
+
 it('a proxy learns at once that a jump of that clock has made a key due', async () => {
   const cluster = await leased('SET k v PX 5000');
   cluster.node('n1').clock.jump(5001);
