@@ -109,6 +109,7 @@ In a pipe, prints one event per line; with --json, as JSON.`;
     return new LiveClusters(clusters, {
       timeoutMs,
       isPatient: flags.timeout === undefined,
+      wanted: (name) => this.wantedByFile(name),
       openSession:
         panel && ((cluster, wake) => panel.openPanelSession({ ...session, cluster, wake, canSwitch: true })),
     });

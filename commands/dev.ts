@@ -13,6 +13,7 @@ import type { Backend } from '../src/cluster/api/backend.js';
 import { clusterOption, DAEMON_CONNECT_MS, type Daemons } from '../src/cluster/api/clusters.js';
 import { bracketed, environmentOf, programEnvironmentOf } from '../src/cluster/api/environment.js';
 import { awaitMistakes } from '../src/cluster/api/tls.js';
+import { isClusterChosen, withOrigin } from '../src/cluster/settings/left-variables.js';
 import { type ClusterEvent, isSample } from '../src/contracts/trace/events.js';
 import { settingFlags } from '../src/ui/cli/clusters/setting-flags.js';
 import { formatLoaded, StartCommand } from '../src/ui/cli/clusters/up-command.js';
@@ -57,6 +58,8 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     const stdio = inheritedDescriptors();
     const request = { ...(await this.wanted(flags, raw)), purpose: 'dev' } as const;
     const { name } = request;
+    const isChosen = this.typedFlags.includes('cluster') || isClusterChosen(process.env, this.left);
+    this.dropLeftVariables();
     const notes = new DevNotes(this.clusters.settings, (text) => this.remark(text));
     const use = await this.clusters.join(name);
     try {
@@ -84,7 +87,10 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       }
       this.remark(ready);
       const mark = randomUUID();
-      const environment = withMark({ ...process.env, ...variables }, mark);
+      const environment = withMark(
+        { ...process.env, ...withOrigin(variables, this.clusters, isChosen) },
+        mark,
+      );
       const { interruption } = await this.runCommand({ command, stdio, environment });
       if (interruption === null) await awaitMistakes(backend);
       await notes.end();

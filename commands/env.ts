@@ -6,8 +6,8 @@ import { visible } from '../src/base/text/printable.js';
 import type { Backend } from '../src/cluster/api/backend.js';
 import { clusterOption, type UpRequest } from '../src/cluster/api/clusters.js';
 import { environmentOf, withHost } from '../src/cluster/api/environment.js';
+import { isClusterChosen, withOrigin } from '../src/cluster/settings/left-variables.js';
 import { BaseCommand, type GlobalFlags } from '../src/ui/cli/base-command.js';
-import { wantedCluster } from '../src/ui/cli/clusters/wanted-cluster.js';
 import {
   dotenvWarning,
   exportText,
@@ -18,6 +18,7 @@ import {
 import { ignored, ignoredGlobals, UNDER_JSON } from '../src/ui/cli/flags/ignored-flags.js';
 import { reading } from '../src/ui/cli/flags/value-flags.js';
 import type { DescribedProject } from '../src/ui/cli/project/project-keys.js';
+import { wantedCluster } from '../src/ui/cli/wanted-cluster.js';
 
 /** Without an endpoint, only the processes matter, so a node that hangs must not delay the command. */
 const LOOK_MS = 100;
@@ -25,7 +26,7 @@ const LOOK_MS = 100;
 export default class Env extends BaseCommand {
   static override summary = 'Print environment variables with the addresses of a cluster.';
   static override description =
-    'Prints commands for your shell that set the variables of "conclave run": REDIS_URL, REDIS_HOST, REDIS_PORT and REDIS_PASSWORD for Redis clients (the endpoint, or after --no-endpoint the first node), CONCLAVE_NODES with the addresses of all nodes, and CONCLAVE_CLUSTER and CONCLAVE_HOME for later conclave commands. If there is a password and the output goes to a file, it makes the file readable only by its owner.\n\nIn a project, it also sets the variables of "env" in conclave.config.json. Before the first start there, it reserves the address that the cluster will get.';
+    'Prints commands for your shell that set the variables of "conclave run": REDIS_URL, REDIS_HOST, REDIS_PORT and REDIS_PASSWORD for Redis clients (the endpoint, or after --no-endpoint the first node), CONCLAVE_NODES with the addresses of all nodes, and CONCLAVE_CLUSTER, CONCLAVE_HOME and CONCLAVE_ENV for later conclave commands. In the folder of another project, those commands ignore the variables, and this command replaces them. If there is a password and the output goes to a file, it makes the file readable only by its owner.\n\nIn a project, it also sets the variables of "env" in conclave.config.json. Before the first start there, it reserves the address that the cluster will get.';
   static override examples = [
     'eval "$(<%= config.bin %> env)"',
     '<%= config.bin %> env --shell fish | source',
@@ -54,6 +55,7 @@ export default class Env extends BaseCommand {
 
   async run(): Promise<Readonly<Record<string, string>>> {
     const { flags } = await this.parse(Env);
+    this.warnsOfLeft = false;
     const project = await this.readableProject(flags);
     const isNew =
       project !== null && project.settings.endpoint !== false && this.clusters.find(project.cluster) === null;
@@ -68,12 +70,23 @@ export default class Env extends BaseCommand {
         `Add it: conclave up --${backend?.sharding ? 'endpoint' : 'standalone'}${backend ? clusterOption(backend) : ''}`,
       );
     const seen = flags.host === undefined ? address : withHost(address, flags.host);
-    const variables = environmentOf(seen, this.clusters.files.folder, project?.env);
+    const own = environmentOf(seen, this.clusters.files.folder, project?.env);
+    const stale = Object.entries(this.left?.values ?? {}).filter(([name]) => !Object.hasOwn(own, name));
+    // JSON and dotenv cannot remove a variable, so its origin must stay known.
+    const kept = this.jsonEnabled() || flags.shell === 'dotenv' ? Object.fromEntries(stale) : {};
+    const isChosen = !this.typedFlags.includes('cluster') && isClusterChosen(process.env, this.left);
+    const variables = withOrigin(own, this.clusters, isChosen, kept);
     // This fails for processes that are too old, and must do so before any output.
     if (backend !== null) await this.warnOfState(backend, flags.host);
     if (address.password !== null && this.context.makeOutputPrivate?.())
       this.remark('The file has the password, so it is now readable only by its owner.\n');
-    this.print(exportText(variables, flags.shell));
+    this.print(
+      exportText(
+        variables,
+        flags.shell,
+        stale.map(([name]) => name),
+      ),
+    );
     if (flags.shell === 'dotenv') this.remark(dotenvWarning(variables));
     if (backend === null)
       this.remark('The cluster does not exist yet. It gets this address when you run: conclave dev\n');

@@ -10,6 +10,7 @@ import { TRUST_VARIABLES } from '../src/cluster/api/environment.js';
 import { PROJECT_FILE, type Project, readSwitch } from '../src/cluster/api/settings.js';
 import { FILE_BYTES_MAX, INIT_REACH } from '../src/cluster/discovery/limits.js';
 import type { Survey } from '../src/cluster/discovery/survey.js';
+import { isClusterChosen } from '../src/cluster/settings/left-variables.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { WITHOUT_CLUSTER } from '../src/ui/cli/flags/ignored-flags.js';
 import { formatObstacles } from '../src/ui/cli/init/obstacle-text.js';
@@ -91,12 +92,16 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
     return { file, variables: survey.findings.map(describeFinding), obstacles: survey.obstacles };
   }
 
-  /** `eval "$(conclave env)"` leaves the variable in a shell, even after its cluster is deleted. */
+  /** What `env` has left in the shell before the project began does not count in it. */
   private warnOfOverride(folder: string): void {
     const named = process.env.CONCLAVE_CLUSTER;
     const { project, unusableProject } = this.clusters.settings;
     const known = project ?? unusableProject;
-    if (!named || (known?.folder === folder && known.cluster === named)) return;
+    if (
+      !named ||
+      (known?.folder === folder ? known.cluster === named : !isClusterChosen(process.env, this.left))
+    )
+      return;
     this.warning(
       `CONCLAVE_CLUSTER overrides the project, so commands in this shell use\nthe cluster "${visible(named)}". To use that of the project: unset CONCLAVE_CLUSTER`,
     );

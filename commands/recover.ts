@@ -31,6 +31,7 @@ Refused while the cluster and each of its shards has a majority, or could have o
     const { flags } = await this.parse(Recover);
     const backend = this.backend(flags);
     const control = controlOf(backend);
+    const wanted = await this.wantedByFile(backend.name);
     const timeoutMs = this.timeoutMs(flags);
     const survivor = await this.context.interruptible((signal) =>
       control.examineSurvivor(flags.from ?? null, { timeoutMs, signal }),
@@ -42,7 +43,7 @@ Refused while the cluster and each of its shards has a majority, or could have o
       await this.confirm(question);
     }
     const status = await this.context.interruptible((signal) =>
-      control.recover(survivor, { timeoutMs, signal }),
+      control.recover(survivor, { timeoutMs, signal }, wanted),
     );
     this.print(nextStepText(backend, survivor));
     return status;

@@ -221,6 +221,8 @@ export const FOUNDATIONS = {
     'familiar-words.ts',
     'surplus-words.ts',
     'familiar-command.ts',
+    'given-password.ts',
+    'wanted-cluster.ts',
     'base-command.ts',
     'keys',
     'backup',

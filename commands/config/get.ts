@@ -2,8 +2,8 @@
 import { string } from '@oclif/core/args';
 import { visible } from '../../src/base/text/printable.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
-import { type ListedSetting, settingsWithin } from '../../src/ui/cli/clusters/wanted-cluster.js';
 import { SHOWING_SETTINGS } from '../../src/ui/cli/flags/ignored-flags.js';
+import { type ListedSetting, settingsWithin } from '../../src/ui/cli/wanted-cluster.js';
 
 export default class ConfigGet extends BaseCommand {
   static override summary = 'Print a setting.';

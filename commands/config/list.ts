@@ -3,8 +3,8 @@
 import { visible } from '../../src/base/text/printable.js';
 import { formatTable } from '../../src/base/text/table.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
-import { type ListedSetting, settingsWithin } from '../../src/ui/cli/clusters/wanted-cluster.js';
 import { SHOWING_SETTINGS } from '../../src/ui/cli/flags/ignored-flags.js';
+import { type ListedSetting, settingsWithin } from '../../src/ui/cli/wanted-cluster.js';
 
 export default class ConfigList extends BaseCommand {
   static override summary = 'List all settings.';

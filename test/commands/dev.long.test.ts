@@ -312,6 +312,34 @@ test('in a project, commands under run reach the temporary cluster without a war
   expect([stderr, clusters.names()]).toEqual(['', []]);
 });
 
+test('the variables of env and dev reach neither the commands nor the programs of another project', async () => {
+  const shop = new Checkout(
+    { nodes: 1, tls: true, env: { JOBS_REDIS_URL: `\${REDIS_URL}/1` } },
+    conclave.home,
+  );
+  const blog = new Checkout({ nodes: 1, env: { REDIS_URL: null } }, conclave.home);
+  const library = `require(${JSON.stringify(join(ROOT, 'dist/library/index.js'))}).connect().then(async (keys) => { console.log(await keys.exec('GET', 'owner')); await keys.close(); })`;
+  const script = `set -e
+    conclave() { "$0" "$RUN" "$@"; }
+    show='echo "$CONCLAVE_CLUSTER $JOBS_REDIS_URL$REDIS_URL$REDIS_CA_FILE"'
+    eval "$(conclave env)"
+    conclave run --nodes 1 -- sh -c 'echo "run $JOBS_REDIS_URL$REDIS_CA_FILE"'
+    conclave dev -- sh -c 'cd "$BLOG"; "$0" "$RUN" dev -- sh -c "$1"' "$0" "$show"
+    conclave dev -c "$CONCLAVE_CLUSTER" -- sh -c 'cd "$BLOG"; "$0" "$RUN" config get cluster' "$0"
+    cd "$BLOG"
+    conclave up >&2
+    conclave repl -e 'SET owner blog' >&2
+    conclave lock job -- sh -c "$show"
+    "$0" -e "$1"`;
+  const stdout = execFileSync('sh', ['-c', script, process.execPath, library], {
+    cwd: shop.folder,
+    env: { ...process.env, CONCLAVE_HOME: conclave.home.folder, RUN: SELF[1], BLOG: blog.folder },
+    encoding: 'utf8',
+    stdio: 'pipe',
+  });
+  expect(stdout.split('\n')).toEqual(['run ', `${blog.cluster} `, shop.cluster, ' ', 'blog', '']);
+});
+
 test('in a project, advice about the cluster "default" names it', async () => {
   const { stderr } = await conclave.run(['status', '-c', 'default'], { cwd: new Checkout({}).folder });
   expect(stderr).toContain('conclave up -c default');

@@ -9,7 +9,7 @@ import type { Backend, NamedCluster } from './backend.js';
 import type { NodeFailure, Patience, StartPatience } from './control.js';
 import type { ClusterAddress } from './environment.js';
 import type { Operation } from './operation.js';
-import type { Settings } from './settings.js';
+import type { Settings, WantedCluster } from './settings.js';
 import type { ClusterStatus, EndpointStatus } from './status.js';
 
 export interface ListedCluster {
@@ -35,13 +35,6 @@ export interface ListedCluster {
   readonly problem: string | null;
 }
 
-/** What a cluster remembers of its project, to notice changes of the file. */
-export interface ProjectSummary {
-  readonly folder: string;
-  readonly keys: readonly string[];
-  readonly data: readonly string[];
-}
-
 /** A setting from which the cluster differs, and which a start cannot apply. `hint` is the remedy. */
 export interface Difference {
   readonly key: string;
@@ -51,14 +44,8 @@ export interface Difference {
   readonly isRemoved?: true;
 }
 
-export interface UpRequest {
+export interface UpRequest extends WantedCluster {
   readonly name: string;
-  /** An existing cluster must have these values, or get them now. Loading `data` implies `wait`. */
-  readonly settings: ClusterSettings;
-  /** The values of a new cluster for what `settings` leaves open. */
-  readonly defaults?: ClusterSettings;
-  /** The content of the `password-file` in `settings`, or a password that the caller has chosen. */
-  readonly password?: string | undefined;
   /** Where the search for the ports of a new cluster starts; undefined: at the user's `base-port`. */
   readonly firstPort?: number;
   /** The nodes of a new cluster never sync. Only for one that is deleted when its owner ends. */
@@ -67,9 +54,7 @@ export interface UpRequest {
   readonly isNew?: true;
   /** Saved with a new cluster, as an operation that this process is working on. */
   readonly operation?: Operation;
-  /** The values of `usedKeys` in this request come from the project's file, so an existing cluster need not match them. */
-  readonly project?: { readonly summary: ProjectSummary; readonly usedKeys: readonly string[] };
-  /** By default the cluster runs until `down`. For `dev` and `wake`, it runs while it has users. `wake` and `recover` load no data. */
+  /** By default the cluster runs until `down`. For `dev` and `wake`, it runs while it has users. `wake` and `recover` load no data, and apply only what nodes read at their start. */
   readonly purpose?: 'dev' | 'wake' | 'recover';
   /** False: return as soon as the processes have started. */
   readonly wait: boolean;
@@ -309,8 +294,12 @@ export interface Clusters {
    * stops and rests, unless a plain `up` has asked for it.
    */
   join(name: string): Promise<ClusterUse>;
-  /** Like `join`, and starts the cluster if it rests. Null if the cluster does not depend on its users. */
-  wake(name: string, options: UpOptions): Promise<ClusterUse | null>;
+  /** Like `join`, and starts the cluster if it rests, as `wanted` then says. Null if the cluster does not depend on its users. */
+  wake(
+    name: string,
+    options: UpOptions,
+    wanted?: () => Promise<WantedCluster | undefined>,
+  ): Promise<ClusterUse | null>;
   /** What the starts and stops of nodes in this process have to tell the user, such as a change of ports. Each text comes once, in whole lines. */
   takeNotices(): readonly string[];
   /** Registers a running etcd cluster under a new name. */

@@ -6,6 +6,7 @@ import type { Relocation, ShardMove } from '../../contracts/shards/moves.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { FaultControl } from './faults/fault-control.js';
 import type { Recorder } from './recorder.js';
+import type { WantedCluster } from './settings.js';
 import type { ClusterStatus, Leadership, ShardTransfer } from './status.js';
 import type { OnUpgradeStep, UpgradeResult } from './upgrade.js';
 
@@ -228,7 +229,7 @@ export interface Control {
   /** Starts the node if it is down; null: the one with the newest data. Throws `HAS_MAJORITY` if nothing has to be lost. */
   examineSurvivor(node: string | null, patience: Patience): Promise<Survivor>;
   /** Gives up all other nodes, and resolves once the survivor is a cluster of its own, under the same name. */
-  recover(survivor: Survivor, patience: Patience): Promise<ClusterStatus>;
+  recover(survivor: Survivor, patience: Patience, wanted?: WantedCluster): Promise<ClusterStatus>;
   /** The leader transfers its leadership to the follower that is most up to date. Resolves once that one leads. */
   stepDown(patience: Patience, shard?: ShardId): Promise<Leadership>;
   /** Throws if `rebuild` would refuse the node, before the user is asked whether to delete its data. */

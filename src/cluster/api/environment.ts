@@ -23,6 +23,9 @@ export const CA_PLACEHOLDER = `\${REDIS_CA_FILE}`;
 /** By these, a program trusts conclave's certificate. */
 export const TRUST_VARIABLES: readonly string[] = ['REDIS_CA_FILE', 'NODE_EXTRA_CA_CERTS'];
 
+/** It says which variables `env` or `dev` has set, and where. If it is empty, the cluster counts in every folder. */
+export const ORIGIN_VARIABLE = 'CONCLAVE_ENV';
+
 /** `home`: the folder of conclave, for commands that the program runs. */
 export function environmentOf(
   cluster: ClusterAddress,
@@ -80,7 +83,7 @@ export function programEnvironmentOf(
 ): Readonly<Record<string, string>> {
   const variables = environmentOf(backend, home, templates);
   const trusted = backend.tls?.caFile && backend.trustFile?.(variables.NODE_EXTRA_CA_CERTS);
-  return trusted ? { ...variables, NODE_EXTRA_CA_CERTS: trusted } : variables;
+  return { ...variables, ...(trusted && { NODE_EXTRA_CA_CERTS: trusted }), [ORIGIN_VARIABLE]: '' };
 }
 
 /** The same cluster, for clients that know this machine by another name. */

@@ -5,7 +5,7 @@ import { type UserError, usageError } from '../../base/errors/user-error.js';
 import { readFrom } from '../../base/errors/wrong-value.js';
 import { visible } from '../../base/text/printable.js';
 import type { Consistency, EngineName } from '../../contracts/report/engines.js';
-import type { Tempo } from '../../contracts/settings/cluster-settings.js';
+import type { ClusterSettings, Tempo } from '../../contracts/settings/cluster-settings.js';
 
 export const SWITCH_VALUES = ['on', 'off'] as const;
 export type Switch = (typeof SWITCH_VALUES)[number];
@@ -103,6 +103,25 @@ export interface Project {
   readonly isForeign?: true;
 }
 
+/** What a cluster remembers of its project, to notice changes of the file. */
+export interface ProjectSummary {
+  readonly folder: string;
+  readonly keys: readonly string[];
+  readonly data: readonly string[];
+}
+
+/** What flags, variables and files say about a cluster. */
+export interface WantedCluster {
+  /** An existing cluster must have these values, or get them now. Loading `data` implies `wait`. */
+  readonly settings: ClusterSettings;
+  /** The values of a new cluster for what `settings` leaves open. */
+  readonly defaults?: ClusterSettings;
+  /** The content of the `password-file` in `settings`, or a password that the caller has chosen. */
+  readonly password?: string | undefined;
+  /** The values of `usedKeys` in this request come from the project's file, so an existing cluster need not match them. */
+  readonly project?: { readonly summary: ProjectSummary; readonly usedKeys: readonly string[] };
+}
+
 /** What the user trusts, if the file of a project belongs to another user. */
 export function fileClaim(text: string): string {
   return JSON.stringify(['file', text]);
@@ -136,6 +155,8 @@ export interface Settings {
   readonly project: Project | null;
   /** The project that would apply if its file were in order. */
   readonly unusableProject: UnusableProject | null;
+  /** The project that a cluster belongs to, wherever that is. Throws if its file belongs to another user and is not trusted. */
+  projectOf(cluster: string): (Project & Partial<Pick<UnusableProject, 'problem'>>) | null;
   /** The path of a file that would apply if its name did not differ from `PROJECT_FILE` in letter case. */
   findMiscasedFile(): string | null;
   /** A claim is a text that stands for something that a clone may not decide alone. Trust covers all worktrees of the project's clone. */

@@ -15,6 +15,7 @@ import type { ConnectOptions as Handshake } from '../client/connect-to-node.js';
 import type { ClusterClientOptions } from '../client/failover.js';
 import { nodeReport } from '../client/node-report.js';
 import { LocalClusters } from '../local/local-clusters.js';
+import { clusterNamedBy } from '../settings/left-variables.js';
 import type { ConnectOptions } from './client.js';
 import { encoded, requireNumber, requireText, timeoutMsOf } from './given-values.js';
 import { LocalAccess } from './local-access.js';
@@ -41,10 +42,10 @@ function byName(
   timeoutMs: number | undefined,
 ): LocalAccess {
   const clusters = LocalClusters.of(process.env);
-  const name = given ?? (process.env.CONCLAVE_CLUSTER || clusters.settings.value('cluster'));
+  const named = given ?? clusterNamedBy(process.env, clusters);
+  const name = named ?? clusters.settings.value('cluster');
   const { unusableProject } = clusters.settings;
-  if (unusableProject !== null && given === undefined && !process.env.CONCLAVE_CLUSTER)
-    throw unnamedClusterError(unusableProject, name);
+  if (unusableProject !== null && named === undefined) throw unnamedClusterError(unusableProject, name);
   checkClusterName(name);
   const backend = clusters.open(name);
   if (password && encoded(password) !== backend.password)

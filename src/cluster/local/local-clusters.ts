@@ -125,11 +125,11 @@ export class LocalClusters implements Clusters {
     return joinCluster(this.home, name);
   }
 
-  async wake(name: string, options: UpOptions): Promise<ClusterUse | null> {
+  async wake(...[name, options, wanted]: Parameters<Clusters['wake']>): Promise<ClusterUse | null> {
     const record = readClusterRecord(this.home, name);
     if (record === null || !dependsOnUsers(record)) return null;
     const { wakeCluster } = await import('./lifetime/use-cluster.js');
-    return wakeCluster(this.home, name, options);
+    return wakeCluster(this.home, name, options, wanted);
   }
 
   takeNotices(): readonly string[] {

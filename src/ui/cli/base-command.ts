@@ -11,13 +11,16 @@ import { visible } from '../../base/text/printable.js';
 import { withoutPasswords } from '../../base/text/url-passwords.js';
 import type { Backend } from '../../cluster/api/backend.js';
 import { type Clusters, type ClusterUse, clusterOption } from '../../cluster/api/clusters.js';
+import { ORIGIN_VARIABLE } from '../../cluster/api/environment.js';
 import { changesKeysInUse, finishingAdvice } from '../../cluster/api/operation.js';
+import type { WantedCluster } from '../../cluster/api/settings.js';
 import {
   describeUnusable,
   PROJECT_FILE,
   type Project,
   unnamedClusterError,
 } from '../../cluster/api/settings.js';
+import { areAstray, findLeftVariables, type LeftVariables } from '../../cluster/settings/left-variables.js';
 import { type CommandContext, processContext } from './command-context.js';
 import { FoldedArguments } from './flags/folded-arguments.js';
 import { givenFlags } from './flags/given-flags.js';
@@ -63,6 +66,12 @@ export abstract class BaseCommand extends Command {
 
   /** The command changes no data and disturbs no node, so it may fall back on a cluster that the user might not mean. */
   protected isHarmless = false;
+
+  /** What `env` or an enclosing `dev` had left in the environment when the command began. Known after `parse`. */
+  protected left: LeftVariables | null = null;
+
+  /** Those variables were meant for another folder, and the user should learn that the shell still has them. */
+  protected warnsOfLeft = false;
 
   private described: Promise<DescribedProject> | undefined;
 
@@ -128,11 +137,30 @@ export abstract class BaseCommand extends Command {
     return name;
   }
 
-  /** The project and the content of its file. Null unless the chosen cluster is that of a project. */
+  /** The project of the chosen cluster and the content of its file, in whichever folder the command runs. Null if there is none. */
   protected async project(flags: GlobalFlags): Promise<DescribedProject | null> {
-    const { project } = this.clusters.settings;
-    if (this.clusterName(flags) !== project?.cluster) return null;
-    return this.describe(project);
+    const name = this.clusterName(flags);
+    const project = this.clusters.settings.projectOf(name);
+    if (project?.problem !== 'missing') return project && this.describe(project);
+    // The data of a deleted checkout must stay in reach.
+    if (this.clusters.find(name) !== null)
+      this.warning(`${visible(project.file)} is missing, so "${name}" keeps the settings that it has.`);
+    return null;
+  }
+
+  /** For a start that the user has not asked for by `up`. Undefined if no file describes the cluster. */
+  protected async wantedByFile(name: string): Promise<WantedCluster | undefined> {
+    const { settings } = this.clusters;
+    const project = settings.projectOf(name);
+    if (project === null || project.problem === 'missing') return undefined;
+    const { describeProject } = await import('./project/project-trust.js');
+    const { wantedCluster } = await import('./wanted-cluster.js');
+    return wantedCluster(await describeProject(project, settings), {}, {}, this.context);
+  }
+
+  /** Neither this command nor the programs that it starts see the variables of `left` afterwards. */
+  protected dropLeftVariables(): void {
+    for (const name of [ORIGIN_VARIABLE, ...Object.keys(this.left?.values ?? {})]) delete process.env[name];
   }
 
   /** Reads the file of the project, and warns of what it may not decide. */
@@ -157,6 +185,10 @@ export abstract class BaseCommand extends Command {
   private warnOfUnusedProject(chosen: string): void {
     const { clusters } = this;
     const { project, unusableProject } = clusters.settings;
+    if (this.warnsOfLeft && chosen !== this.left?.cluster)
+      this.warning(
+        `The variables of this shell lead to the cluster "${visible(this.left?.cluster ?? '')}".\nThis command ignores them, but other programs may not.\nTo replace them: eval "$(conclave env)"`,
+      );
     // Under `run` and `explore`, the temporary cluster is the one that is meant.
     if (chosen === (project ?? unusableProject)?.cluster || clusters.isTemporary(chosen)) return;
     if (unusableProject !== null)
@@ -186,7 +218,8 @@ export abstract class BaseCommand extends Command {
     const progress = this.progress();
     const onProgress = (): void => progress.update(`Starting "${name}" …`);
     const options = { timeoutMs: this.timeoutMs(flags), isPatient: flags.timeout === undefined, onProgress };
-    const use = await this.clusters.wake(name, options).finally(() => progress.clear());
+    const wanted = () => this.wantedByFile(name);
+    const use = await this.clusters.wake(name, options, wanted).finally(() => progress.clear());
     if (use !== null) this.uses.set(name, use);
     this.showNotices();
   }
@@ -315,6 +348,9 @@ export abstract class BaseCommand extends Command {
     command: Input<F, B, A>,
     argv: string[] = this.argv,
   ): Promise<ParserOutput<F, B, A>> {
+    this.left ??= findLeftVariables(process.env, () => this.clusters);
+    this.warnsOfLeft = this.left !== null && areAstray(this.left, process.env, this.clusters);
+    if (this.warnsOfLeft) this.dropLeftVariables();
     // A copy lacks the static fields that the command inherits.
     const { baseFlags, enableJsonFlag } = command;
     const lenient = { ...command, baseFlags, enableJsonFlag, flags: withLenientOptions(command.flags ?? {}) };

@@ -8,7 +8,7 @@ import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { LocalClusters } from '../../../src/cluster/local/local-clusters.js';
 import { Ring } from '../../../src/protocols/ring/index.js';
-import { readGivenPassword } from '../../../src/ui/cli/clusters/given-password.js';
+import { readGivenPassword } from '../../../src/ui/cli/given-password.js';
 import { HistoryClock } from '../../../src/verify/check/history-clock.js';
 import { collectingContext, commandsInProcess } from './commands-in-process.js';
 

@@ -114,9 +114,9 @@ export class LocalControl implements Control {
     return examineSurvivor(this.home, this.backend.name, node, patience);
   }
 
-  async recover(survivor: Survivor, patience: Patience): Promise<ClusterStatus> {
+  async recover(...[survivor, patience, wanted]: Parameters<Control['recover']>): Promise<ClusterStatus> {
     const { recover } = await import('../start/recover.js');
-    return recover(this.home, this.backend.name, survivor, this.confirmed(patience));
+    return recover(this.home, this.backend.name, survivor, this.confirmed(patience), wanted);
   }
 
   async stepDown(patience: Patience, shard?: ShardId): Promise<Leadership> {

@@ -4,7 +4,7 @@ import { hasCode } from '../../../base/errors/user-error.js';
 import { startOwnProcess } from '../../../base/process/own-process.js';
 import { retitledOrphans } from '../../../base/process/process-family.js';
 import { builtFile } from '../../../base/system/built-file.js';
-import type { ClusterUse, UpOptions } from '../../api/clusters.js';
+import type { Clusters, ClusterUse } from '../../api/clusters.js';
 import { REDIS_PROGRAM } from '../../discovery/running-program.js';
 import { findOutOfSight } from '../processes/out-of-sight.js';
 import { findNodeProcesses } from '../processes/process-table.js';
@@ -81,7 +81,10 @@ export function joinCluster(home: Home, name: string): ClusterUse {
 }
 
 /** See `Clusters.wake`. */
-export async function wakeCluster(home: Home, name: string, options: UpOptions): Promise<ClusterUse> {
+export async function wakeCluster(
+  home: Home,
+  ...[name, options, wanted]: Parameters<Clusters['wake']>
+): Promise<ClusterUse> {
   const isJoined = held.has(home.lockFile(userLock(name, process.pid)));
   const use = joinCluster(home, name);
   try {
@@ -92,8 +95,10 @@ export async function wakeCluster(home: Home, name: string, options: UpOptions):
       // A cluster that runs out of sight needs no start, and its ports may be in reach.
       if (!isResting(home, name) || (await findOutOfSight(home, name)).size > 0) return;
       const { startLocked } = await import('../start/start-cluster.js');
-      const request = { name, settings: {}, purpose: 'wake', wait: true, rollback: true } as const;
-      await startLocked({ home }, request, options);
+      const { forNodesOnly } = await import('../start/project-edits.js');
+      const request = { name, purpose: 'wake', wait: true, rollback: true } as const;
+      const ofFile = forNodesOnly(await wanted?.(), readClusterRecord(home, name));
+      await startLocked({ home }, { ...request, ...ofFile }, options);
     });
     return use;
   } catch (error) {

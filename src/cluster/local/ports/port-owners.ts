@@ -15,7 +15,7 @@ import { ENDPOINT, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { portsOf } from '../registry/node-ports.js';
 import { readLock } from '../registry/operation-lock.js';
-import { RESERVATIONS_LOCK, readReservation, reservedPorts } from './reservations.js';
+import { RESERVATIONS_LOCK, readReservation, reservedPorts } from '../registry/reservations.js';
 
 /** Several clusters can have a port in their files, so only a living process counts. Null if none but `except` has one. */
 export function clusterListeningOn(home: Home, port: number, except: string): ClusterRecord | null {

@@ -2,17 +2,20 @@
 
 import { existsSync, lstatSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { attempt } from '../../../base/errors/user-error.js';
+import { attempt, usageError } from '../../../base/errors/user-error.js';
 import { readUserFile } from '../../../base/input/user-file.js';
 import { createHash } from '../../../base/system/late-crypto.js';
 import {
+  describeUnusable,
   fileClaim,
   PROJECT_BYTES_MAX,
   PROJECT_FILE,
   type Project,
   type Settings,
 } from '../../api/settings.js';
+import { readClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { reservedFolder } from '../registry/reservations.js';
 import { foldersUpFrom, isSeparateCheckout } from './checkouts.js';
 import { isTrusted } from './trust.js';
 
@@ -39,6 +42,22 @@ export function findProject(start: string, home: Home): Pick<Settings, 'project'
     if (isSeparateCheckout(folder)) break;
   }
   return { project: null, unusableProject: null };
+}
+
+/** See `Settings.projectOf`. */
+export function findProjectOf(cluster: string, home: Home): ReturnType<Settings['projectOf']> {
+  const folder =
+    attempt(() => readClusterRecord(home, cluster))?.project?.folder ?? reservedFolder(home, cluster);
+  if (folder === undefined || clusterNameOf(folder) !== cluster) return null;
+  const { project, unusableProject } = findProject(folder, home);
+  if (project?.cluster === cluster) return project;
+  if (unusableProject?.cluster === cluster && unusableProject.problem === 'foreign')
+    throw usageError(
+      'CLUSTER_NOT_NAMED',
+      `${describeUnusable(unusableProject)} It describes "${cluster}", so nothing was done.`,
+      'Review the file, and allow it in its folder: conclave trust',
+    );
+  return { folder, file: join(folder, PROJECT_FILE), cluster, problem: 'missing' };
 }
 
 /** A file that `findProject` has passed over on its way to the folder `end`, because its name differs in letter case. */

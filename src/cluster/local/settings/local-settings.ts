@@ -8,7 +8,7 @@ import type {
   SettingValues,
 } from '../../api/settings.js';
 import type { Home } from '../registry/home.js';
-import { findMiscasedFile, findProject } from './find-project.js';
+import { findMiscasedFile, findProject, findProjectOf } from './find-project.js';
 import { readSettings, SETTINGS } from './settings.js';
 import { findSetting, listSettings } from './settings-sources.js';
 import { addTrust, isTrusted, revokeTrust } from './trust.js';
@@ -24,6 +24,10 @@ export class LocalSettings implements Settings {
     const found = findProject(workingDirectory, home);
     this.project = found.project;
     this.unusableProject = found.unusableProject;
+  }
+
+  projectOf(cluster: string): ReturnType<Settings['projectOf']> {
+    return cluster === this.project?.cluster ? this.project : findProjectOf(cluster, this.home);
   }
 
   findMiscasedFile(): string | null {

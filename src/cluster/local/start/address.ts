@@ -7,18 +7,19 @@ import type { UpRequest } from '../../api/clusters.js';
 import type { ClusterAddress } from '../../api/environment.js';
 import { tlsAfter } from '../../api/tls.js';
 import { Ports } from '../ports/ports.js';
-import {
-  RESERVATIONS_LOCK,
-  type Reservation,
-  readReservation,
-  removeReservation,
-  saveReservation,
-} from '../ports/reservations.js';
 import { tlsAddressOf } from '../registry/certificates.js';
 import { hostOf } from '../registry/endpoint-file.js';
 import { neededPassword, newPassword } from '../registry/generated-password.js';
 import type { Home } from '../registry/home.js';
 import { withOperationLock } from '../registry/operation-lock.js';
+import {
+  RESERVATIONS_LOCK,
+  type Reservation,
+  readReservation,
+  removeReservation,
+  reservedFolder,
+  saveReservation,
+} from '../registry/reservations.js';
 import { findBasePort } from '../settings/settings-sources.js';
 import type { Observed } from './observe.js';
 import { opensEndpoint, removedKeys } from './project-edits.js';
@@ -42,8 +43,8 @@ export async function withAddress(home: Home, request: UpRequest, observed: Obse
 /** Returns the port that `env` has printed, if it has reserved an address. */
 export function endReservation(home: Home, { name, project, settings }: UpRequest): number | undefined {
   const reservation = readReservation(home, name);
+  if (reservedFolder(home, name) !== undefined) removeReservation(home, name);
   if (reservation === null) return undefined;
-  removeReservation(home, name);
   return project?.usedKeys.includes('port') ? settings.port : reservation.port;
 }
 

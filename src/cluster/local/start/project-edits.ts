@@ -1,4 +1,5 @@
 /** Compares a project's file with its existing cluster. Unlike a flag, a key that cannot be applied is no error: it comes with a pull. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { usageError } from '../../../base/errors/user-error.js';
 import { isBeyondLoopback } from '../../../base/system/bind-address.js';
@@ -8,11 +9,13 @@ import {
   settingsFor,
 } from '../../../contracts/settings/cluster-settings.js';
 import { clusterOption, type Difference, type UpRequest } from '../../api/clusters.js';
+import type { WantedCluster } from '../../api/settings.js';
 import { PROJECT_FILE } from '../../api/settings.js';
 import type { ClusterRecord, CommonRecord } from '../registry/cluster-record.js';
 import {
   ASPECTS,
   type Aspect,
+  appliesAtRestart,
   differingAspects,
   isApplicable,
   reasonFor,
@@ -26,6 +29,21 @@ interface BlockedEdits {
   /** These keep the values that the cluster has. */
   readonly fields: readonly (keyof Shape)[];
   readonly unapplied: readonly Difference[];
+}
+
+/** For a start that leaves the endpoint and the data as they are. The other edits of the file wait for `up` or `dev`. */
+export function forNodesOnly(wanted: WantedCluster | undefined, record: ClusterRecord | null): WantedCluster {
+  if (wanted?.project === undefined) return { settings: {} };
+  const isForNodes = (key: string): boolean =>
+    ASPECTS.some((aspect) => appliesAtRestart(aspect) && aspect.keys.some((one) => one === key));
+  const { summary, usedKeys } = wanted.project;
+  const known = record?.project ?? { ...summary, keys: [] };
+  const keys = [...known.keys.filter((key) => !isForNodes(key)), ...summary.keys.filter(isForNodes)];
+  return {
+    ...wanted,
+    settings: Object.fromEntries(Object.entries(wanted.settings).filter(([key]) => isForNodes(key))),
+    project: { summary: { ...known, keys }, usedKeys: usedKeys.filter(isForNodes) },
+  };
 }
 
 /** Only a trusted `bind` gets into a request, and that trust covers the project's password too. */
@@ -54,13 +72,14 @@ export function checkProjectPassword(request: UpRequest, { endpoint, record }: O
 
 /** What the record has to remember of the file's part in this start. */
 export function projectMarks(request: UpRequest, record: ClusterRecord | null): Partial<CommonRecord> {
-  const { password, project, settings } = request;
+  const { password, project, purpose, settings } = request;
   const isPasswordKept = password === undefined && record !== null;
   const hasPassword = isPasswordKept
     ? record.hasProjectPassword === true
     : project?.usedKeys.includes('password-file') === true;
+  const ignoresBind = project === undefined || purpose === 'wake' || purpose === 'recover';
   const isOpened =
-    project === undefined && settings.bind === undefined ? record?.isOpenedByProject : opensEndpoint(request);
+    ignoresBind && settings.bind === undefined ? record?.isOpenedByProject : opensEndpoint(request);
   return {
     ...((hasPassword || record?.hasProjectPassword) && { hasProjectPassword: hasPassword }),
     ...((isOpened || record?.isOpenedByProject) && { isOpenedByProject: isOpened }),

@@ -13,6 +13,7 @@ import { clusterChanged, clusterOption } from '../../api/clusters.js';
 import type { Patience, Survivor } from '../../api/control.js';
 import { operationOf } from '../../api/operation.js';
 import { oneName, refuseMissingProxy } from '../../api/selectors.js';
+import type { WantedCluster } from '../../api/settings.js';
 import type { ClusterStatus } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import { findLostShards } from '../members/lost-shards.js';
@@ -41,6 +42,7 @@ import { compareCopies, rankCopies } from '../state/best-copy.js';
 import { withConnection } from '../state/node-probe.js';
 import { observeNodes } from '../state/status.js';
 import { canServe } from '../state/trouble.js';
+import { forNodesOnly } from './project-edits.js';
 import { startLocked } from './start-cluster.js';
 
 /**
@@ -72,6 +74,7 @@ export function recover(
   cluster: string,
   confirmed: Survivor,
   wait: LockWait,
+  wanted?: WantedCluster,
 ): Promise<ClusterStatus> {
   return withNodesInSight(home, cluster, 'recover', wait, async () => {
     let record = requireClusterRecord(home, cluster);
@@ -91,7 +94,13 @@ export function recover(
       record = { ...recoveredFrom(record, id, { others, intact: merged }), pastBeginning };
       saveClusterRecord(home, record);
     }
-    const request = { name: cluster, settings: {}, purpose: 'recover', wait: true, rollback: false } as const;
+    const request = {
+      ...forNodesOnly(wanted, record),
+      name: cluster,
+      purpose: 'recover',
+      wait: true,
+      rollback: false,
+    } as const;
     return (await startLocked({ home }, request, { ...wait, isPatient: true })).status;
   });
 }

@@ -10,8 +10,8 @@ import { schemeOf, type TLS_KEYS, tlsAfter } from '../../../cluster/api/tls.js';
 import type { ClusterSettings } from '../../../contracts/settings/cluster-settings.js';
 import { readGivenCertificates } from '../../../door/tls/given-certificates.js';
 import type { CommandContext } from '../command-context.js';
+import { readGivenPassword, warnOfReaders } from '../given-password.js';
 import { formatAdvice } from './findings-text.js';
-import { readGivenPassword, warnOfReaders } from './given-password.js';
 import { formatStatus } from './status-text.js';
 
 interface AttachFlags extends Pick<ClusterSettings, (typeof TLS_KEYS)[number]> {

@@ -14,11 +14,11 @@ import { ENGINES } from '../../../contracts/report/engines.js';
 import type { ClusterSettings } from '../../../contracts/settings/cluster-settings.js';
 import { BaseCommand, type GlobalFlags } from '../base-command.js';
 import { givenFlags, type Tokens } from '../flags/given-flags.js';
+import { READABLE_PASSWORD, warnOfReaders } from '../given-password.js';
+import { describeUnapplied, wantedCluster } from '../wanted-cluster.js';
 import { formatFailures } from './failures-text.js';
-import { READABLE_PASSWORD, warnOfReaders } from './given-password.js';
 import { START_PROGRESS_LINE_MS, showStart } from './start-progress.js';
 import { formatStatus } from './status-text.js';
-import { describeUnapplied, wantedCluster } from './wanted-cluster.js';
 import { zoneWarning } from './zones-text.js';
 
 export abstract class StartCommand extends BaseCommand {

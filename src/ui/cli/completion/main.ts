@@ -24,8 +24,9 @@ const noKind = (): null => {
 let answer = shellAnswer(question, commands, { nodes: noNames, clusters: noNames, kind: noKind });
 if (needsNames) {
   const { LocalClusters } = await import('../../../cluster/local/local-clusters.js');
+  const { clusterNamedBy } = await import('../../../cluster/settings/left-variables.js');
   const clusters = () => LocalClusters.of(process.env);
-  const usual = (): string => process.env.CONCLAVE_CLUSTER || clusters().settings.value('cluster');
+  const usual = (): string => clusterNamedBy(process.env, clusters()) ?? clusters().settings.value('cluster');
   answer = shellAnswer(question, commands, knownNames(clusters, usual));
 }
 process.stdout.write(answer);

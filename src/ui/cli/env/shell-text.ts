@@ -34,12 +34,22 @@ export function stoppedWarning(
   return `REDIS_URL is the address of ${first.id}, which is not running.\n${advice}`;
 }
 
-/** One line for each variable. No value can end its quotes. */
-export function exportText(variables: Readonly<Record<string, string>>, shell: Shell): string {
-  return Object.entries(variables)
-    .map(([name, value]) => `${EXPORTS[shell](name, value)}\n`)
-    .join('');
+/** One line for each variable. No value can end its quotes. `removed` are unset, where the language can do that. */
+export function exportText(
+  variables: Readonly<Record<string, string>>,
+  shell: Shell,
+  removed: readonly string[] = [],
+): string {
+  const exports = Object.entries(variables).map(([name, value]) => `${EXPORTS[shell](name, value)}\n`);
+  return [...removed.map(REMOVALS[shell]), ...exports].join('');
 }
+
+const REMOVALS: Readonly<Record<Shell, (name: string) => string>> = {
+  sh: (name) => `unset ${name}\n`,
+  fish: (name) => `set -e ${name}\n`,
+  powershell: (name) => `$env:${name} = $null\n`,
+  dotenv: () => '',
+};
 
 const EXPORTS: Readonly<Record<Shell, (name: string, value: string) => string>> = {
   sh: (name, value) => `export ${name}='${value.replaceAll("'", "'\\''")}'`,

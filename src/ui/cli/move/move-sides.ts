@@ -13,9 +13,9 @@ import {
   parseRedisUrl,
   type RedisAddress,
 } from '../../../cluster/transfer/redis/redis-address.js';
-import { readGivenPassword } from '../clusters/given-password.js';
 import type { CommandContext } from '../command-context.js';
 import { reading } from '../flags/value-flags.js';
+import { readGivenPassword } from '../given-password.js';
 
 const FILE_FLAGS = ['from-password-file', 'to-password-file', 'cacert', 'cert', 'key'] as const;
 

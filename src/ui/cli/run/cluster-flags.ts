@@ -17,14 +17,14 @@ import { readFault } from '../../../contracts/faults/plan-fault.js';
 import { type ClusterSettings, settingsFor } from '../../../contracts/settings/cluster-settings.js';
 import type { TrialNotes, TrialSetup } from '../../../verify/chaos/trial.js';
 import { BaseCommand } from '../base-command.js';
-import { READABLE_PASSWORD, readGivenPassword, warnOfReaders } from '../clusters/given-password.js';
 import { settingFlags } from '../clusters/setting-flags.js';
-import { notOverridden } from '../clusters/wanted-cluster.js';
 import { plannedZoneWarning } from '../clusters/zones-text.js';
 import { reading } from '../flags/value-flags.js';
+import { READABLE_PASSWORD, readGivenPassword, warnOfReaders } from '../given-password.js';
 import { IncidentNote } from '../notes/incident-note.js';
 import type { TestNotes } from '../notes/test-notes.js';
 import { UnsupportedNotes } from '../notes/unsupported-notes.js';
+import { notOverridden } from '../wanted-cluster.js';
 
 /** Checked before the cluster starts, as far as possible without one. */
 const faultFlag = custom<readonly string[]>({
@@ -62,6 +62,8 @@ export abstract class TemporaryCommand extends BaseCommand {
     flags: ClusterSettings & { readonly project?: boolean },
     defaults: ClusterDefaults,
   ): Promise<Pick<TrialSetup, 'cluster' | 'env'>> {
+    // Through them, the tests would reach a cluster that keeps its data.
+    this.dropLeftVariables();
     const own = this.clusters.settings;
     const typed = settingsFor('run').flatMap(([name]) =>
       flags[name] === undefined ? [] : [[name, flags[name]]],

@@ -1,4 +1,5 @@
 /** Opens the clusters of this user for a dashboard. One that rests without users runs while it is open. */
+
 import { suggest } from '../../../base/errors/did-you-mean.js';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import type { Backend } from '../../../cluster/api/backend.js';
@@ -11,12 +12,15 @@ import {
   type ListedCluster,
   type UpOptions,
 } from '../../../cluster/api/clusters.js';
+import type { WantedCluster } from '../../../cluster/api/settings.js';
 import type { ClusterChoice, OpenedCluster } from '../cluster-choice.js';
 import type { CommandLine } from '../command-line.js';
 import { LiveActions } from './live-actions.js';
 import { LiveSource } from './live-source.js';
 
 interface LiveOptions extends Pick<UpOptions, 'isPatient' | 'timeoutMs'> {
+  /** See `Clusters.wake`. */
+  readonly wanted?: (cluster: string) => Promise<WantedCluster | undefined>;
   /** Null: the dashboard is read-only. `wake` starts the cluster if it has come to rest since. */
   readonly openSession: ((cluster: string, wake: () => Promise<void>) => CommandLine) | null;
 }
@@ -43,7 +47,8 @@ export class LiveClusters implements ClusterChoice {
     checkClusterName(name);
     let use: ClusterUse | null = null;
     const wake = async (): Promise<void> => {
-      use ??= await clusters.wake(name, { isPatient, timeoutMs, onProgress: () => undefined });
+      const options = { isPatient, timeoutMs, onProgress: () => undefined };
+      use ??= await clusters.wake(name, options, async () => this.options.wanted?.(name));
       if (use !== null) this.used.add(name);
     };
     const release = (): void => {

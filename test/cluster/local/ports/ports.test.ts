@@ -5,7 +5,6 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { recordOf } from '../../../../src/cluster/local/attached/attach.js';
 import { stopCluster } from '../../../../src/cluster/local/lifetime/down.js';
 import { Ports } from '../../../../src/cluster/local/ports/ports.js';
-import { saveReservation } from '../../../../src/cluster/local/ports/reservations.js';
 import { LinkedClaims } from '../../../../src/cluster/local/real-machine/port-claims.js';
 import { realHome } from '../../../../src/cluster/local/real-machine/real-machine.js';
 import {
@@ -16,6 +15,7 @@ import { writeEndpoint } from '../../../../src/cluster/local/registry/endpoint-f
 import type { Home } from '../../../../src/cluster/local/registry/home.js';
 import { withOperationLock } from '../../../../src/cluster/local/registry/operation-lock.js';
 import { removeCluster, saveClusterRecord } from '../../../../src/cluster/local/registry/registry.js';
+import { saveReservation } from '../../../../src/cluster/local/registry/reservations.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 import { clusterRecord } from '../cluster-record.js';
 import { freePort } from '../free-ports.js';

@@ -1,9 +1,9 @@
 /** Reads the password for `--password-file`. */
 import { statSync } from 'node:fs';
-import { parsePassword } from '../../../base/input/password-file.js';
-import { readInput } from '../../../base/input/standard-input.js';
-import { shellWord } from '../../../base/text/shell-word.js';
-import type { CommandContext } from '../command-context.js';
+import { parsePassword } from '../../base/input/password-file.js';
+import { readInput } from '../../base/input/standard-input.js';
+import { shellWord } from '../../base/text/shell-word.js';
+import type { CommandContext } from './command-context.js';
 
 /** `-` is standard input. Throws a usage error if it contains no password. */
 export async function readGivenPassword(file: string, context: CommandContext): Promise<string> {

@@ -1,18 +1,15 @@
 /** Reads which cluster a command wants. Each setting comes from a flag, the environment, the project's file, or the user's configuration. */
-import type { Difference, UpRequest } from '../../../cluster/api/clusters.js';
-import { asksForEndpoint } from '../../../cluster/api/endpoint.js';
-import {
-  PROJECT_FILE,
-  SETTING_NAMES,
-  type SettingState,
-  type Settings,
-} from '../../../cluster/api/settings.js';
-import { checkSettings } from '../../../cluster/settings/read-settings.js';
-import { canShard } from '../../../contracts/report/engines.js';
-import type { ClusterSettings } from '../../../contracts/settings/cluster-settings.js';
-import type { CommandContext } from '../command-context.js';
-import { type DescribedProject, PROJECT_KEYS } from '../project/project-keys.js';
+
+import type { Difference } from '../../cluster/api/clusters.js';
+import { asksForEndpoint } from '../../cluster/api/endpoint.js';
+import type { WantedCluster } from '../../cluster/api/settings.js';
+import { PROJECT_FILE, SETTING_NAMES, type SettingState, type Settings } from '../../cluster/api/settings.js';
+import { checkSettings } from '../../cluster/settings/read-settings.js';
+import { canShard } from '../../contracts/report/engines.js';
+import type { ClusterSettings } from '../../contracts/settings/cluster-settings.js';
+import type { CommandContext } from './command-context.js';
 import { readGivenPassword, warnOfSpace } from './given-password.js';
+import { type DescribedProject, PROJECT_KEYS } from './project/project-keys.js';
 
 /** `given`: those of `flags` that are on the command line. The others come from the environment, and apply only to a new cluster. */
 export async function wantedCluster(
@@ -20,7 +17,7 @@ export async function wantedCluster(
   flags: ClusterSettings,
   given: ClusterSettings,
   context: CommandContext,
-): Promise<Pick<UpRequest, 'defaults' | 'password' | 'project' | 'settings'>> {
+): Promise<WantedCluster> {
   const own = context.clusters.settings;
   const used = project === null ? {} : notOverridden(project.settings, flags, own);
   const settings: ClusterSettings = { ...used, ...given };
