@@ -54,8 +54,8 @@ export const FORMATS = {
   /** Version 1 has only strings, and version 2 no fields that expire. */
   backup: { version: 3, title: 'backup', code: 'BACKUP_TOO_NEW' },
   // Version 2 adds names outside the databases, for scripts, messages, locks and watchers. Version 3 adds parts.
-  // Version 4 adds `gateways/` and `turns/`, version 5 `~receipts/`, and version 6 `~owner`.
-  etcdKeys: { version: 6, title: 'key names in etcd', code: 'DATA_TOO_NEW' },
+  // Version 4 adds `gateways/` and `turns/`, version 5 `~receipts/`, version 6 `~owner`, and version 7 `~times/`.
+  etcdKeys: { version: 7, title: 'key names in etcd', code: 'DATA_TOO_NEW' },
   // Version 1 has only strings: see `server/etcd/keys/stored-value.ts`.
   // Version 3 adds the heads of large collections, and version 4 hash fields that expire.
   etcdValues: { version: 4, title: 'values in etcd', code: 'DATA_TOO_NEW' },

@@ -77,6 +77,10 @@ export function expiryUnproven(leftMs: number): ErrorReply {
   );
 }
 
+export const TIME_UNPROVEN = new ErrorReply(
+  "TRYAGAIN a hash's field or a stream's pending entry seems to be due, but the clock of another gateway may not have reached its time; nothing was done. Try again, and synchronize the clocks of the gateways, for example with NTP",
+);
+
 export function notSupported(reason: string): ErrorReply {
   return new ErrorReply(`NOTSUPPORTED ${reason}`);
 }

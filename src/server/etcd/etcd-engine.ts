@@ -61,6 +61,7 @@ import type { EtcdSettings } from './settings.js';
 import { Trial } from './trial.js';
 import { type MessageParts, WatchedMessages } from './watched-messages.js';
 import { deletedBy } from './writes/delete-ranges.js';
+import { FieldClocks } from './writes/field-clocks.js';
 import { FieldSweeper } from './writes/field-sweeper.js';
 import { LeaseCollector } from './writes/lease-collector.js';
 import { LeaseReaper } from './writes/lease-reaper.js';
@@ -100,6 +101,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   private readonly reaper: LeaseReaper;
   private readonly collector: LeaseCollector;
   private readonly sweeper: FieldSweeper;
+  private readonly fieldClocks: FieldClocks;
   private readonly names: KeyNames;
   private readonly machine: LocalScripts;
   private readonly scripts: SharedScripts;
@@ -173,9 +175,10 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.members = new Members(client, access, () => host.nowMs(), compactor);
     this.reaper = new LeaseReaper({ ...common, openLeases, members: this.members });
     this.outages = new Outages(client, this.members, host, settings.electionTimeoutMs);
-    const { collector, large, open, outages } = this;
+    this.fieldClocks = new FieldClocks(common);
+    const { collector, fieldClocks, large, open, outages } = this;
     const leader = new LeaderWatchdog(this.members, client, host, wake);
-    const writeParts = { collector, large, leader, leases, machine, open, outages };
+    const writeParts = { collector, fieldClocks, large, leader, leases, machine, open, outages };
     this.writes = new WriteQueue({ ...common, ...writeParts, reader: this.trialReaders.linearizable });
   }
 
@@ -337,6 +340,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.changes.tick();
     this.history.tick();
     this.collector.tick();
+    this.fieldClocks.tick(this.sweeper.nextMs);
     this.sweeper.tick();
     this.listing.tick();
     this.turns.wake();

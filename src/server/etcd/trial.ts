@@ -42,6 +42,8 @@ export class Trial implements Keys {
   readonly reply: Reply;
   /** Whether it has seen what other writes of the same call do, which may never happen. */
   followsOthers = false;
+  /** The latest time at which a pending entry that it has claimed became idle enough; 0 if there is none. */
+  idleAtMs = 0;
   private readonly hasScripts: boolean;
 
   /** `find` returns undefined for a key that is not known. */
@@ -110,6 +112,10 @@ export class Trial implements Keys {
     const earlier = this.changes.get(name) ?? (held?.modRevision === TO_BE_DECIDED ? held.record : null);
     const list = (earlier?.value ?? '') + encodeMessage(publication);
     this.changes.set(name, new SingleRecord(list, Encoding.Automatic, null));
+  }
+
+  noteIdle(atMs: number): void {
+    this.idleAtMs = Math.max(this.idleAtMs, atMs);
   }
 
   /**

@@ -13,7 +13,7 @@ import { type ExpiryVerdict, judgeExpiry } from './expiry-verdict.js';
 import { LeaseDeadlines, type Version } from './lease-deadlines.js';
 
 /** Smaller differences between the two clocks are noise. */
-const STEP_MS_MIN = 50;
+export const STEP_MS_MIN = 50;
 /** etcd has normally deleted a key that expired this long ago. */
 const LINGER_MS = 5000;
 const SEEN_MAX = 20_000;

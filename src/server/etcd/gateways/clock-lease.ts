@@ -51,6 +51,11 @@ export class ClockLease {
     },
   ) {}
 
+  /** It changes whenever etcd may have started its leases again. A restored etcd may have the same term as before. */
+  get epoch(): string {
+    return `${this.client.decidedHeader?.raftTerm} ${this.restarts}`;
+  }
+
   /** Call it after a step of the clock. The machine may have slept, and then its monotonic clock is what has changed. */
   readSoon(): void {
     if (Number.isFinite(this.dueMs)) this.dueMs = 0;

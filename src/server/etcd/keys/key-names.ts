@@ -9,6 +9,8 @@ import { OVERWRITTEN_NAME } from './overwritten.js';
 export const CONTENT_NAME = '~parts/';
 /** The barriers and receipts of the gateways. Watch streams leave these out too. */
 export const RECEIPTS_NAME = '~receipts/';
+/** See `writes/field-clocks.ts`. Watch streams leave these out too. */
+export const CLOCKS_NAME = '~times/';
 /** The entries of the gateways. The id of an entry's lease follows, in hexadecimal. */
 export const GATEWAYS_NAME = 'gateways/';
 /** See `parts/prefix-mark.ts`. */

@@ -34,6 +34,10 @@ export class FieldSweeper {
     private readonly write: (command: SingleCommand, answer: Answer) => void,
   ) {}
 
+  get nextMs(): number {
+    return this.schedule.nextMs;
+  }
+
   /** Call it with the last trial of each request. */
   note({ changes, looked }: Trial): void {
     for (const [name, { record }] of looked) if (!changes.has(name)) this.noteRecord(name, record);

@@ -43,7 +43,7 @@ const LEASES_AT_ONCE = 32;
 const ANSWER_MS_MAX = 10_000;
 
 interface ReaperParts {
-  readonly client: Pick<EtcdClient, 'ask' | 'call' | 'decidedHeader' | 'endpoint' | 'revision'>;
+  readonly client: Pick<EtcdClient, 'ask' | 'call' | 'endpoint' | 'revision'>;
   readonly pages: RangePages;
   readonly names: KeyNames;
   readonly host: Pick<Host, 'defer' | 'nowMs'>;
@@ -76,8 +76,7 @@ export class LeaseReaper {
   tick(): void {
     const { client, guard, host, members } = this.parts;
     const nowMs = host.nowMs();
-    // A restored etcd may have the same term again.
-    const epoch = `${client.decidedHeader?.raftTerm} ${guard.base.restarts} ${client.endpoint === null}`;
+    const epoch = `${guard.base.epoch} ${client.endpoint === null}`;
     if (epoch !== this.epoch) {
       this.epoch = epoch;
       this.restartedMs ??= nowMs;

@@ -3,8 +3,9 @@
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { Host } from '../../replica/contract/host.js';
 import { hasTimedOut } from '../../replica/contract/timeouts.js';
+import { hasFieldTimes } from '../../store/commands/hashes/field-times.js';
 import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
-import { DRAFT_LOST, expiryUnproven, writtenByOthers } from '../error-replies.js';
+import { DRAFT_LOST, expiryUnproven, TIME_UNPROVEN, writtenByOthers } from '../error-replies.js';
 import { isDueBetween } from '../expiry/due-between.js';
 import type { ExpiryClock } from '../expiry/expiry-clock.js';
 import type { ExpiryLeases } from '../expiry/expiry-leases.js';
@@ -22,6 +23,7 @@ import type { LeaseWitness } from '../reads/lease-witness.js';
 import { resultOf } from '../reads/range-pages.js';
 import { TO_BE_DECIDED, Trial } from '../trial.js';
 import { ScriptForecasts } from '../turns/script-forecasts.js';
+import { type FieldClocks, mayHoldTimes } from './field-clocks.js';
 import type { Place } from './pipeline.js';
 import type { Write } from './write.js';
 import type { WriteBatch } from './write-batch.js';
@@ -31,12 +33,15 @@ import { WriteTimes } from './write-times.js';
 const DRAFTINGS_MAX = 6;
 /** etcd reports the rest of a lease in whole seconds, so a write that waits for a proof has to keep asking. */
 const PROOF_POLL_MS = 50;
+/** For the same reason, clocks that agree seem to lag by up to a second. The margin of a lease covers that much. */
+const LAG_ERROR_MS = 1500;
 
 export interface PreparationParts {
   readonly machine: LocalScripts;
   readonly names: KeyNames;
   readonly cache: KeyCache;
   readonly clock: ExpiryClock;
+  readonly fieldClocks: FieldClocks;
   readonly open: Pick<OpenWrites, 'reachedMs' | 'sinceMs'>;
   readonly leases: ExpiryLeases;
   readonly witness: LeaseWitness;
@@ -119,39 +124,65 @@ export class WritePreparation {
   }
 
   /** Whether the trial has found something expired that this gateway's clock alone may not decide. */
-  restsOnClock({ changes, looked, nowMs }: Trial): boolean {
-    return this.parts.clock.unprovenIn(looked, nowMs, changes.size > 0).length > 0;
+  restsOnClock(trial: Trial): boolean {
+    const { clock, fieldClocks } = this.parts;
+    const { changes, looked, nowMs } = trial;
+    return clock.unprovenIn(looked, nowMs, changes.size > 0).length > 0 || fieldClocks.isUnproven(trial);
   }
 
-  /** Resolves to the error for the write, or to null. While the proof is pending, the write rests in the queue, where it holds no turn. */
-  private async confirm(write: Write, { changes, looked, nowMs }: Trial): Promise<ErrorReply | null> {
-    const { clock, host, timeoutMs, witness } = this.parts;
+  /** Resolves to the error for the write, or to null. */
+  private async confirm(write: Write, trial: Trial): Promise<ErrorReply | null> {
+    const { clock, fieldClocks, host, witness } = this.parts;
+    const { changes, looked, nowMs } = trial;
     const isWrite = changes.size > 0;
     const unproven = clock.unprovenIn(looked, nowMs, isWrite);
     const leftMs = await witness.confirm(unproven, isWrite);
-    if (leftMs instanceof ErrorReply || leftMs === 0) return leftMs || null;
+    if (leftMs instanceof ErrorReply) return leftMs;
+    if (leftMs === 0) {
+      const failure = fieldClocks.isUnproven(trial) && (await resultOf(() => fieldClocks.read()));
+      if (failure instanceof ErrorReply) return failure;
+      return fieldClocks.isUnproven(trial) && !this.rest(write, fieldClocks.lagMs) ? TIME_UNPROVEN : null;
+    }
     // A running gateway deletes a prolonged key at its time. Waiting for longer than that would only hold up the connection.
     const lastMs = unproven.reduce((last, { lease }) => Math.max(last, Number(expiryOf(lease))), 0);
-    const sinceMs = leftMs > ROUNDING_MS ? host.nowMs() - (clock.nowMs() - lastMs) : Number.POSITIVE_INFINITY;
+    const sinceMs = leftMs > ROUNDING_MS ? host.nowMs() - (clock.nowMs() - lastMs) : undefined;
+    return this.rest(write, leftMs, sinceMs) ? null : expiryUnproven(leftMs);
+  }
+
+  /** While a proof is pending, the write rests in the queue, where it holds no turn. Returns false if it has waited too long. */
+  private rest(write: Write, leftMs: number, sinceMs: number = Number.POSITIVE_INFINITY): boolean {
+    const { host, timeoutMs } = this.parts;
     // It must end before the queue's own timeout, whose error would blame etcd.
     if (hasTimedOut(host, Math.min(sinceMs, this.queue.countedFrom(write)), timeoutMs - 4 * PROOF_POLL_MS))
-      return expiryUnproven(leftMs);
+      return false;
     const awake = write.proof ?? 'awaited';
     write.proof = 'resting';
     host.after(Math.min(leftMs, PROOF_POLL_MS), () => {
       write.proof = awake;
       this.queue.wake();
     });
-    return null;
+    return true;
   }
 
-  /** A time that `RENAME` or `COPY` takes from another key may be that of another clock, so the new lease must last as long as the former. */
-  grant(write: Write, { looked }: Trial, timeMs: number, done: (refusal: ErrorReply | null) => void): void {
-    const { clock, leases } = this.parts;
+  /**
+   * A time that `RENAME` or `COPY` takes from another key may be that of another clock, so the new lease must last as long as the former.
+   * The time of a hash may be that of any of its fields, so its lease must last until the slowest clock has reached it.
+   */
+  grant(
+    write: Write,
+    { changes, looked }: Trial,
+    timeMs: number,
+    done: (refusal: ErrorReply | null) => void,
+  ): void {
+    const { clock, fieldClocks, leases } = this.parts;
     const isSource = (held: HeldKey): boolean => expiryOf(held.lease) === timeMs;
+    const isOfFields = changes
+      .values()
+      .some((record) => record?.expiresAtMs === timeMs && hasFieldTimes(record));
+    const behindMs = isOfFields ? Math.max(0, fieldClocks.lagMs - LAG_ERROR_MS) : 0;
     leases.grant(
       timeMs,
-      write.time,
+      { ...write.time, wallMs: write.time.wallMs - behindMs },
       done,
       clock.isShared ? undefined : looked.values().find(isSource)?.lease,
     );
@@ -159,6 +190,7 @@ export class WritePreparation {
 
   /** The time of the write grows old only from when it has its leases. On a slow etcd, it would otherwise need new ones at once. */
   private grantAhead(write: Write, trial: Trial): void {
+    if (this.parts.fieldClocks.isUnproven(trial)) return;
     for (const timeMs of this.missingLeases(trial)) {
       write.leaseWaits += 1;
       this.grant(write, trial, timeMs, () => {
@@ -174,8 +206,9 @@ export class WritePreparation {
     if (earlier === undefined) return trial;
     const isProven = write.proof === 'awaited' && !this.restsOnClock(trial);
     if (isProven) write.proof = 'obtained';
-    // The wait for a proof must not use up the time to live of the write's own keys.
-    const isLate = isProven && trial.changes.values().some((record) => record?.expiresAtMs);
+    // The wait for a proof must not use up the time to live of the write's own keys and fields.
+    const isLate =
+      isProven && trial.changes.values().some((record) => record?.expiresAtMs || mayHoldTimes(record));
     if (!isLate && !this.isOvertaken(trial, earlier)) return trial;
     this.times.advance(write);
     return this.run(write, find, earlier);

@@ -185,6 +185,7 @@ export class WriteQueue {
       write.answer(trial.reply);
       return true;
     }
+    if (this.parts.fieldClocks.awaitsRecord(trial)) return false;
     const isDisputed = this.preparation.restsOnClock(trial);
     const leases = isDisputed ? [] : this.preparation.missingLeases(trial);
     // etcd can create the leases while the write waits for its turn.

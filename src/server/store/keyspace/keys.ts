@@ -18,6 +18,8 @@ export interface Keys {
   version(database: number, key: BinaryString, nowMs: number): number;
   /** Sends a message if the changes are committed, and only then. Left out for a run whose changes are discarded. */
   publish?(publication: Publication): void;
+  /** A command claims a pending entry because it has been idle enough since this time. Left out where one clock gives all times. */
+  noteIdle?(atMs: number): void;
   /** Left out unless the changes are committed ones. */
   readonly lockChanged?: LockListener;
   /** Throws if `put` would not accept the key. For those who collect changes first. */

@@ -115,6 +115,10 @@ export class Overlay implements Keys {
     this.publications.push(publication);
   }
 
+  noteIdle(atMs: number): void {
+    this.base.noteIdle?.(atMs);
+  }
+
   /** How many keys it has changed or copied. */
   get keyCount(): number {
     return this.layers.reduce((count, { changes, copies }) => count + changes.size + copies.size, 0);

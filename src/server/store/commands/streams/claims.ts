@@ -54,6 +54,13 @@ class Claims {
     return this.claimed.get(id) ?? this.group.pending(id);
   }
 
+  claimIfIdle(pending: Pending, idleMsMin: number): void {
+    const { keys, nowMs } = this.execution;
+    if (!isIdle(pending, idleMsMin, nowMs)) return;
+    if (idleMsMin > 0) keys.noteIdle?.(pending.deliveredMs + idleMsMin);
+    this.claim(pending);
+  }
+
   claim(pending: Pending): void {
     const { budget, group, options } = this;
     const { id } = pending;
@@ -99,7 +106,7 @@ export function* xclaim(
       if (pending !== null) claims.deleted.add(id);
     } else if (pending === null) {
       if (options.isForced) claims.claim({ id, owner: '', deliveredMs: nowMs, deliveries: 1 });
-    } else if (isIdle(pending, idleMsMin, nowMs)) claims.claim(pending);
+    } else claims.claimIfIdle(pending, idleMsMin);
   });
   yield* claims.apply(key, consumerName);
   return claims.replies;
@@ -133,7 +140,7 @@ export function* xautoclaim(
     if (!group.stream.has(pending.id)) {
       claims.deleted.add(pending.id);
       deletedIds.push(claims.budget.take(formatId(pending.id)));
-    } else if (isIdle(pending, idleMsMin, execution.nowMs)) claims.claim(pending);
+    } else claims.claimIfIdle(pending, idleMsMin);
     return true;
   });
   yield* claims.apply(key, consumerName);
