@@ -54,11 +54,14 @@ export function environmentOf(
     CONCLAVE_NODE_URLS: seeds.map(urlOf).join(),
   };
   const values = { ...address, ...lists, REDIS_CA_FILE: cluster.tls?.caFile ?? '' };
+  const caInQuery = encodeURIComponent(values.REDIS_CA_FILE).replaceAll('%2F', '/');
   // Before a port, an IPv6 address needs its brackets.
   const fill = (template: string): string =>
-    template.replaceAll(/\$\{(\w+)\}(:?)/g, (_, name: keyof typeof values, colon: string) =>
-      name === 'REDIS_HOST' && colon ? `${bracketed(values[name])}:` : values[name] + colon,
-    );
+    template
+      .replaceAll(/(?<=\?.*=)\$\{REDIS_CA_FILE\}/g, caInQuery)
+      .replaceAll(/\$\{(\w+)\}(:?)/g, (_, name: keyof typeof values, colon: string) =>
+        name === 'REDIS_HOST' && colon ? `${bracketed(values[name])}:` : values[name] + colon,
+      );
   return {
     ...Object.fromEntries(Object.entries(address).filter(([name]) => templates[name] !== null)),
     ...Object.fromEntries(

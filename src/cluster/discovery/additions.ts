@@ -28,12 +28,12 @@ export function additionsOf(
   const env = present?.env ?? {};
   const isMissing = (name: string, template: string): boolean => {
     if (!Object.hasOwn(env, name)) return template !== `\${${name}}`;
-    // An entry that lacks only its database number or its stream still draws a note from `dev`.
+    // An entry that lacks only its database number, its stream or its options still draws a note from `dev`.
     const entry = env[name];
     return (
       typeof entry === 'string' &&
       template.startsWith(entry) &&
-      /^(?!\/0$)[/?]/.test(template.slice(entry.length))
+      /^(?!\/0$)[/?&,]/.test(template.slice(entry.length))
     );
   };
   // `dev` would lead these to the cluster unless the file stops it.

@@ -1,7 +1,7 @@
-/** Decides whether a project uses Redis Cluster, whose clients cannot connect to a standalone endpoint. */
+/** Decides whether a project uses Redis Cluster or Sentinel, whose clients cannot connect to a standalone endpoint. */
 import type { ComposeService } from './compose-projects.js';
 import type { Definition, ProjectSettings } from './project-settings.js';
-import { saysRedis } from './redis-variables.js';
+import { clientOf, saysRedis } from './redis-variables.js';
 import { serverSettings } from './server-settings.js';
 import { servicesAt } from './servers.js';
 
@@ -20,10 +20,12 @@ export interface ClusterUse {
 
 /** As a command line, a variable or a line of `redis.conf` has it. */
 const CLUSTER_SETTING = /cluster[_-]enabled[\s="']+(yes|true)|--cluster[\s_]+(create|mode[\s=]+yes)/i;
-const SWITCH_NAME = /cluster(_*(enabled?|mode))?$|(redis|valkey)_+(mode|type|topology)$/i;
+const SWITCH_NAME = /clusters?(_*(enabled?|mode))?$|(redis|valkey)_+(mode|type|topology)$/i;
+const SENTINEL_NAME = /sentinels?(_*(enabled?|mode|nodes|hosts))?$/i;
 /** Laravel's `REDIS_CLUSTER=redis` is neither: every project of it may have that line. */
 const ON = /^(true|yes|on|1|enabled|cluster(ed)?)$/i;
 const OFF = /^(false|no|off|0|disabled|standalone|single|sentinel)$/i;
+const MODE = /^(standalone|single|sentinel)$/i;
 
 /** `mapped` has the definition that has decided for each variable that leads to a local Redis. */
 export function clusterUseOf(mapped: readonly Definition[], settings: ProjectSettings): ClusterUse {
@@ -37,14 +39,18 @@ export function clusterUseOf(mapped: readonly Definition[], settings: ProjectSet
     redis !== null &&
     (redis.isOfCluster === true ||
       settings.servers.some((servers) => servicesAt(redis.address, servers).some(isNode)));
-  const choice = [...settings.definitions.values()]
-    .flatMap((definitions) => definitions.find(isForDevelopment) ?? [])
-    .filter(
-      ({ name, value }) => saysRedis(name) && SWITCH_NAME.test(name) && (ON.test(value) || OFF.test(value)),
-    )
-    .sort((one, other) => one.rank - other.rank)[0];
-  if (choice !== undefined)
-    return { evidence: ON.test(choice.value) ? evidenceOf(choice) : null, isOfCluster };
+  const choice = forDevelopment(settings).find(
+    ({ name, value }) => SWITCH_NAME.test(name) && (ON.test(value) || OFF.test(value)),
+  );
+  if (choice !== undefined) {
+    // The switch chooses between a client's list of nodes and its single address, so that address is no second server.
+    const isUnused = ({ name, redis }: Definition): boolean =>
+      clientOf(name) === clientOf(choice.name) && !redis?.database;
+    return {
+      evidence: ON.test(choice.value) ? evidenceOf(choice) : null,
+      isOfCluster: (definition) => isOfCluster(definition) || isUnused(definition),
+    };
+  }
   const addresses = mapped.filter(
     ({ isComment, redis }) => !isComment && /address|host/.test(redis?.part ?? ''),
   );
@@ -58,6 +64,22 @@ export function clusterUseOf(mapped: readonly Definition[], settings: ProjectSet
     file: service.files.image ?? service.files.command ?? '',
   };
   return { evidence: variable === undefined ? (ofService ?? null) : evidenceOf(variable), isOfCluster };
+}
+
+/** The variable that shows it, if the client that reads `name` asks sentinels for its Redis. */
+export function sentinelSignFor(name: string, settings: ProjectSettings): string | undefined {
+  const own = forDevelopment(settings).filter((one) => one.value && clientOf(one.name) === clientOf(name));
+  const mode = own.find((one) => SWITCH_NAME.test(one.name) && (ON.test(one.value) || MODE.test(one.value)));
+  if (mode !== undefined) return /^sentinel$/i.test(mode.value) ? mode.name : undefined;
+  const signs = own.filter((one) => SENTINEL_NAME.test(one.name));
+  return signs.some(({ value }) => OFF.test(value) || value === 'null') ? undefined : signs[0]?.name;
+}
+
+/** The deciding definitions of the variables about Redis, from the one with the highest rank. */
+function forDevelopment({ definitions }: ProjectSettings): readonly Definition[] {
+  return [...definitions]
+    .flatMap(([name, all]) => (saysRedis(name) && all.find(isForDevelopment)) || [])
+    .sort((one, other) => one.rank - other.rank);
 }
 
 function isForDevelopment({ inactiveProfile, isComment, purpose }: Definition): boolean {

@@ -3,7 +3,8 @@
 import { isLoopback } from '../../base/system/loopback.js';
 import { NODE_LISTS, PLACEHOLDERS } from '../api/environment.js';
 import { isPlaceholder } from './placeholders.js';
-import { namesIn } from './url-path.js';
+import { type Options, optionsIn } from './url-options.js';
+import { isPathOfNames } from './url-path.js';
 import { type Lookup, opacityOf } from './variables.js';
 
 export const REDIS_PORT = 6379;
@@ -20,10 +21,9 @@ export interface RedisVariable {
   /** The Redis that it belongs to. */
   readonly address: Address;
   readonly database?: number | undefined;
-  /** The end of a URL that names a stream or a namespace, such as `/orders`. */
+  /** What follows the database: a path that names a stream or a namespace, such as `/orders`, and the options. */
   readonly names?: string | undefined;
-  /** The value has options that the template lacks. */
-  readonly hasOptions?: boolean;
+  readonly options?: Options | undefined;
   /** Its name says that it is for Redis Cluster, or it lists several nodes. */
   readonly isOfCluster?: boolean;
   /** All addresses, if it has a list. */
@@ -45,7 +45,7 @@ const [NODES, NODE_URLS] = NODE_LISTS.map((name) => `\${${name}}`) as [string, s
 const SAYS_REDIS = /redis(?!tr)|valkey|keydb|dragonfly/i;
 /** These are about a server, a tool beside it, or a protocol that one address cannot serve. */
 const NOT_FOR_CLIENTS =
-  /sentinel|commander|insight|exporter|rediscli|^conclave_|(^|_)(cluster_(ip|bus)|rest|http|ui|gui|bind|listen|announce|wait|forward|exposed?|publish(ed)?_(ip|port)|published|image|container|version)(_|$)/i;
+  /sentinel|commander|insight|exporter|rediscli|^conclave_|(^|_)(cluster_(ip|bus)|rest|http|ui|gui|bind|listen|announce|wait|forward|exposed?|publish(ed)?_(ip|port)|published|image|container|version|(check|verify|validate|resolve)_(host(name)?s?|ip|server))(_|$)/i;
 const WORDS = {
   host: [
     'HOST',
@@ -85,6 +85,9 @@ const OTHER_LIST = /lock|replica|slave|(^|_)(read\w*|ring)(_|$)/i;
 const SENTINEL_PORTS = /:2\d{2}(79|8\d)\b/;
 /** A node as ioredis takes it, in JSON. */
 const NODE_OBJECT = /\{\s*"host"\s*:\s*"([^"]*)"\s*,\s*"port"\s*:\s*"?(\d+)"?\s*\}/g;
+
+/** The value of a switch or a count. Its name may end like that of a host, as `REDIS_USE_HOSTNAME` does. */
+export const NO_HOST = /^(\d+|true|false|yes|no|on|off|(en|dis)abled)($|\s)/i;
 
 const SCHEME = /^((?:async\+)?(?:rediss?|valkeys?|rediscache)|tcp):\/\//i;
 const PLACE = /^(\[[\da-f:]+\]|[\w.-]*)(?::(\d{0,5}))?(?:\/(\d{0,5})(?=$|[/?]))?([/?,].*)?$/i;
@@ -177,6 +180,11 @@ export function isSetByDev(name: string): boolean {
   return PLACEHOLDERS.some((one) => one === name);
 }
 
+/** What the variables of one client begin with: `JOBS_REDIS` in `JOBS_REDIS_HOST`, `JOBS_REDIS_CLUSTER_NODES` and `USE_JOBS_REDIS_SENTINEL`. */
+export function clientOf(name: string): string {
+  return name.replaceAll(/^(USE|ENABLE)_|_+((USE_|ENABLE_)?(CLUSTER|SENTINEL).*|[a-z]+)$/gi, '');
+}
+
 export function saysRedis(text: string): boolean {
   return SAYS_REDIS.test(text);
 }
@@ -229,7 +237,7 @@ function partVariable(
   return { part: 'port', template: PORT, address: { ...address, port: Number(value) || REDIS_PORT } };
 }
 
-/** The seed nodes of a cluster. A list that has other separators than commas gets only one node, from which a client learns the rest. */
+/** The seed nodes of a cluster. A list that has options, or other separators than commas, gets only one node, from which a client learns the rest. */
 function listVariable(
   name: string,
   value: string,
@@ -251,14 +259,17 @@ function listVariable(
   if (!first || nodes.some((node) => node?.part !== 'address' || node.database)) return null;
   const seeds = nodes.flatMap((node) => node?.address ?? []);
   const isUrl = first.template.startsWith(URL);
-  const one = isUrl ? URL : first.template.replace(/\/0$/, '');
-  const isPlain = !/;|[^,\s]\s+[^,\s]/.test(list) && items.every((item) => SCHEME.test(item) === isUrl);
+  const ofAll = optionsIn(['', ...words.filter((word) => !items.includes(word))].join());
+  const options = nodes.find((node) => node?.options?.text)?.options ?? (isUrl ? first.options : ofAll);
+  const one = (isUrl ? URL : first.template.replace(/(\/0)?(\?.*)?$/, '')) + (options?.text ?? '');
+  const isPlain =
+    !/;|[^,\s]\s+[^,\s]/.test(list) && items.every((item) => SCHEME.test(item) === isUrl) && !options?.text;
   const inJson = value.includes('{') ? `[{"host":"${HOST}","port":${PORT}}]` : `["${one}"]`;
   return {
     part: 'address',
     template: isJson ? inJson : isPlain ? (isUrl ? NODE_URLS : NODES) : one,
     address: seeds.find((seed) => !isLocal(seed)) ?? first.address,
-    hasOptions: first.hasOptions === true || items.length < words.length,
+    options,
     isOfCluster: items.length > 1,
     seeds,
   };
@@ -275,10 +286,10 @@ function addressVariable(
   const scheme = SCHEME.exec(value)?.[1]?.toLowerCase();
   // A password may contain anything, so it ends at the last @.
   const place = scheme === undefined ? value : value.replace(SCHEME, '').replace(/^.*@/s, '');
-  const [, written, port, path, options = ''] = (value === '::1' ? [value, value] : PLACE.exec(place)) ?? [];
+  const [, written, port, path, rest = ''] = (value === '::1' ? [value, value] : PLACE.exec(place)) ?? [];
   // A list of servers is not one address.
-  if (written === undefined || value.split('://').length > 2 || /^,[^=]*(,|$)/.test(options)) return null;
-  if (written === '' && !port && (scheme === undefined || options !== '')) return null;
+  if (written === undefined || value.split('://').length > 2 || /^,[^=]*(,|$)/.test(rest)) return null;
+  if (written === '' && !port && (scheme === undefined || rest !== '')) return null;
   const host = written.replace(/^\[|\]$|(?<=^localhost)\.$/gi, '').toLowerCase() || 'localhost';
   const words = HOST_NAME.exec(name);
   const ownPort = words === null ? undefined : neighbour(siblingOf(words, 'PORT'));
@@ -286,19 +297,17 @@ function addressVariable(
   const deciding = [place.replace(/[?&,](password|auth)=[^&,]*/i, ''), (needsOwnPort && ownPort) || ''];
   if (deciding.some((text) => opacityOf(text) !== null)) return null;
   const address = { host, port: Number(port || (scheme === undefined && ownPort)) || REDIS_PORT };
-  const number = path || /[?&,](?:db|dbindex|database|defaultDatabase)=(\d{1,5})\b/i.exec(options)?.[1];
+  const number = path || /[?&,](?:db|dbindex|database|defaultDatabase)=(\d{1,5})\b/i.exec(rest)?.[1];
   const database = number === undefined ? undefined : Number(number);
-  const names = scheme === undefined ? { kept: '', isWhole: options === '' } : namesIn(options);
-  if (names === null) return null;
-  const isNumberInPath = names.kept === '' ? database !== undefined : Boolean(path);
-  const suffix = (isNumberInPath ? `/${database}` : '') + names.kept;
-  const found = {
-    part: 'address',
-    address,
-    database,
-    names: names.kept || undefined,
-    hasOptions: !names.isWhole,
-  } as const;
+  const [, segments = '', query = ''] = /^([^?,]*?)\/?([?,].*)?$/s.exec(rest) ?? [];
+  if (!isPathOfNames(segments)) return null;
+  const options = optionsIn(query);
+  // Every client of such a URL finds the database in its path.
+  const isOnlyNumber =
+    !path && /^redis/.test(scheme ?? '') && /^\?(db|database)=\d+$/.test(segments + options.text);
+  const names = isOnlyNumber ? '' : segments + options.text;
+  const suffix = (path || isOnlyNumber ? `/${database}` : '') + names;
+  const found = { part: 'address', address, database, names: names || undefined, options } as const;
   if (scheme === 'redis' || scheme === 'rediss') return { ...found, template: URL + suffix };
   const isRedis =
     SAYS_REDIS.test(name) ||
@@ -309,16 +318,12 @@ function addressVariable(
     return scheme === 'tcp' && !isRedis
       ? null
       : { ...found, template: `${scheme.replace(/s$(?<=(valkey|redis)s)/, '')}://${HOST}:${PORT}${suffix}` };
-  if (!isRedis || /^(\d+|true|false|null|none|nil)$/i.test(host) || /^[/?]/.test(options)) return null;
+  if (!isRedis || NO_HOST.test(host) || /^(null|none|nil)$/.test(host) || /^[/?]/.test(rest)) return null;
   // .NET names its connection strings after the server, and they need no port.
   const isConnection = /connection_?strings?_|redis_+(connection_?string|configuration)$/i.test(name);
   // With a low number, it is more likely an image or a prefix, such as `redis:7`.
   if (port ? Number(port) >= 1024 && (written !== '' || words !== null) : isConnection)
-    return {
-      ...found,
-      template: `${HOST}:${PORT}${path ? suffix : ''}`,
-      database: path ? database : undefined,
-    };
+    return { ...found, template: `${HOST}:${PORT}${suffix}` };
   return words === null || port ? null : { part: 'host', template: HOST, address };
 }
 

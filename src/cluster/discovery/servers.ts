@@ -127,8 +127,11 @@ function numberServers(
       .sort((first, second) => first.rank - second.rank);
     return areApart(common ?? one, (common && yours?.get(common.setup)) ?? other, settings);
   };
+  const ordered = chosen.toSorted(
+    (one, other) => Number(isOfCluster(other)) - Number(isOfCluster(one)) || one.rank - other.rank,
+  );
   const groups: Definition[][] = [];
-  for (const definition of chosen.toSorted((one, other) => one.rank - other.rank)) {
+  for (const definition of ordered) {
     const answers = groups.map((members) => members.map((member) => compare(definition, member)));
     const fitting = answers.map((each, at) => (each.includes(true) ? -1 : at)).filter((at) => at >= 0);
     const same = (at: number): boolean => answers[at]?.includes(false) ?? false;

@@ -15,11 +15,12 @@ import {
   type ProjectSettings,
   readProjectSettings,
 } from './project-settings.js';
-import { type ClusterEvidence, clusterUseOf } from './redis-cluster.js';
+import { type ClusterEvidence, clusterUseOf, sentinelSignFor } from './redis-cluster.js';
 import {
   entriesByName,
   isRedisUrl,
   isSetByDev,
+  NO_HOST,
   namesAddress,
   type RedisVariable,
   siblingNames,
@@ -33,7 +34,7 @@ type Place = Pick<Variable, 'file' | 'line'>;
 
 /** Why a variable is left alone, or what the user should check. `rival` names the variable of another server. */
 export type Remark =
-  | { readonly kind: 'comment' | 'for-tests' | 'options-dropped' | 'other-options-dropped' }
+  | { readonly kind: 'comment' | 'for-tests' }
   | {
       readonly kind:
         | 'bad-name'
@@ -55,8 +56,11 @@ export type Remark =
       readonly database: number;
     }
   | { readonly kind: 'database-dropped'; readonly database: number }
-  | { readonly kind: 'open-references'; readonly names: readonly string[] }
-  | { readonly kind: 'second-server'; readonly rival: string }
+  | {
+      readonly kind: 'open-references' | 'options-dropped' | 'unknown-options';
+      readonly names: readonly string[];
+    }
+  | { readonly kind: 'second-server' | 'sentinel'; readonly rival: string }
   | { readonly kind: 'guessed-port'; readonly hostVariable: string };
 
 export interface Finding {
@@ -107,7 +111,11 @@ export function surveyOf(settings: ProjectSettings, clients: readonly ClientPack
     .flat()
     .some((one) => one.isService && one.inactiveProfile === undefined && namesLocalRedis(one));
   const found = all.flatMap((definitions) => decide(definitions, takesInactive, settings) ?? []);
-  const first = found.slice(0, ENTRIES_MAX);
+  // The sentinels stay, and so must the password and the authority with which the client reaches their Redis.
+  const first = found.slice(0, ENTRIES_MAX).map((one): Decision => {
+    const rival = one.template === null ? undefined : sentinelSignFor(one.definition.name, settings);
+    return rival === undefined ? one : { ...one, template: null, remarks: [{ kind: 'sentinel', rival }] };
+  });
   const { evidence: cluster, isOfCluster } = clusterUseOf(mappedIn(first), settings);
   // A client for a cluster could not use a standalone endpoint.
   const decisions = first.map((one): Decision => {
@@ -119,7 +127,11 @@ export function surveyOf(settings: ProjectSettings, clients: readonly ClientPack
   const replaced = decided
     .filter((one) => (isSetByDev(one.definition.name) ? !isOfOtherServer(one) : one.template !== null))
     .map(({ definition }) => definition);
-  const tls = tlsUseOf(replaced, settings);
+  const tls = tlsUseOf(
+    replaced,
+    decided.filter(isOfOtherServer).map(({ definition }) => definition),
+    settings,
+  );
   const findings = (tls?.isKept ? withTls(decided, authorityVariables(replaced, settings)) : decided).map(
     findingOf,
   );
@@ -198,7 +210,7 @@ function suggestedFor(
 ): ReturnType<typeof entriesByName> {
   const { isComment, name, value } = definition;
   const isBlank = value === '' || hasPlaceholder(definition);
-  if (!isBlank && !isComment) return [];
+  if (!isBlank && (!isComment || NO_HOST.test(value))) return [];
   if (/^rediss?:/i.test(value)) return [[name, `\${REDIS_URL}`]];
   return entriesByName(name, isBlank && servers.flat().length > 0);
 }
@@ -226,12 +238,14 @@ function taken(
     };
   // The entry also applies under `dev`, where the application may read this name.
   const dropsNumber = purpose === 'test' && databaseOf(chosen) > 0 && !/(^|_)test(s|ing)?(_|$)/i.test(name);
+  const { dropped = [], unknown = [] } = redis.options ?? {};
   const remarks: readonly (Remark | false | undefined)[] = [
     isComment && { kind: 'comment' },
     inactiveProfile !== undefined && { kind: 'in-profile', profile: inactiveProfile },
     purpose === 'test' && { kind: 'for-tests' },
     dropsNumber && { kind: 'database-dropped', database: databaseOf(chosen) },
-    redis.hasOptions && { kind: redis.names?.includes('?') ? 'other-options-dropped' : 'options-dropped' },
+    dropped.length > 0 && { kind: 'options-dropped', names: dropped },
+    unknown.length > 0 && { kind: 'unknown-options', names: unknown },
     ...openRemarks(chosen),
     differing && {
       kind: differing.purpose === 'test' && purpose !== 'test' ? 'other-test-database' : 'other-database',
@@ -298,7 +312,7 @@ function withOneServer(decisions: readonly Decision[], uses: readonly ServerUse[
 
 /** Whether the variable is left alone because the cluster must not stand in for two servers. */
 export function isOfOtherServer({ remarks }: Pick<Finding, 'remarks'>): boolean {
-  return remarks.some(({ kind }) => kind === 'second-server' || kind === 'other-server');
+  return remarks.some(({ kind }) => ['second-server', 'other-server', 'sentinel'].includes(kind));
 }
 
 /** With the host alone, the application would still use the port of its old Redis. */

@@ -1,6 +1,6 @@
 /** Decides whether the Redis that the cluster replaces has TLS. */
 import { type Definition, namesLocalRedis, type ProjectSettings } from './project-settings.js';
-import { isForClients, isRedisUrl } from './redis-variables.js';
+import { clientOf, isForClients, isRedisUrl } from './redis-variables.js';
 import { serverSettings } from './server-settings.js';
 
 /** A variable or an option that has TLS. */
@@ -11,9 +11,8 @@ export interface TlsUse {
   readonly isKept: boolean;
 }
 
-const SECURE_URL = /^(\w+\+)?(rediss|valkeys):/i;
-/** .NET has TLS among the options of an address, and a template drops those. */
-const SECURE_OPTION = /[?&,](ssl|tls)=true/i;
+/** .NET has TLS among the options of an address. */
+const SECURE_URL = /^\W*(\w+\+)?(rediss|valkeys):|[?&,]\s*(ssl|tls)=true/i;
 const SWITCH = /_+((USE|ENABLE)_?)?(TLS|SSL)(_?ENABLED?)?$/i;
 const AUTHORITY = /_+((TLS|SSL)_+)?(ROOT_?)?CA(_?(CERTS?|CERTIFICATE|BUNDLE))?(_?(FILE|PATH))?$/i;
 const ON = /^(true|yes|on|1)$/i;
@@ -23,8 +22,12 @@ export function namesAuthority(name: string): boolean {
   return isForClients(name) && AUTHORITY.test(name);
 }
 
-/** `replaced` has the definition that has decided for each variable that will lead to the cluster. */
-export function tlsUseOf(replaced: readonly Definition[], settings: ProjectSettings): TlsUse | null {
+/** `replaced` has the definition that has decided for each variable that will lead to the cluster, and `others` for those of other local servers. */
+export function tlsUseOf(
+  replaced: readonly Definition[],
+  others: readonly Definition[],
+  settings: ProjectSettings,
+): TlsUse | null {
   const local = replaced.filter(namesLocalRedis);
   const switches = besides(SWITCH, replaced, settings);
   const isPlain =
@@ -43,7 +46,8 @@ export function tlsUseOf(replaced: readonly Definition[], settings: ProjectSetti
     kept ??
     replaced
       .flatMap(({ name }) => settings.definitions.get(name) ?? [])
-      .find(({ isComment, value }) => !isComment && (SECURE_URL.test(value) || SECURE_OPTION.test(value))) ??
+      .find(({ isComment, value }) => !isComment && SECURE_URL.test(value)) ??
+    besides(SWITCH, others, settings).find(({ value }) => ON.test(value)) ??
     server;
   return sign === undefined ? null : { name: sign.name, file: sign.file, isKept: kept !== undefined };
 }
@@ -62,7 +66,7 @@ function besides(
   replaced: readonly Definition[],
   { definitions }: ProjectSettings,
 ): readonly Definition[] {
-  const stems = replaced.map(({ name }) => name.replace(/_+[a-z]+$/i, ''));
+  const stems = replaced.flatMap(({ name }) => [name.replace(/_+[a-z]+$/i, ''), clientOf(name)]);
   // `dev` sets REDIS_HOST even if no file does.
   if (!definitions.has('REDIS_HOST') && !definitions.has('REDIS_URL')) stems.push('REDIS');
   return [...definitions].flatMap(([name, all]) => {

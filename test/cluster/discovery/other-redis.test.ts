@@ -30,6 +30,12 @@ function lineFor(...situation: Parameters<typeof otherRedis>): string | null {
   return line && withinProject(line);
 }
 
+test('an address that would lose its options gets a note', () => {
+  expect(lineFor({ '.env': 'REDIS_URL=redis://localhost?keyPrefix=shop:&password=secret' })).toContain(
+    'REDIS_URL in .env has ?keyPrefix=shop:, but gets an address without it',
+  );
+});
+
 test('one line names the variables of another local Redis, and a replaced database', () => {
   const files = {
     '.env': 'REDIS_URL=redis://:secret@localhost/2\nJOBS_URL=redis://:secret@localhost',

@@ -79,6 +79,47 @@ test.each<string | Files>([
   expect(additionsOf(surveyProject(folderWith(filesOf(given))))).toEqual({});
 });
 
+const ACCESS = 'REDIS_AUTH=x\nREDIS_TLS_ENABLED=true\nREDIS_TLS_CA_FILE=ca.pem';
+
+test.each([
+  'REDIS_HOST=localhost\nREDIS_PORT=6379\nREDIS_MODE=cluster',
+  'REDIS_HOST=localhost\nREDIS_USE_CLUSTERS=true',
+  'REDIS_URL=redis://localhost\nUSE_REDIS_CLUSTER=true',
+  'JOBS_URL=redis://localhost/1\nREDIS_HOST=localhost\nREDIS_CLUSTER_ENABLED=true\nREDIS_SENTINELS=a:26379',
+])('beside %j, a cluster keeps its TLS and its password', (unused) => {
+  const { env, tls } = additionsOf(surveyProject(folderWith({ '.env': `${unused}\n${SEEDS}\n${ACCESS}` })));
+  expect([tls, env]).toEqual([
+    true,
+    { REDIS_CLUSTER_NODES: NODES, REDIS_AUTH: PASSWORD, REDIS_TLS_CA_FILE: placeholder('REDIS_CA_FILE') },
+  ]);
+});
+
+test('a switch does not take the address of another client, or one with a database, for that of the cluster', () => {
+  const text = `${SEEDS}\nREDIS_MODE=cluster\nJOBS_REDIS_HOST=localhost\nREDIS_URL=redis://localhost/1`;
+  const { env } = additionsOf(surveyProject(folderWith({ '.env': text })));
+  expect(env).toEqual({ REDIS_CLUSTER_NODES: NODES, REDIS_URL: null });
+});
+
+test.each([
+  ['REDIS_MODE=sentinel', true],
+  ['REDIS_USE_SENTINEL=true', true],
+  ['REDIS_SENTINELS=a:26379', true],
+  ['REDIS_SENTINELS=', false],
+  ['# REDIS_SENTINEL_ENABLED=true', false],
+  ['REDIS_SENTINEL_ENABLED=false\nREDIS_SENTINEL_NODES=a:26379', false],
+  ['REDIS_MODE=standalone\nREDIS_SENTINELS=a:26379', false],
+  ['JOBS_REDIS_SENTINELS=a:26379', false],
+])("with %j, the password and the authority stay those of the sentinels' Redis: %s", (text, stays) => {
+  const { env } = additionsOf(
+    surveyProject(folderWith({ '.env': `REDIS_HOST=localhost\n${ACCESS}\n${text}` })),
+  );
+  expect(env).toEqual(
+    stays
+      ? { REDIS_HOST: null, REDIS_PORT: null, REDIS_PASSWORD: null }
+      : { REDIS_AUTH: PASSWORD, REDIS_TLS_CA_FILE: placeholder('REDIS_CA_FILE') },
+  );
+});
+
 test.each<[string, string, Files]>([
   ['NODE_OPTIONS', NODES, {}],
   ['REDIS_SERVER_BIN', NODES, {}],

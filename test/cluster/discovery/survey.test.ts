@@ -18,7 +18,7 @@ const envOf = (files: Files) => additionsOf(surveyOf(files)).env ?? {};
 test.each([
   ['A=redis://localhost', { A: URL }],
   ['export A = "rediss://user:p@s/s:w@127.0.0.1:6380/3" # note', { A: `${URL}/3` }],
-  ["A='redis://[::1]:6379/0?timeout=5'", { A: `${URL}/0` }],
+  ["A='redis://[::1]:6379/0?timeout=5'", { A: `${URL}/0?timeout=5` }],
   ['A=redis://cache?db=4', { A: `${URL}/4` }],
   [
     'A=redis://localhost/orders\nB=redis://localhost/dead/shop/1',
@@ -248,7 +248,7 @@ test('a reference that stays open gets a remark, unless it is a part of a passwo
   });
   expect(findings.map(describeFinding).map(({ remark }) => remark)).toEqual([
     'it refers to H and N, which no file sets',
-    'without its options',
+    'without password',
     undefined,
     'it has no value; it refers to FAR, which no file sets',
   ]);
@@ -268,6 +268,17 @@ test('each variable of the tests is named, and their numbers never change what t
   });
   for (const [line, name] of ['REDIS_URL', 'JOBS_URL', 'CACHE_URL', 'TEST_URL', 'FAR', 'OLD'].entries())
     expect(formatSurvey(survey)).toMatch(new RegExp(`^${name} .*\\.env\\.test:${line + 1}`, 'm'));
+});
+
+test.each([
+  '# REDIS_SSL_CHECK_HOSTNAME=true',
+  'REDIS_SSL_CHECK_HOSTNAME=',
+  '# REDIS_USE_HOSTNAME=false',
+  '# USE_REDIS_SERVER=yes',
+  'USE_REDIS_SERVER=on',
+  '# REDIS_MAX_HOSTS=3',
+])('the switch %j is no host', (text) => {
+  expect(surveyOf({ '.env': text })).toMatchObject({ findings: [], suggestions: {} });
 });
 
 test('if nothing leads to a local Redis, the address may be in the code', () => {

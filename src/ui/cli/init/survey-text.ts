@@ -31,8 +31,6 @@ package.json has only clients for Upstash, which cannot use the cluster.
 const PLAIN_REMARKS = {
   comment: 'a comment',
   'for-tests': 'for tests',
-  'options-dropped': 'without its options',
-  'other-options-dropped': 'without its other options',
   'bad-name': 'a shell cannot set this name',
   remote: 'it belongs to a Redis on another host',
   empty: 'it has no value',
@@ -124,7 +122,7 @@ function describeRemark(remark: Remark): string {
     case 'local-in-tests':
       return `in ${place}, tests have a local one`;
     case 'other-path':
-      return `${place} has another path, but gets this one`;
+      return `${place} has another path or other options, but gets these`;
     case 'other-server':
       return `${place} has another Redis under this name`;
     case 'other-database':
@@ -137,6 +135,12 @@ function describeRemark(remark: Remark): string {
       return `it refers to ${listed(remark.names.slice(0, 3))}, which no file sets`;
     case 'second-server':
       return `it is another Redis than ${remark.rival}`;
+    case 'sentinel':
+      return `${remark.rival} chooses Sentinel`;
+    case 'options-dropped':
+      return `without ${listed(remark.names)}`;
+    case 'unknown-options':
+      return `conclave does not know ${listed(remark.names)}`;
     case 'guessed-port':
       return `a guess, since ${remark.hostVariable} needs a port`;
     default:

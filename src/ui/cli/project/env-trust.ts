@@ -7,7 +7,7 @@
 
 import { CA_PLACEHOLDER } from '../../../cluster/api/environment.js';
 import { namesAuthority } from '../../../cluster/discovery/tls-use.js';
-import { PLACE_OPTIONS } from '../../../cluster/discovery/url-path.js';
+import { areHarmless } from '../../../cluster/discovery/url-options.js';
 import { namesInClone } from './clone-files.js';
 import type { ProjectContent } from './project-keys.js';
 
@@ -51,7 +51,7 @@ const NAMES_FILE =
 /** It cannot be `..`, which would lead from a URL to any file. */
 const SEGMENT = String.raw`\w[\w.-]*`;
 const WHOLE_URL = new RegExp(
-  String.raw`^(\$\{REDIS_URL\}|(rediss?|valkeys?|tcp)://\$\{REDIS_HOST\}:\$\{REDIS_PORT\})(/${SEGMENT})*/?(\?(&?(${PLACE_OPTIONS})=${SEGMENT}(?=&|$))+)?$`,
+  String.raw`^(\$\{REDIS_URL\}|(rediss?|valkeys?|tcp)://\$\{REDIS_HOST\}:\$\{REDIS_PORT\})(/${SEGMENT})*/?$`,
 );
 const SCHEME_FOLDER = /^(rediss?|valkeys?|tcp):$/iu;
 /** The lists with one node that `init` writes for a variable that holds JSON. */
@@ -85,6 +85,16 @@ const UNLESS_FILE: readonly (readonly [value: RegExp, name: RegExp, file: RegExp
   [/^\d{1,2}$/, /(DB|DATABASE)(_?(INDEX|NUMBER|NUM|ID))?$/i, /^\d{1,2}$/],
 ];
 
+/** Options are safe only where no program takes them for something else: a colon may separate paths, and a comma may begin another host. */
+function withoutHarmlessOptions(name: string, template: string): string {
+  const [, address = '', options = ''] = /^([^?,]*)(.*)$/s.exec(template) ?? [];
+  const asksForAddress = endingIn(`${URL_WORDS}|${HOST_WORDS}|NODES|LOCATION`).test(name);
+  const isSafe = options.startsWith('?')
+    ? WHOLE_URL.test(address) && (asksForAddress || !options.includes(':'))
+    : asksForAddress && address === `\${REDIS_HOST}:\${REDIS_PORT}` && !/[.:]/.test(options);
+  return isSafe && areHarmless(options) ? address : template;
+}
+
 export interface UntrustedVariable {
   readonly name: string;
   readonly template: string;
@@ -101,8 +111,9 @@ export function variablesNeedingTrust(
   return Object.entries(env).flatMap(([name, template]): UntrustedVariable | [] => {
     if (template === null) return [];
     const words = name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_');
+    const judged = withoutHarmlessOptions(words, template);
     const fits = ([value, names]: readonly [RegExp, RegExp, ...unknown[]]): boolean =>
-      value.test(template) && names.test(words);
+      value.test(judged) && names.test(words);
     // This file is conclave's own, and a program that takes it for the authority of its Redis only reads it.
     if (template === CA_PLACEHOLDER && namesAuthority(words)) return [];
     if (!SAYS_REDIS.test(name) || NAMES_FILE.test(words)) return { name, template };
