@@ -48,18 +48,20 @@ interface CertificateOptions {
   readonly issuer?: Certified;
   /** From now until it expires. It is negative for one that has expired. */
   readonly days?: number;
+  /** Whether it may sign others. By default, only one without an issuer may. */
+  readonly isAuthority?: boolean;
 }
 
 export function certify(
   name: string,
-  { days = 1, host = '127.0.0.1', issuer }: CertificateOptions = {},
+  { days = 1, host = '127.0.0.1', issuer, isAuthority = issuer === undefined }: CertificateOptions = {},
 ): Certified {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
   const algorithm = sequence(identifier('ecdsaWithSha256'));
   const address = isIPv4(host)
     ? element(TAG.ipAddress, Buffer.from(host.split('.').map(Number)))
     : element(TAG.dnsName, Buffer.from(host));
-  const authority = issuer === undefined ? [element(TAG.boolean, Buffer.of(TRUE))] : [];
+  const authority = isAuthority ? [element(TAG.boolean, Buffer.of(TRUE))] : [];
   const content = sequence(
     element(TAG.version, element(TAG.integer, Buffer.of(VERSION_3))),
     // The first byte keeps the serial number positive.

@@ -94,6 +94,8 @@ export interface UpResult {
   readonly endpointChange?: 'started' | 'resumed' | 'restarted' | 'removed' | undefined;
   /** With TLS and conclave's certificate: the authority that applications trust. */
   readonly caFile?: string | undefined;
+  /** The authority had to be replaced, or the certificate lacks a name of the machine. */
+  readonly tlsWarning?: string | undefined;
   /** With this start, the endpoint has begun to speak plain text beyond loopback. */
   readonly exposesPassword?: boolean | undefined;
   /** Left out if the proxy has only started together with its cluster. */

@@ -1,6 +1,6 @@
 /**
  * The authority of a cluster and the certificate that it signs. A start issues them, and whichever process finds the certificate past half
- * of its life renews it. The authority stays for as long as it covers the names, so that applications go on trusting it.
+ * of its life renews it. Applications read the authority only once, so it stays whatever becomes of the machine's names and addresses.
  */
 
 import { createRequire } from 'node:module';
@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { attempt } from '../../base/errors/user-error.js';
 import { builtFile } from '../../base/system/built-file.js';
 import { parseCertificate, parsePrivateKey } from '../../base/system/late-crypto.js';
+import { listed } from '../../base/text/count.js';
 import { tryParseJson } from '../../base/text/json.js';
 import type { CertificateFault } from '../../contracts/faults/certificate-rule.js';
 import type * as Signing from './signing.js';
@@ -20,7 +21,7 @@ export const CA_FILE = 'ca.pem';
 /** These two have a key and its certificate, so that one rename replaces both. */
 export const SERVER_FILE = 'server.pem';
 const AUTHORITY_FILE = 'authority.pem';
-/** The names that the authority may sign for. */
+/** The names that the authority may sign for. Only that of 0.14.0 lists addresses, and any other may sign for all. */
 const NAMES_FILE = 'names.json';
 
 const DAY_MS = 86_400_000;
@@ -35,6 +36,15 @@ export interface CertificateFiles {
   wallMs(): number;
 }
 
+export interface CertificateNames {
+  /** Those that follow from the settings. */
+  readonly chosen: readonly string[];
+  /** Those that the machine has at present. No authority is replaced for them. */
+  readonly found: readonly string[];
+  /** Host names that a later start may choose. */
+  readonly foreseen: readonly string[];
+}
+
 export class OwnCertificates {
   private readonly folder: string;
 
@@ -45,25 +55,26 @@ export class OwnCertificates {
     this.folder = join(clusterFolder, TLS_FOLDER);
   }
 
-  /** Issues what is missing, damaged, due, or for other names. The folder must exist. */
-  arrange(names: readonly string[], withAddresses: boolean): void {
-    const permitted = [tryParseJson(this.read(NAMES_FILE))].flat();
-    let authority = this.read(AUTHORITY_FILE);
-    if (!this.lasts(authority, SERVER_MS) || !names.every((name) => permitted.includes(name))) {
-      authority = this.newAuthority(names);
-      this.save(AUTHORITY_FILE, authority);
-      this.save(NAMES_FILE, JSON.stringify(names));
+  /** Issues what is missing, damaged, due, or for other names. The folder must exist. Returns what the user must know, if anything. */
+  arrange({ chosen, foreseen, found }: CertificateNames, withAddresses: boolean): string | undefined {
+    const isNamed = (name: string): boolean => withAddresses || isIP(name) === 0;
+    const isKept =
+      this.lasts(this.read(AUTHORITY_FILE), SERVER_MS) &&
+      chosen.filter(isNamed).every((name) => this.permits(name));
+    const isReplaced = !isKept && this.read(CA_FILE) !== '';
+    if (!isKept) {
+      const hosts = [...new Set([...chosen, ...found, ...foreseen])].filter((name) => isIP(name) === 0);
+      this.save(AUTHORITY_FILE, this.newAuthority(hosts));
+      this.save(NAMES_FILE, JSON.stringify(hosts));
     }
-    const trusted = parseCertificate(authority);
-    if (this.read(CA_FILE) !== String(trusted)) this.save(CA_FILE, String(trusted));
-    const wanted = names.filter((name) => withAddresses || isIP(name) === 0);
-    const server = this.read(SERVER_FILE);
-    const isFit =
-      this.lasts(server, SERVER_MS / 2) &&
-      parseCertificate(server).verify(trusted.publicKey) &&
-      namesIn(server).length === wanted.length &&
-      wanted.every((name) => covers(server, name));
-    if (!isFit) this.save(SERVER_FILE, signing().signServer(this.claims(wanted), authority));
+    this.publishAuthority();
+    const names = [...new Set([...chosen, ...found])].filter(isNamed);
+    this.arrangeServer(names.filter((name) => this.permits(name)));
+    if (isReplaced)
+      return 'The cluster has a new authority for TLS. Restart your applications, and replace any copy of $REDIS_CA_FILE.';
+    const missing = names.filter((name) => !this.permits(name));
+    if (missing.length === 0) return undefined;
+    return `The certificate lacks ${listed(missing)}, because applications would reject it under the authority that they have read. To connect that way, delete ${join(this.folder, AUTHORITY_FILE)}, and start again.`;
   }
 
   /** The key and the certificate to present. Throws if the files are lost. */
@@ -84,6 +95,45 @@ export class OwnCertificates {
       fault === 'unknown-authority' ? this.newAuthority(names, 'an unknown') : this.read(AUTHORITY_FILE);
     const past = { fromMs: claims.fromMs - SERVER_MS, untilMs: claims.fromMs };
     return signing().signServer({ ...claims, ...(fault === 'expired' && past) }, authority);
+  }
+
+  private arrangeServer(wanted: readonly string[]): void {
+    const authority = this.read(AUTHORITY_FILE);
+    const server = this.read(SERVER_FILE);
+    const isFit =
+      this.lasts(server, SERVER_MS / 2) &&
+      parseCertificate(server).verify(parseCertificate(authority).publicKey) &&
+      namesIn(server).length === wanted.length &&
+      wanted.every((name) => covers(server, name));
+    if (!isFit) this.save(SERVER_FILE, signing().signServer(this.claims(wanted), authority));
+  }
+
+  /** The authority of 0.14.0 is published without its constraints on addresses. With the same name and key, either form accepts the server. */
+  private publishAuthority(): void {
+    const [authority, published, names] = [this.read(AUTHORITY_FILE), this.read(CA_FILE), this.permitted()];
+    const own = parseCertificate(authority);
+    if (!names.some(isIP)) {
+      if (published !== String(own)) this.save(CA_FILE, String(own));
+    } else if (
+      published === String(own) ||
+      !attempt(() => parseCertificate(published).verify(own.publicKey))
+    ) {
+      const commonName = own.subject.slice('CN='.length);
+      const claims = { commonName, names, fromMs: +own.validFromDate, untilMs: +own.validToDate };
+      this.save(
+        CA_FILE,
+        String(parseCertificate(signing().signAuthority(claims, parsePrivateKey(authority)))),
+      );
+    }
+  }
+
+  private permits(name: string): boolean {
+    const names = this.permitted();
+    return names.includes(name) || (isIP(name) !== 0 && !names.some(isIP));
+  }
+
+  private permitted(): readonly string[] {
+    return [tryParseJson(this.read(NAMES_FILE))].flat().filter((name) => typeof name === 'string');
   }
 
   private newAuthority(names: readonly string[], whose = "conclave's"): string {
@@ -127,8 +177,8 @@ export function covers(certificate: string, host: string): boolean {
 
 /** Only for conclave's certificates, whose names need no quotes. */
 function namesIn(certificate: string): readonly string[] {
-  const listed = parseCertificate(certificate).subjectAltName?.split(', ') ?? [];
-  return listed.map((name) => name.slice(name.indexOf(':') + 1));
+  const entries = parseCertificate(certificate).subjectAltName?.split(', ') ?? [];
+  return entries.map((name) => name.slice(name.indexOf(':') + 1));
 }
 
 function signing(): typeof Signing {

@@ -3,12 +3,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SecureContextOptions } from 'node:tls';
-import { errorMessage } from '../../base/errors/user-error.js';
+import { attempt, errorMessage } from '../../base/errors/user-error.js';
 import { FileChanges } from '../../base/system/file-changes.js';
 import { replaceFile } from '../../base/system/replace-file.js';
 import type { CertificateFault } from '../../contracts/faults/certificate-rule.js';
 import type { TlsSettings } from '../../contracts/settings/cluster-settings.js';
-import { readGivenCertificates } from './given-certificates.js';
+import { type GivenCertificates, readGivenCertificates } from './given-certificates.js';
 import { type CertificateFiles, OwnCertificates, SERVER_FILE, TLS_FOLDER } from './own-certificates.js';
 
 /** Files that have not changed are read again this often, since a certificate may have become due or valid. */
@@ -27,6 +27,7 @@ export class PresentedCertificate {
   private readonly changes: FileChanges;
   /** Without a certificate, only conclave's own programs can connect. */
   private options: SecureContextOptions = {};
+  private given: GivenCertificates | undefined;
   private fault: CertificateFault | undefined;
   private readMs = Number.NEGATIVE_INFINITY;
   private problem = '';
@@ -43,6 +44,8 @@ export class PresentedCertificate {
     } = settings;
     this.own = new OwnCertificates(REAL_FILES, clusterFolder);
     this.changes = new FileChanges([tlsCertFile, tlsKeyFile ?? [], tlsCaCertFile ?? []].flat());
+    // The files may be spoiled before the first client comes.
+    this.given = attempt(() => readGivenCertificates(settings, Date.now()));
   }
 
   /** Returns the same object until something changes. Files that do not fit, as in the midst of a renewal, leave the earlier ones in force. */
@@ -53,18 +56,29 @@ export class PresentedCertificate {
       return this.options;
     this.readMs = Date.now();
     this.fault = fault;
-    try {
-      const given = readGivenCertificates(this.settings, this.readMs);
+    const former = this.problem;
+    this.problem = '';
+    this.reporting(former, () => {
+      this.given = readGivenCertificates(this.settings, this.readMs);
+    });
+    this.reporting(former, () => {
+      const { given } = this;
+      if (given === undefined) return;
       const pair = fault === undefined ? (given.cert ?? this.own.current()) : this.own.faulty(fault);
       const options = { ...given, cert: pair, key: fault === undefined ? (given.key ?? pair) : pair };
       if (JSON.stringify(options) !== JSON.stringify(this.options)) this.options = options;
-      this.problem = '';
-    } catch (error) {
-      const problem = errorMessage(error);
-      if (problem !== this.problem && Object(error).code !== 'ENOENT')
-        this.log(`cannot use a new certificate: ${problem}`);
-      this.problem = problem;
-    }
+    });
     return this.options;
+  }
+
+  private reporting(former: string, step: () => void): void {
+    try {
+      step();
+    } catch (error) {
+      if (this.problem !== '') return;
+      this.problem = errorMessage(error);
+      if (this.problem !== former && Object(error).code !== 'ENOENT')
+        this.log(`cannot use a new certificate: ${this.problem}`);
+    }
   }
 }

@@ -5,6 +5,7 @@
 import {
   createHash,
   createPrivateKey,
+  createPublicKey,
   generateKeyPairSync,
   type KeyObject,
   randomBytes,
@@ -21,21 +22,21 @@ const ECDSA_WITH_SHA256 = '1.2.840.10045.4.3.2';
 /** What a certificate says. */
 export interface Claims {
   readonly commonName: string;
-  /** Host names and IP addresses. An authority can sign for no others. */
+  /** Host names and IP addresses. An authority can sign for no other host names, but for any address. */
   readonly names: readonly string[];
   readonly fromMs: number;
   readonly untilMs: number;
 }
 
-/** Returns the key and the certificate as one PEM text. Its name constraints make a stolen key useless against other servers. */
-export function signAuthority(claims: Claims): string {
-  const subtrees = claims.names.map(
-    (name) =>
-      new x509.GeneralSubtree({
-        base: generalName(isIP(name) ? `${name}/${isIP(name) === 4 ? 32 : 128}` : name),
-      }),
-  );
-  return signed(claims, null, [
+/**
+ * Returns the key and the certificate as one PEM text. Its name constraints make a stolen key useless against other hosts. It has none on
+ * IP addresses, because those change, and BoringSSL rejects such an authority. Without a `key`, it makes one.
+ */
+export function signAuthority(claims: Claims, key?: KeyObject): string {
+  const subtrees = claims.names
+    .filter((name) => isIP(name) === 0)
+    .map((name) => new x509.GeneralSubtree({ base: generalName(name) }));
+  return signed(claims, key ?? newKey(), null, [
     extension(
       x509.id_ce_basicConstraints,
       new x509.BasicConstraints({ cA: true, pathLenConstraint: 0 }),
@@ -52,7 +53,7 @@ export function signAuthority(claims: Claims): string {
 
 /** `authority` and the result have the form that `signAuthority` returns. */
 export function signServer(claims: Claims, authority: string): string {
-  return signed(claims, authority, [
+  return signed(claims, newKey(), authority, [
     extension(x509.id_ce_basicConstraints, new x509.BasicConstraints({ cA: false }), true),
     extension(x509.id_ce_keyUsage, new x509.KeyUsage(x509.KeyUsageFlags.digitalSignature), true),
     extension(x509.id_ce_extKeyUsage, new x509.ExtendedKeyUsage([x509.id_kp_serverAuth])),
@@ -61,8 +62,13 @@ export function signServer(claims: Claims, authority: string): string {
 }
 
 /** Without an authority, the certificate signs itself. */
-function signed(claims: Claims, authority: string | null, extensions: readonly x509.Extension[]): string {
-  const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+function signed(
+  claims: Claims,
+  privateKey: KeyObject,
+  authority: string | null,
+  extensions: readonly x509.Extension[],
+): string {
+  const publicKey = createPublicKey(privateKey);
   const issuer = authority === null ? null : new X509Certificate(authority);
   const value = new x509.AttributeValue({ utf8String: claims.commonName });
   const subject = new x509.Name([
@@ -101,9 +107,12 @@ function extension(extnID: string, value: object, critical = false): x509.Extens
   return new x509.Extension({ extnID, critical, extnValue: new OctetString(AsnConvert.serialize(value)) });
 }
 
-/** An IP address may have the length of its prefix behind a slash. */
+function newKey(): KeyObject {
+  return generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey;
+}
+
 function generalName(name: string): x509.GeneralName {
-  return new x509.GeneralName(isIP(name.replace(/\/\d+$/, '')) ? { iPAddress: name } : { dNSName: name });
+  return new x509.GeneralName(isIP(name) ? { iPAddress: name } : { dNSName: name });
 }
 
 function bytesOf(key: KeyObject): Buffer {

@@ -1,10 +1,12 @@
 /** What a server presents, as a client that verifies it sees it. */
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { connect, createServer, type SecureContextOptions } from 'node:tls';
+import { AsnConvert } from '@peculiar/asn1-schema';
+import * as x509 from '@peculiar/asn1-x509';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { realHome } from '../../../src/cluster/local/real-machine/real-machine.js';
 import { arrangeCertificates, trustFileOf } from '../../../src/cluster/local/registry/certificates.js';
@@ -32,6 +34,17 @@ async function verdict(presented: SecureContextOptions, ca: string, servername?:
   return result;
 }
 
+function constrainsAddresses(authority: string): boolean {
+  const { extensions } = AsnConvert.parse(
+    new X509Certificate(authority).raw,
+    x509.Certificate,
+  ).tbsCertificate;
+  const { extnValue } = extensions!.find(({ extnID }) => extnID === x509.id_ce_nameConstraints)!;
+  return AsnConvert.parse(extnValue, x509.NameConstraints).permittedSubtrees!.some(
+    ({ base }) => base.iPAddress,
+  );
+}
+
 function setClock(ms: number): void {
   vi.useFakeTimers({ toFake: ['Date'], now: ms });
   onTestFinished(() => void vi.useRealTimers());
@@ -46,7 +59,13 @@ function ownCluster() {
     arrangeCertificates(home, { name: 'default', tls: true, tlsIpAddresses }, bind);
   const server = () => new PresentedCertificate({ tls: true }, folder, () => {});
   start();
-  return { home, path, read, server, start };
+  /** A start on a machine that has these names. */
+  const find = (...found: string[]) =>
+    new OwnCertificates(home.machine, folder).arrange(
+      { chosen: ['localhost', '127.0.0.1'], found, foreseen: [] },
+      true,
+    );
+  return { find, home, path, read, server, start };
 }
 
 describe("conclave's certificate", () => {
@@ -79,38 +98,88 @@ describe("conclave's certificate", () => {
     async (name) => {
       const { path, read, server, start } = ownCluster();
       const authority = read('ca.pem');
+      const isKept = ['server.pem', 'ca.pem'].includes(name);
       for (const harm of [
         () => rmSync(path(name)),
         () => writeFileSync(path(name), read(name).slice(0, -9).slice(0, 400)),
       ]) {
         harm();
-        start();
+        expect(start()).toEqual(isKept ? undefined : expect.stringContaining('new authority'));
         expect(await verdict(server().now(undefined), read('ca.pem'))).toBe('ok');
       }
-      expect(read('ca.pem') === authority).toBe(['server.pem', 'ca.pem'].includes(name));
+      expect(read('ca.pem') === authority).toBe(isKept);
     },
   );
 
-  test('follows --bind', async () => {
+  test('follows --bind, with the same authority', async () => {
     const { read, server, start } = ownCluster();
     const hasAddress = () => new X509Certificate(read('server.pem')).checkIP('192.0.2.1') !== undefined;
-    start('192.0.2.1');
     const authority = read('ca.pem');
+    expect(start('192.0.2.1')).toBeUndefined();
     expect(hasAddress()).toBe(true);
     expect(await verdict(server().now(undefined), authority, 'host.docker.internal')).toBe('ok');
     start();
     expect([hasAddress(), await verdict(server().now(undefined), authority)]).toEqual([false, 'ok']);
   });
 
-  test('follows --bind back to an address that its authority already covers', () => {
-    const { home, read } = ownCluster();
-    const own = new OwnCertificates(home.machine, home.clusterFolder('default'));
-    own.arrange(['localhost', '192.0.2.1', '192.0.2.2'], true);
-    own.arrange(['localhost', '192.0.2.1'], true);
-    own.arrange(['localhost', '192.0.2.2'], true);
+  test('follows the addresses of the machine, with the same authority', async () => {
+    const { find, read, server } = ownCluster();
+    const authority = read('ca.pem');
+    expect([find('192.0.2.1'), find('192.0.2.2')]).toEqual([undefined, undefined]);
     expect(new X509Certificate(read('server.pem')).subjectAltName).toBe(
-      'DNS:localhost, IP Address:192.0.2.2',
+      'DNS:localhost, IP Address:127.0.0.1, IP Address:192.0.2.2',
     );
+    expect(await verdict(server().now(undefined), authority)).toBe('ok');
+  });
+
+  test('keeps its authority if the machine gets another name, and says how to get that name', async () => {
+    const { find, path, read, server } = ownCluster();
+    const authority = read('ca.pem');
+    expect(find('renamed.example')).toMatch(/lacks renamed.example, .*authority.pem/);
+    expect(await verdict(server().now(undefined), authority)).toBe('ok');
+    rmSync(path('authority.pem'));
+    expect(find('renamed.example')).toContain('new authority');
+    expect(await verdict(server().now(undefined), read('ca.pem'), 'renamed.example')).toBe('ok');
+  });
+
+  test('has an authority without constraints on addresses, which BoringSSL rejects', () => {
+    expect(constrainsAddresses(ownCluster().read('ca.pem'))).toBe(false);
+  });
+
+  describe('under the authority that 0.14.0 has made', () => {
+    function upgraded() {
+      const cluster = ownCluster();
+      cpSync(join(import.meta.dirname, 'from-0.14.0'), cluster.path(''), { recursive: true });
+      const former = String(new X509Certificate(cluster.read('authority.pem')));
+      writeFileSync(cluster.path('ca.pem'), former);
+      return { ...cluster, former };
+    }
+
+    test('is trusted by running applications, and by new ones without constraints on addresses', async () => {
+      const { former, read, server, start } = upgraded();
+      expect(start()).toBeUndefined();
+      const published = read('ca.pem');
+      expect([former, published].map(constrainsAddresses)).toEqual([true, false]);
+      for (const trusted of [former, published])
+        expect(await verdict(server().now(undefined), trusted)).toBe('ok');
+      start();
+      expect(read('ca.pem')).toBe(published);
+    });
+
+    test('leaves out a new address of the machine, for which running applications would reject it', async () => {
+      const { find, former, server } = upgraded();
+      expect(find('192.0.2.1')).toContain('lacks 192.0.2.1');
+      expect(await verdict(server().now(undefined), former)).toBe('ok');
+    });
+
+    test('gets a new authority, with a warning, for an address that the user chooses', () => {
+      const { read, start } = upgraded();
+      expect([start('192.0.2.1'), start('192.0.2.2')]).toEqual([
+        expect.stringContaining('new authority'),
+        undefined,
+      ]);
+      expect(new X509Certificate(read('server.pem')).checkIP('192.0.2.2')).toBeDefined();
+    });
   });
 
   test('is replaced if its key is that of another certificate', async () => {
@@ -141,10 +210,13 @@ describe("conclave's certificate", () => {
     expect(await verdict(server().now(undefined), read('ca.pem'), 'localhost')).toBe('ok');
   });
 
-  test.for(['bank.example', '192.0.2.1'])('has an authority that cannot sign for %s', async (name) => {
+  test('has an authority that cannot sign for other hosts', async () => {
     const { read } = ownCluster();
     const times = { fromMs: Date.now() - DAY_MS, untilMs: Date.now() + DAY_MS };
-    const pair = signServer({ commonName: 'x', names: [name, '127.0.0.1'], ...times }, read('authority.pem'));
+    const pair = signServer(
+      { commonName: 'x', names: ['bank.example', '127.0.0.1'], ...times },
+      read('authority.pem'),
+    );
     expect(await verdict({ cert: pair, key: pair }, read('ca.pem'))).toContain('permitted subtree violation');
   });
 
@@ -192,6 +264,12 @@ describe("the user's certificate", () => {
       'has no usable certificate',
       { certificate: `${good.certificate}${authority.certificate.replace(/\n.{8}/, '\n')}` },
     ],
+    ['has no certificate', { certificate: new X509Certificate(good.certificate).raw }],
+    ['is cut off', { certificate: good.certificate + authority.certificate.slice(0, 200) }],
+    [
+      "issuer's certificate",
+      { certificate: good.certificate + certify('authority', { days: -1 }).certificate },
+    ],
     ['has no private key', { key: good.certificate }],
     ['has a passphrase', { key: good.key.replaceAll('PRIVATE', 'ENCRYPTED PRIVATE') }],
   ] as const)('is refused with "%s" (%#)', ([text, changes]) => {
@@ -210,6 +288,9 @@ describe("the user's certificate", () => {
       readGivenCertificates({ tls: true, tlsCaCertFile: given({ certificate }).tlsCertFile }, Date.now());
     expect(readWith(expired + authority.certificate).ca).toContain(authority.certificate);
     expect(() => readWith(expired + expired)).toThrow(refusal('expired at'));
+    expect(() => readWith(good.certificate)).toThrow(refusal('no certificate of an authority'));
+    expect(() => readWith(good.certificate + expired)).toThrow(refusal('expired at'));
+    expect(() => readWith(authority.certificate + expired.slice(100))).toThrow(refusal('is cut off'));
   });
 
   test('is refused if its file is missing or is a folder', () => {
@@ -229,6 +310,21 @@ describe("the user's certificate", () => {
     const options = readGivenCertificates(settings, Date.now());
     expect(options.cert?.match(/BEGIN CERTIFICATE/g)).toHaveLength(2);
     expect(await verdict(options, authority.certificate)).toBe('ok');
+  });
+
+  test('may share one file with its key and its chain, without line breaks between them', async () => {
+    const middle = certify('middle', { issuer: authority, isAuthority: true });
+    const { certificate, key } = certify('server', { issuer: middle });
+    const all = [certificate, middle.certificate, key].map((text) => text.trim()).join('');
+    const options = readGivenCertificates(given({ certificate: all, key: all }), Date.now());
+    expect(await verdict(options, authority.certificate)).toBe('ok');
+  });
+
+  test('stays in force if its file is spoiled before the first client comes', () => {
+    const settings = given();
+    const running = new PresentedCertificate(settings, settings.folder, () => {});
+    writeFileSync(settings.tlsCertFile, '');
+    expect(running.now(undefined).cert).toBe(good.certificate);
   });
 
   test('is renewed without a restart, but only once both files are', () => {

@@ -159,6 +159,35 @@ describe.each(['TLSv1.2', 'TLSv1.3'] as const)('with an authority for clients, a
   });
 });
 
+describe('with a file of authorities for clients', () => {
+  const [root, other] = [certify('root'), certify('other')];
+  const middle = certify('middle', { issuer: root, isAuthority: true });
+  const sibling = certify('sibling', { issuer: root, isAuthority: true });
+  const answerTo = async (certificate: string, client: ReturnType<typeof pairOf>) => {
+    const { port } = await securePort(greet, { ...PATIENT, clientAuthority: { ...root, certificate } });
+    return received(application(port, client));
+  };
+
+  test.for([
+    ['an intermediate one alone', middle.certificate],
+    ['an intermediate one and its root', middle.certificate + root.certificate],
+    ['an expired root', middle.certificate + certify('root', { days: -1 }).certificate],
+    ['no line break between two', other.certificate.trim() + middle.certificate],
+    ['a byte-order mark before each', `\ufeff${other.certificate}\ufeff${middle.certificate}`],
+    ['text between them', `# Other\n${other.certificate}subject=CN = middle\n${middle.certificate}`],
+    ['indented lines', middle.certificate.replaceAll(/^/gm, '  ')],
+  ] as const)('that has %s, a client gets in', async ([, certificate]) => {
+    expect(await answerTo(certificate, pairOf(certify('client', { issuer: middle })))).toBe('welcome');
+  });
+
+  test('an intermediate one does not let in the other clients of its root', async () => {
+    const { certificate, key } = certify('client', { issuer: sibling });
+    const chain = { key, cert: certificate + sibling.certificate + root.certificate };
+    expect(await answerTo(middle.certificate, chain)).toBe('');
+    expect(await answerTo(middle.certificate, pairOf(certify('client', { issuer: root })))).toBe('');
+  });
+});
+
 test('a client without a certificate gets its alert, also if it answers before this process runs again', async () => {
   const stall = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
   const onHandshake = () => process.nextTick(() => process.nextTick(stall));

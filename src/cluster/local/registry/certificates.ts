@@ -6,7 +6,13 @@ import { readUserFile } from '../../../base/input/user-file.js';
 import { ALL_ADDRESSES, ALL_IPV4_ADDRESSES, isBeyondLoopback } from '../../../base/system/bind-address.js';
 import { createHash } from '../../../base/system/late-crypto.js';
 import type { TlsSettings } from '../../../contracts/settings/cluster-settings.js';
-import { CA_FILE, covers, OwnCertificates, TLS_FOLDER } from '../../../door/tls/own-certificates.js';
+import {
+  CA_FILE,
+  type CertificateNames,
+  covers,
+  OwnCertificates,
+  TLS_FOLDER,
+} from '../../../door/tls/own-certificates.js';
 import type { TlsAddress } from '../../api/tls.js';
 import type { Home } from './home.js';
 import { LOOPBACK } from './node-ports.js';
@@ -17,38 +23,40 @@ type Secured = TlsSettings & { readonly name: string };
 /** By which containers reach this machine. */
 const CONTAINER_NAMES = ['host.docker.internal', 'host.containers.internal'];
 
-/** With the user's own certificate, only faults present these. `bind`: the further address of the endpoint. */
+/** With the user's own certificate, only faults present these. `bind`: the further address of the endpoint. Returns a warning, if any. */
 export function arrangeCertificates(
   home: Home,
-  { name, tls, tlsIpAddresses = true }: Secured,
+  { name, tls, tlsCertFile, tlsIpAddresses = true }: Secured,
   bind?: string,
-): void {
-  if (!tls) return;
+): string | undefined {
+  if (!tls) return undefined;
   const folder = home.clusterFolder(name);
-  withFileErrors(home.folder, () => {
+  const warning = withFileErrors(home.folder, () => {
     home.machine.makeFolder(join(folder, TLS_FOLDER));
-    new OwnCertificates(home.machine, folder).arrange(namesFor(bind), tlsIpAddresses);
+    return new OwnCertificates(home.machine, folder).arrange(namesFor(bind), tlsIpAddresses);
   });
+  return tlsCertFile === undefined ? warning : undefined;
 }
 
-function namesFor(bind: string = LOOPBACK): readonly string[] {
+function namesFor(bind: string = LOOPBACK): CertificateNames {
   const isWildcard = bind === ALL_ADDRESSES || bind === ALL_IPV4_ADDRESSES;
-  // Temporary IPv6 addresses change every day, and would each need a new authority.
-  const addresses = isWildcard
-    ? Object.values(networkInterfaces()).flatMap((own = []) =>
-        own.flatMap(({ address, family }) => (family === 'IPv4' ? address : [])),
-      )
-    : [bind];
+  // Temporary IPv6 addresses change every day, and only a start issues a certificate.
+  const addresses = Object.values(isWildcard ? networkInterfaces() : {}).flatMap((own = []) =>
+    own.flatMap(({ address, family }) => (family === 'IPv4' ? address : [])),
+  );
   const machine = [hostname().toLowerCase()].filter((name) => /^[a-z0-9-]+(\.[a-z0-9-]+)*$/.test(name));
-  return [
-    ...new Set([
+  const isShared = isBeyondLoopback(bind);
+  return {
+    chosen: [
       'localhost',
       LOOPBACK,
       '::1',
-      ...addresses,
-      ...(isBeyondLoopback(bind) ? [...machine, ...CONTAINER_NAMES] : []),
-    ]),
-  ];
+      ...(isWildcard ? [] : [bind]),
+      ...(isShared ? CONTAINER_NAMES : []),
+    ],
+    found: isShared ? [...addresses, ...machine] : [],
+    foreseen: [...machine, ...CONTAINER_NAMES],
+  };
 }
 
 /** `host`: the address that applications get. Undefined without TLS. The cluster need not exist yet. */

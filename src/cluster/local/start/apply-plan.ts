@@ -138,7 +138,7 @@ async function startExisting(
 async function finish(start: Start, running: RunningNodes, load: Load | null): Promise<StartedCluster> {
   const { home, options, plan, request } = start;
   let nodes = running;
-  arrangeCertificates(
+  const tlsWarning = arrangeCertificates(
     home,
     nodes.record,
     endpointAfter(knownEndpoint(home, request.name), plan.endpoint)?.bind,
@@ -160,6 +160,7 @@ async function finish(start: Start, running: RunningNodes, load: Load | null): P
     status: withUnfinished(home, record, withEndpoint(record, nodes.status, endpoint?.status ?? null)),
     endpointChange: endpoint?.change,
     caFile: tlsAddressOf(home, record, 'localhost')?.caFile,
+    tlsWarning,
     loaded: plan.data ?? undefined,
     changedData: await changedFiles(record, request.project?.summary.data ?? record.data ?? []),
     unapplied: plan.unapplied,

@@ -83,6 +83,7 @@ export abstract class StartCommand extends BaseCommand {
         `With --no-wait, the endpoint keeps its connections only after: conclave up${this.optionFor(request, flags)}\n`,
       );
     if (result.exposesPassword) this.warning(READABLE_PASSWORD);
+    if (result.tlsWarning !== undefined) this.warning(result.tlsWarning);
     if (result.hasOtherAddress)
       this.warning(
         'The cluster did not get the port that "conclave env" has printed. Run that command again.',
