@@ -75,8 +75,29 @@ describe('on a follower', () => {
   });
 });
 
-test('writes keep their order on their way to a shard on another node', async () => {
+test('writes and messages keep their order on their way to a shard on another node', async () => {
   const cluster = await Cluster.up({ nodes: 2, flags: ['--shards', '2', '--replicas', '1'] });
   await cluster.command('fault', 'reorder', '20ms');
   await Promise.all(cluster.ids.map((id) => expectPushesInOrder(cluster, id)));
+
+  const subscriber = await TestClient.open(cluster.member('n2').clientPort);
+  onTestFinished(() => subscriber.destroy());
+  await subscriber.ask('HELLO 3', 'MULTI', 'SUBSCRIBE c', 'EXEC');
+  const script = "return redis.call('PUBLISH', 'c', ARGV[1])";
+  // The keys a and b are in different shards.
+  const ways = [
+    ['EVAL', script, '1', 'a'],
+    ['EVAL', script, '1', 'b'],
+    ['EVAL', script, '0'],
+    ['PUBLISH', 'c'],
+  ];
+  const numbers = NUMBERS.slice(0, 12);
+  const publisher = await cluster.connect('n1');
+  await publisher.callAll(
+    numbers.map((number, at) => [...ways[at % ways.length]!, number]),
+    60_000,
+  );
+  const received = () => subscriber.pushes.filter(([kind]) => kind === 'message').map(([, , text]) => text);
+  await expect.poll(() => received().length).toBe(numbers.length);
+  expect(received()).toEqual(numbers);
 });

@@ -37,7 +37,7 @@ import { checkArity } from './commands/arity.js';
 import { commandTable, longHandlerOf } from './commands/command-table.js';
 import { Execution, SeededRandom } from './commands/execution.js';
 import { internalCommands } from './commands/internal-commands.js';
-import { APPLIED_REVISION, VERSION_READ } from './commands/internal-reads.js';
+import { APPLIED_REVISION, PUBLISHED_REVISION, VERSION_READ } from './commands/internal-reads.js';
 import { DATABASE_OUT_OF_RANGE, REPLY_TOO_LONG } from './errors.js';
 import type { KeyRecord } from './keyspace/key-record.js';
 import type { Keys } from './keyspace/keys.js';
@@ -64,7 +64,10 @@ const COMMANDS_BETWEEN_PAUSES = 128;
 
 export class Store {
   private audience: Audience | null = null;
-  private readonly publish = (publication: Publication): void => this.audience?.deliver(publication);
+  private readonly publish = (publication: Publication): void => {
+    this.lastPublished = this.appliedIndex + 1;
+    this.audience?.deliver(publication);
+  };
   private readonly lockListeners: LockListener[] = [];
   private readonly lockChanged: LockListener = (name, lock) => {
     for (const listener of this.lockListeners) listener(name, lock);
@@ -78,6 +81,8 @@ export class Store {
   private clockMs = 0;
   /** No later entry has done more than advance the clock. Replicas may differ in this. */
   lastWritten: LogIndex = 0;
+  /** No later entry has published a message. Replicas may differ in this, too. */
+  lastPublished: LogIndex = 0;
   private readonly listeners = new ChangeListeners(true);
   /** The changes of each entry, reported as soon as all of it is applied. */
   readonly changes: ChangeFeed = this.listeners;
@@ -213,6 +218,7 @@ export class Store {
     invariant(commandTable.get(name)?.kind !== 'write', () => `${name} is not a read`);
     if (name === RECEIPTS_READ) return this.receipts.describeNode(Number(command.arguments[1]));
     if (name === VERSION_READ && command.arguments[2] === APPLIED_REVISION) return this.appliedIndex;
+    if (name === VERSION_READ && command.arguments[2] === PUBLISHED_REVISION) return this.lastPublished;
     this.prepareRead(command, nowMs);
     this.execution.random = random;
     return this.run(command);
@@ -260,6 +266,7 @@ export class Store {
     this.execution.replyBytesLeft = REPLY_BYTES_MAX;
     this.appliedIndex = lastApplied;
     this.lastWritten = lastApplied;
+    this.lastPublished = lastApplied;
     this.clockMs = timeMs;
     this.history.restart(lastApplied);
     this.audience?.missed();

@@ -19,7 +19,8 @@ import { isPublishing } from '../pubsub/publishing.js';
  */
 const FOLLOWED_MAX = 1000;
 
-type RunningType = Request['type'] | 'message' | 'script' | `write to shard ${number}`;
+type RunningType =
+  Request['type'] | 'message' | 'script' | `write${'' | ' with messages'} to shard ${number | 'any'}`;
 
 function runsScript({ arguments: [name = ''] }: SingleCommand): boolean {
   return scriptTraits(name) !== undefined;
@@ -111,12 +112,15 @@ export class RunningRequests {
     return this.cache.options !== null || this.monitors.size > 0;
   }
 
-  /** Each shard reports its own events, so those of a pipeline keep their order only if it waits whenever it turns to another shard. */
+  /** Each shard reports its own events and messages, so those of a pipeline keep their order only if it waits whenever it turns to another shard. */
   private typeOfWrite(command: SingleCommand): RunningType {
     const { shards } = this.engine;
-    const slot = shards !== null && this.notifications.needsOrder ? slotOfCommand(command) : null;
-    if (shards === null || typeof slot !== 'number') return 'write';
-    return `write to shard ${shardOfSlot(slot, shards.all.length)}`;
+    if (shards === null) return 'write';
+    const mayPublish = shards.mayPublish(command);
+    const slot = mayPublish || this.notifications.needsOrder ? slotOfCommand(command) : null;
+    const shard = typeof slot === 'number' ? shardOfSlot(slot, shards.all.length) : 'any';
+    if (mayPublish) return `write with messages to shard ${shard}`;
+    return shard === 'any' ? 'write' : `write to shard ${shard}`;
   }
 
   private mayFollowWrites(request: ReadRequest): boolean {

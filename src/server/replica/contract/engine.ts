@@ -214,6 +214,8 @@ export interface Shards {
     /** No write begins until `holder` has called `release`. */
     hold(holder: (release: () => void) => void): void;
   };
+  /** Whether a request may publish a message. It may then have to wait for earlier messages, and later requests must not pass it. */
+  mayPublish(command: WriteCommand): boolean;
   /** The number of the newest write that may change the reply to a read. */
   newestWriteFor(command: ReadCommand): number;
   /** This node's replica in any state, also while it catches up or is about to be dropped; null if it has none. */

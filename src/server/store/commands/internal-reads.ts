@@ -18,6 +18,8 @@ export const VERSION_READ = '#VERSION';
 export const EXACT_VERSION = 'EXACT';
 /** With this after the key, a store answers with the index of its newest entry. */
 export const APPLIED_REVISION = 'APPLIED';
+/** Likewise, for `Store.lastPublished`. */
+export const PUBLISHED_REVISION = 'PUBLISHED';
 
 /**
  * Used by INFO: the number of keys, how many of them expire, their average time to live in milliseconds, and how many hashes have

@@ -1,10 +1,10 @@
-/** Sends each command to the groups that it is about. No key ever reaches the metadata group. */
+/** Sends each command to the groups that it is about. No key of a client ever reaches the metadata group. */
 
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import type { Consistency } from '../../../../contracts/report/engines.js';
 import { type ShardId, type Sharding, shardOfSlot } from '../../../../contracts/shards/slots.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
-import type { ReadCommand, WriteCommand } from '../../../store/command.js';
+import { type ReadCommand, singleCommand, type WriteCommand } from '../../../store/command.js';
 import { FIND_SCRIPT } from '../../../store/commands/scripts/script-cache.js';
 import { hasScripts } from '../../../store/commands/scripts/script-entries.js';
 import { isAboutDatabases } from '../../../store/fetched-keys.js';
@@ -15,6 +15,8 @@ import { nearestOf } from '../../shared/shard-choices.js';
 import type { WriteOrder } from '../../shared/write-order.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
 import { DatabaseRead, writeDatabases } from './keyless/databases.js';
+import type { MessageOrder } from './messages/message-order.js';
+import { PublishingRequests } from './messages/publishing-requests.js';
 import type { ShardRoute } from './routing/shard-route.js';
 import { ShardScripts } from './shard-scripts.js';
 
@@ -36,8 +38,18 @@ export class CommandRouter implements Shards {
   readonly all: readonly Shard[];
   readonly order: WriteOrder;
   private readonly scripts: ShardScripts;
+  private readonly publishing = new PublishingRequests((hash, request, answer) => {
+    const shard = this.shardOf(request);
+    const id = shard === null || shard instanceof ErrorReply ? 0 : shard.id;
+    this.scripts.find(singleCommand([FIND_SCRIPT, hash, String(id)]), 'stale', answer);
+  });
+  /** Requests without keys could go to any shard. Those that may publish stay with one while any is open, which keeps their order. */
+  private keyless: { readonly shard: Shard; open: number } | null = null;
 
-  constructor(private readonly dependencies: ShardDependencies) {
+  constructor(
+    private readonly dependencies: ShardDependencies,
+    private readonly messages: MessageOrder,
+  ) {
     this.sharding = dependencies.sharding;
     this.all = dependencies.all;
     this.order = dependencies.order;
@@ -52,12 +64,13 @@ export class CommandRouter implements Shards {
   write(command: WriteCommand, covered: readonly Shard[], answer: Answer, isWanted?: () => boolean): void {
     const shard = this.refusalOf(command) ?? this.shardOf(command);
     if (shard instanceof ErrorReply) answer(shard);
-    else if (command.kind !== 'clock' && !command.isInquiry && hasScripts(command))
-      this.scripts.write(shard ?? nearestOf(covered, this.dependencies.self), command, answer);
-    else if (shard !== null) shard.write(command, answer, isWanted);
-    else if (command.kind === 'single' && isAboutDatabases(command)) writeDatabases(command, covered, answer);
-    else if (isOnlyMessages(command)) this.dependencies.cluster.engine.write(command, answer, isWanted);
-    else nearestOf(covered, this.dependencies.self).write(command, answer, isWanted);
+    else if (!this.mayPublish(command)) this.route(command, shard, covered, answer, isWanted);
+    else if (shard !== null || isOnlyMessages(command)) this.publish(command, shard, answer, isWanted);
+    else this.publishWithoutKeys(command, covered, answer);
+  }
+
+  mayPublish(command: WriteCommand): boolean {
+    return this.publishing.mayPublish(command);
   }
 
   /** `covered` may be empty here. */
@@ -80,6 +93,47 @@ export class CommandRouter implements Shards {
   newestWriteFor(command: ReadCommand): number {
     const shard = this.shardOf(command);
     return shard === null || shard instanceof ErrorReply ? 0 : shard.slots.newestWriteFor(command);
+  }
+
+  private route(
+    command: WriteCommand,
+    shard: Shard | null,
+    covered: readonly Shard[],
+    answer: Answer,
+    isWanted?: () => boolean,
+  ): void {
+    if (command.kind !== 'clock' && !command.isInquiry && hasScripts(command))
+      this.scripts.write(shard ?? nearestOf(covered, this.dependencies.self), command, answer);
+    else if (shard !== null) shard.write(command, answer, isWanted);
+    else if (command.kind === 'single' && isAboutDatabases(command)) writeDatabases(command, covered, answer);
+    else if (isOnlyMessages(command)) this.dependencies.cluster.engine.write(command, answer, isWanted);
+    else nearestOf(covered, this.dependencies.self).write(command, answer, isWanted);
+  }
+
+  /** `shard` is null for the metadata group. */
+  private publish(
+    command: WriteCommand,
+    shard: Shard | null,
+    answer: Answer,
+    isWanted?: () => boolean,
+  ): void {
+    const { all, host } = this.dependencies;
+    const followed = shard === null ? answer : this.messages.following(all[shard.id] as ShardRoute, answer);
+    const begin = host.steps.keepingOrigin(() => this.route(command, shard, all, followed, isWanted));
+    this.messages.afterMessages(shard?.id ?? null, (failure) =>
+      failure === null ? begin() : answer(failure),
+    );
+  }
+
+  private publishWithoutKeys(command: WriteCommand, covered: readonly Shard[], answer: Answer): void {
+    if (!this.keyless?.open || !covered.includes(this.keyless.shard))
+      this.keyless = { shard: nearestOf(covered, this.dependencies.self), open: 0 };
+    const { keyless } = this;
+    keyless.open += 1;
+    this.publish(command, keyless.shard, (reply) => {
+      keyless.open -= 1;
+      answer(reply);
+    });
   }
 
   private readDatabase(

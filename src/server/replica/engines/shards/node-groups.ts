@@ -100,7 +100,8 @@ export class NodeGroups {
   private sharedWith(shard: ShardId | null, router: WriteRouter | null): SharedNode {
     const storage = this.log.storageOf(shard === null ? GROUP_ID : groupOf(shard));
     const shares = this.turns.sharesOf({
-      otherDataBytes: () => this.totalDataBytes - (this.dataBytes.get(shard) ?? 0),
+      // Messages must get through while memory is full, and their marks are keys of the metadata group.
+      otherDataBytes: () => (shard === null ? 0 : this.totalDataBytes - (this.dataBytes.get(shard) ?? 0)),
       receipts: this.receipts,
     });
     return { storage, shares, router };

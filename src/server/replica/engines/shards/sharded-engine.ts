@@ -16,7 +16,6 @@ import type {
   Answer,
   DataMemory,
   DigestAnswer,
-  MessageSource,
   RaftNodeEngine,
   ReplicaCounter,
   WriteHold,
@@ -28,13 +27,13 @@ import type { RaftEngine } from '../raft/raft-engine.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
 import { CommandRouter, type ShardDependencies } from './command-router.js';
 import type { LogTrimmer } from './log-trimmer.js';
+import type { ShardMessages } from './messages/shard-messages.js';
 import { type Placements, versionOf } from './moving/placements.js';
 import type { Sources } from './streams/sources.js';
-import { MessageRelay } from './waits/message-relay.js';
 import { ShardedLocks } from './waits/sharded-locks.js';
 
 export interface ShardedEngineDependencies extends ShardDependencies {
-  readonly requestMs: number;
+  readonly messages: ShardMessages;
   readonly placements: Placements;
   readonly trimmer: LogTrimmer;
   readonly sources: Sources;
@@ -46,7 +45,6 @@ export class ShardedEngine implements RaftNodeEngine {
   readonly hasOwnLog = true;
   readonly shards: CommandRouter;
   readonly changes: OwnChanges;
-  readonly relay: MessageRelay;
   /** Writes to different shards have no common log. */
   readonly orderedTerm = null;
   readonly readInOrder = null;
@@ -54,21 +52,20 @@ export class ShardedEngine implements RaftNodeEngine {
   readonly refusalOf = null;
   readonly history = null;
   readonly copyKeys = null;
-  readonly messages: MessageSource;
+  readonly messages: ShardMessages;
   readonly locks: Locks;
   readonly receipts: ReceiptBudget;
   readonly replicaCounts: ReplicaCounter;
   private readonly cluster: RaftNodeEngine;
 
   constructor(private readonly dependencies: ShardedEngineDependencies) {
-    const { all, cluster, held, host, requestMs } = dependencies;
+    const { all, cluster, held, host, messages } = dependencies;
     this.cluster = cluster.engine;
-    this.shards = new CommandRouter(dependencies);
-    this.messages = cluster.engine.messages;
+    this.shards = new CommandRouter(dependencies, messages.order);
+    this.messages = messages;
     this.receipts = cluster.engine.receipts;
     this.locks = new ShardedLocks(all, host);
     this.changes = new OwnChanges(held, dependencies.sources);
-    this.relay = new MessageRelay(cluster.engine, host, requestMs);
     this.replicaCounts = leastCounts(all);
   }
 
@@ -76,13 +73,7 @@ export class ShardedEngine implements RaftNodeEngine {
   add(replica: RaftReplica): RaftReplica {
     const { engine } = replica;
     this.changes.add(engine);
-    // Every replica applies the entry, also after a restart, but only one process has appended it.
-    engine.messages.listen({
-      deliver: (publication) => {
-        if (engine.isApplyingOwnEntry) this.relay.add(publication);
-      },
-      missed: () => undefined,
-    });
+    this.messages.relay.add(engine);
     return replica;
   }
 

@@ -15,6 +15,7 @@ import { runOffline } from '../../shared/data-folder.js';
 import { WriteOrder } from '../../shared/write-order.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
 import { LogTrimmer } from './log-trimmer.js';
+import { type MessageRules, ShardMessages } from './messages/shard-messages.js';
 import { HeldReplicas, hasLeft } from './moving/held-replicas.js';
 import type { nextChange } from './moving/next-step.js';
 import { Placements } from './moving/placements.js';
@@ -30,7 +31,7 @@ import { becomeSoleSurvivor } from './sole-survivor.js';
 import { Sources } from './streams/sources.js';
 
 /** The simulator replaces these to plant bugs. */
-export interface ShardedRules extends GroupRules {
+export interface ShardedRules extends GroupRules, MessageRules {
   readonly compareEnds?: typeof compareEnds;
   readonly hasLeft?: typeof hasLeft;
   readonly nextChange?: typeof nextChange;
@@ -105,7 +106,16 @@ export class ShardedReplica implements NodeReplica {
       sources,
       order,
       electionMs: this.electionMs,
-      requestMs: settings.requestTimeoutMs,
+      messages: new ShardMessages(
+        {
+          cluster: cluster.engine,
+          held: this.held.all,
+          host,
+          requestMs: settings.requestTimeoutMs,
+          awaitTick: () => groups.turns.ticks.awaitTick(),
+        },
+        rules,
+      ),
     });
   }
 
@@ -237,7 +247,7 @@ export class ShardedReplica implements NodeReplica {
   /** The writes that the shards are still answering may publish messages. */
   private async handOverCluster(isConnected: (peer: NodeId) => boolean, timeoutMs: number): Promise<void> {
     const { cluster, engine, host } = this;
-    await waitUntil(() => engine.unansweredWrites === 0 && engine.relay.isIdle, timeoutMs, host);
+    await waitUntil(() => engine.unansweredWrites === 0 && engine.messages.relay.isIdle, timeoutMs, host);
     cluster.engine.stopTakingWork();
     await cluster.handOver(isConnected, timeoutMs);
   }
@@ -307,6 +317,7 @@ export class ShardedReplica implements NodeReplica {
       groups.measureData(route.id, held.all.get(route.id));
     }
     trimmer.tick();
+    this.engine.messages.update();
     if (held.hasLeaving || trimmer.isWaiting) groups.turns.ticks.awaitTick();
     this.announcer.tick();
   }

@@ -7,11 +7,14 @@
  */
 import { groupOf, shardIds } from '../../../../contracts/shards/slots.js';
 import {
+  EntryKind,
   GROUP_ID,
   type GroupId,
   type HardState,
-  type LogEntry,
+  LogEntry,
 } from '../../../../protocols/consensus/types.js';
+import { encodeCommand } from '../../../store/codec/command-codec.js';
+import { singleCommand } from '../../../store/command.js';
 import { EMPTY_LOG } from '../../../wal/log/log-checks.js';
 import { forgetLoss } from '../../../wal/loss.js';
 import {
@@ -60,7 +63,11 @@ export async function becomeSoleSurvivor(
       weights,
       ...(zone && { zones: { [settings.id]: zone } }),
     };
-    return soleVoterChange(settings, { ...last, placement }, copy);
+    const { entries, hardState } = soleVoterChange(settings, { ...last, placement }, copy);
+    // The marks of relayed messages may name entries that the shards have lost.
+    const flush = encodeCommand(singleCommand(['FLUSHALL']), 0);
+    const entry = new LogEntry(copy.end.index + 2, hardState.currentTerm, EntryKind.Command, flush);
+    return { hardState, entries: [...entries, entry] };
   });
   for (const shard of shardIds(settings.sharding.shards)) {
     const ofShard = shardSettings(settings, shard, []);
