@@ -368,11 +368,12 @@ class Torture {
   }
 
   private wrongMessages(): readonly Finding[] {
-    const ordersScripts = this.request.backend.sharding === null;
+    // With shards, the messages of scripts keep their order only on one node, and clients move between nodes.
+    const hasShards = this.request.backend.sharding !== null;
     const problem = judgeMessages(
       historyOf(this.log.operations),
       this.subscribers.subscriptions,
-      ordersScripts,
+      ({ client }, isScript) => (isScript && hasShards ? null : client),
     );
     return problem === null
       ? []

@@ -1,6 +1,6 @@
 /**
- * Checks what subscribers received: each message at most once, in the order of its publisher, and only if it was committed. A
- * message may be lost. Every message of the workload begins with a name of its own.
+ * Checks what subscribers received: each message at most once, in the order of its publisher, only if it was committed, and
+ * without a gap. Every message of the workload begins with a name of its own.
  */
 import type { Operation } from '../check/history.js';
 import { scriptNameOf } from '../check/model/scripts.js';
@@ -9,7 +9,14 @@ import { scriptNameOf } from '../check/model/scripts.js';
 export interface Subscription {
   readonly node: string;
   readonly messages: string[];
+  /** When it was confirmed, on the clock of the history. Left out: it may miss any message. */
+  readonly since?: number;
+  /** Whether it has not ended, so that it must have the last messages too. */
+  readonly isOpen?: boolean;
 }
+
+/** Operations with the same publisher keep their order, unless they overlap. Null if a message has no place in any order. */
+type PublisherOf = (operation: Operation, isScript: boolean) => unknown;
 
 interface Publication {
   readonly name: string;
@@ -22,10 +29,9 @@ interface Publication {
 export function judgeMessages(
   history: readonly Operation[],
   subscriptions: readonly Subscription[],
-  /** False with shards, where the messages of a script are published after its reply. */
-  ordersScripts = true,
+  publisherOf: PublisherOf = ({ client }) => client,
 ): string | null {
-  const judge = new MessageJudge(history.flatMap(publicationOf), ordersScripts);
+  const judge = new MessageJudge(history.flatMap(publicationOf), publisherOf);
   for (const subscription of subscriptions) {
     const problem = judge.problemOf(subscription);
     if (problem !== null) return `a subscriber of ${subscription.node} received ${problem}`;
@@ -47,7 +53,7 @@ class MessageJudge {
 
   constructor(
     publications: readonly Publication[],
-    private readonly ordersScripts: boolean,
+    private readonly publisherOf: PublisherOf,
   ) {
     this.byName = new Map(publications.map((each) => [each.name, each]));
     for (const each of publications) {
@@ -57,9 +63,15 @@ class MessageJudge {
     }
   }
 
-  problemOf({ messages }: Subscription): string | null {
+  problemOf({ isOpen, messages, since }: Subscription): string | null {
     const received = new Set<Publication>();
-    const latestByClient = new Map<string, Publication>();
+    const latestByPublisher = new Map<unknown, Publication>();
+    const overtakerOf = ({ counter, operation }: Publication): Publication | undefined => {
+      const latest = latestByPublisher.get(this.publisherOf(operation, counter !== null));
+      return (operation.completed ?? Infinity) <= (latest?.operation.invoked ?? -Infinity)
+        ? latest
+        : undefined;
+    };
     for (const message of messages) {
       const [name = '', count = ''] = message.split(' ');
       const publication = this.byName.get(name);
@@ -67,12 +79,23 @@ class MessageJudge {
       if (received.has(publication)) return `${name} twice`;
       received.add(publication);
       if (!this.isCommitted(publication, count)) return `"${message}" from a script that was not committed`;
-      if (publication.counter !== null && !this.ordersScripts) continue;
-      const { client, completed, invoked } = publication.operation;
-      const latest = latestByClient.get(client);
-      if (latest === undefined || latest.operation.invoked <= invoked)
-        latestByClient.set(client, publication);
-      else if (completed !== null) return `${name} after ${latest.name}, which ${client} published later`;
+      const { counter, operation } = publication;
+      const publisher = this.publisherOf(operation, counter !== null);
+      if (publisher === null || operation.invoked < (since ?? 0)) continue;
+      const later = overtakerOf(publication);
+      if (later !== undefined)
+        return `${name} after ${later.name}, which ${later.operation.client} published later`;
+      if ((latestByPublisher.get(publisher)?.operation.invoked ?? 0) <= operation.invoked)
+        latestByPublisher.set(publisher, publication);
+    }
+    for (const publication of this.byName.values()) {
+      const { completed, invoked, response } = publication.operation;
+      const isDue = completed !== null && typeof response === 'number' && invoked > (since ?? Infinity);
+      if (!isDue || received.has(publication)) continue;
+      const later = overtakerOf(publication);
+      if (later !== undefined)
+        return `${later.name} without ${publication.name}, which was acknowledged before`;
+      if (isOpen) return `no message ${publication.name}, which was acknowledged, and stayed connected`;
     }
     return null;
   }

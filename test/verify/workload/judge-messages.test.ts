@@ -27,7 +27,7 @@ const judge = (...received: readonly string[][]): string | null =>
   );
 
 it.each([
-  ['lost messages', ['b']],
+  ['lost messages, if the beginning of the subscription is not known', ['b']],
   ['any order between publishers', ['c', 'a', 'b']],
   ['a late message whose outcome was unknown', ['a', 'b', 'late']],
   ['the messages of committed scripts', ['y 1', 'x 2', 'z 3']],
@@ -42,4 +42,18 @@ it.each([
   [['x 2', 'z 2'], '"z 2" from a script that was not committed'],
 ])('rejects %j', (messages, problem) => {
   expect(judge([], messages)).toBe(`a subscriber of n1 received ${problem}`);
+});
+
+it.each([
+  [{ since: -1, messages: ['b'] }, 'b without a, which was acknowledged before'],
+  [
+    { since: 3, messages: ['b', 'y 1'], isOpen: true },
+    'no message c, which was acknowledged, and stayed connected',
+  ],
+  [{ since: 3, messages: ['b', 'y 1'] }, null],
+  [{ since: 3, messages: ['b', 'a', 'c', 'y 1'], isOpen: true }, null],
+])('judges the gaps of %j', (subscription, problem) => {
+  expect(judgeMessages(HISTORY, [{ node: 'n1', ...subscription }])).toBe(
+    problem && `a subscriber of n1 received ${problem}`,
+  );
 });

@@ -78,6 +78,7 @@ import { readFromAnyNode } from './requests/read-from-any-node.js';
 import { readIndexBeforeFirstCommit } from './requests/read-index-before-first-commit.js';
 import { readWithoutReadIndex } from './requests/read-without-read-index.js';
 import { droppedBeforeCommit } from './shards/dropped-before-commit.js';
+import { messageOvertakesScript, messagesDieWithLeader } from './shards/faulty-messages.js';
 import { formerReplicaReads } from './shards/former-replica-reads.js';
 import { leaseKeptAfterMove } from './shards/lease-kept-after-move.js';
 import { longestCopyRecovered } from './shards/longest-copy-recovered.js';
@@ -164,6 +165,8 @@ const shardBugs: readonly PlantedBug[] = [
   formerReplicaReads,
   leaseKeptAfterMove,
   longestCopyRecovered,
+  messageOvertakesScript,
+  messagesDieWithLeader,
   moveIgnoresZones,
   moveNotSynced,
   oldPlacementFollowed,

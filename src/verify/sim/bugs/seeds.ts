@@ -84,6 +84,8 @@ export const BUG_SEEDS: Readonly<Record<string, BugSeed>> = {
   'former-replica-reads': { seed: 4, invariant: 'linearizability' },
   'lease-kept-after-move': { seed: 72267, invariant: 'linearizability' },
   'longest-copy-recovered': { seed: 556, invariant: 'leader completeness' },
+  'message-overtakes-script': { seed: 9, invariant: 'messages are right' },
+  'messages-die-with-leader': { seed: 9, invariant: 'messages are right' },
   'move-ignores-zones': { seed: 3, invariant: 'moves keep the spread' },
   'move-not-synced': { seed: 26, invariant: 'committed entries survive moves' },
   'old-placement-followed': { seed: 6, invariant: 'placements never go back' },

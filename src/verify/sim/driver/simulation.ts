@@ -261,7 +261,7 @@ export class Simulation {
     if (!publishes(this.plan.workload) || this.nowMs >= this.outages.firstMs) return frontEnd;
     frontEnd.subscribe(() => {
       const messages: string[] = [];
-      this.subscriptions.push({ node, messages });
+      this.subscriptions.push({ node, messages, since: this.nowMs });
       return messages;
     });
     return frontEnd;

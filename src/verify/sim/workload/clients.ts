@@ -63,17 +63,20 @@ interface Pending {
   readonly source: OperationSource;
   readonly command: HistoryCommand;
   readonly invoked: number;
+  process?: object;
   isOver: boolean;
 }
 
 interface SentRequest {
   readonly command: HistoryCommand;
-  answered(reply: Reply): void;
+  answered(reply: Reply, process: object): void;
 }
 
 export class Clients {
   /** The operations in the order in which they finished, without those that certainly had no effect. */
   readonly history: Operation[] = [];
+  /** Stands for the process that has answered each of them. */
+  readonly processes = new WeakMap<Operation, object>();
   private readonly sources: readonly OperationSource[];
   private readonly sessions: readonly Session[];
   private hurryUntilMs = 0;
@@ -119,7 +122,7 @@ export class Clients {
     answered: (reply: Reply) => void,
     sender = 'final checks',
   ): void {
-    this.sendTogether(node, [{ command, answered }], this.random.of(sender));
+    this.sendTogether(node, [{ command, answered: (reply) => answered(reply) }], this.random.of(sender));
   }
 
   private pause(session: Session): void {
@@ -168,7 +171,10 @@ export class Clients {
       };
       this.open += 1;
       this.observer.invoked(client, node.id, command);
-      const answered = (reply: Reply): void => node.faults.passReply(connectedMs, () => end(reply));
+      const answered = (reply: Reply, process: object): void => {
+        pending.process = process;
+        node.faults.passReply(connectedMs, () => end(reply));
+      };
       return { command, answered, end };
     });
     node.faults.passRequest(() => this.sendTogether(node, requests, session.random));
@@ -178,10 +184,11 @@ export class Clients {
 
   private sendTogether(node: SimulatedNode, requests: readonly SentRequest[], random: RandomStreams): void {
     node.plan(random.between(0, LATENCY_MS_MAX), () => {
+      const { frontEnd } = node;
       for (const { answered, command } of requests) {
-        node.frontEnd?.run(command, (reply) => {
+        frontEnd?.run(command, (reply) => {
           const plain = plainReply(reply);
-          this.queue.after(random.between(0, LATENCY_MS_MAX), () => answered(plain));
+          this.queue.after(random.between(0, LATENCY_MS_MAX), () => answered(plain, frontEnd));
         });
       }
     });
@@ -230,7 +237,9 @@ export class Clients {
     const isKnown = reply !== undefined && !isUnknown(reply);
     if (!isKnown) pending.source.noteUnknown(command);
     const completed = isKnown ? this.queue.nowMs : null;
-    this.history.push({ client, command, invoked, completed, response: isKnown ? reply : null });
+    const operation: Operation = { client, command, invoked, completed, response: isKnown ? reply : null };
+    this.history.push(operation);
+    if (pending.process !== undefined) this.processes.set(operation, pending.process);
   }
 }
 

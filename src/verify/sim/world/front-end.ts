@@ -10,6 +10,8 @@ import type { HistoryCommand } from '../../check/history.js';
 const SUBSCRIBE_AGAIN_MS = 100;
 
 export class FrontEnd {
+  /** The messages of the present subscription. */
+  received: string[] | null = null;
   private blocked: BlockedClients | null = null;
   private readonly dispatcher: Dispatcher;
 
@@ -57,17 +59,16 @@ export class FrontEnd {
   subscribe(begin: () => string[]): void {
     const { messages } = this.engine;
     if (messages === null) return;
-    let received: string[] | null = null;
     const catchUp = (): void =>
       messages.catchUp((failure) => {
-        if (failure === null) received = begin();
+        if (failure === null) this.received = begin();
         else this.host.after(SUBSCRIBE_AGAIN_MS, catchUp);
       });
     messages.listen({
-      deliver: ({ payload }) => received?.push(payload),
+      deliver: ({ payload }) => this.received?.push(payload),
       missed: () => {
-        if (received !== null) this.host.after(SUBSCRIBE_AGAIN_MS, catchUp);
-        received = null;
+        if (this.received !== null) this.host.after(SUBSCRIBE_AGAIN_MS, catchUp);
+        this.received = null;
       },
     });
     catchUp();

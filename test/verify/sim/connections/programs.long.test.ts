@@ -27,6 +27,13 @@ const SITUATIONS: [title: string, runs: number, choices: PlanChoices, trait: Tra
     often('clogged-link', 1500),
     ['watches', 'subscribers'],
   ],
+  [
+    'messages pass from shards to the proxy',
+    1,
+    { ...SHARDS, keepsConnections: true },
+    often('crash'),
+    ['subscribers'],
+  ],
   ['nodes stop under locks and subscribers', 1, {}, gentle, ['locks', 'subscribers']],
   ['clients pause their node', 2, { faults: [] }, gentle, ['pauses', 'rude clients']],
   ['tools look for an application', 1, { faults: [] }, gentle, ['inspector', 'keys']],

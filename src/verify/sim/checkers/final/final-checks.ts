@@ -15,6 +15,8 @@ import { TimeCheck } from './time-is-right.js';
 /** In steps, not in time, because the verdict must be the same on every machine. */
 const BOUNDS = { stepsMax: 500_000, memoryBytesMax: 200_000_000, timeMs: Number.POSITIVE_INFINITY };
 
+const ONE_LOG = 'the cluster';
+
 /** Resolves to the verdict on the history; null if a violation came before it was checked. */
 export async function runFinalChecks(run: EndingRun): Promise<CheckResult['verdict'] | null> {
   const { clients, engine, nodes, plan, queue, violated } = run;
@@ -22,6 +24,7 @@ export async function runFinalChecks(run: EndingRun): Promise<CheckResult['verdi
   const liveness = new Liveness(nodes, queue, clients, engine, recoveryMs, violated, everyPrefixOf(plan));
   await run.runUntil(() => liveness.isOver);
   const verdict = run.hasViolation() ? null : checkReplies(run);
+  await checkMessages(run);
   await checkConnections(run);
   await checkLeasesEnd(run);
   await checkTime(run);
@@ -30,15 +33,29 @@ export async function runFinalChecks(run: EndingRun): Promise<CheckResult['verdi
 }
 
 function checkReplies(run: EndingRun): CheckResult['verdict'] {
-  const { clients, outages, plan, subscriptions, violated } = run;
+  const { clients, outages, violated } = run;
   const verdicts = outages.historiesOf(clients.history).map((history) => checkOrder(history, violated));
-  const problem = judgeMessages(
-    outages.beforeFirst(clients.history),
-    subscriptions,
-    plan.sharding === undefined,
-  );
-  if (problem !== null) violated(new ViolationError('messages are right', problem));
   return verdicts.includes('Illegal') ? 'Illegal' : verdicts.includes('Unknown') ? 'Unknown' : 'Ok';
+}
+
+async function checkMessages(run: EndingRun): Promise<void> {
+  const { clients, engine, nodes, outages, plan, queue, subscriptions } = run;
+  const judge = (): string | null => {
+    const open = engine.membersAmong(nodes).map(({ frontEnd }) => frontEnd?.received);
+    return judgeMessages(
+      outages.beforeFirst(clients.history),
+      subscriptions.map((each) => ({ ...each, isOpen: open.includes(each.messages) })),
+      // With shards, each node keeps the order of its own clients.
+      (operation) => (plan.sharding === undefined ? ONE_LOG : (clients.processes.get(operation) ?? null)),
+    );
+  };
+  if (run.hasViolation() || judge() === null) return;
+  // The last messages may still be on their way.
+  const deadlineMs = queue.nowMs + engine.recoveryMs(plan);
+  await run.runUntil(() => queue.nowMs > deadlineMs);
+  const problem = judge();
+  if (problem !== null && !run.hasViolation())
+    run.violated(new ViolationError('messages are right', problem));
 }
 
 function checkOrder(history: readonly Operation[], violated: EndingRun['violated']): CheckResult['verdict'] {

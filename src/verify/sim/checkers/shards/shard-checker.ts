@@ -7,6 +7,7 @@ import type { NodeZones } from '../../../../contracts/zones/zones.js';
 import type { Configuration, NodeId } from '../../../../protocols/consensus/types.js';
 import type { ReplicaMessage } from '../../../../server/replica/contract/replica-message.js';
 import type { RaftReplica } from '../../../../server/replica/engines/raft/raft-replica.js';
+import { isRelayKey } from '../../../../server/replica/engines/shards/messages/relay-marks.js';
 import { ShardedReplica } from '../../../../server/replica/engines/shards/sharded-replica.js';
 import type { PlannedSharding } from '../../plan.js';
 import { ViolationError } from '../../violation.js';
@@ -201,7 +202,7 @@ export class ShardChecker implements EngineChecker {
 
   private checkKey(key: string, shard: ShardId | null, node: NodeId): void {
     const own = shardOfKey(key, this.sharding.shards);
-    if (own === shard) return;
+    if (own === shard || (shard === null && isRelayKey(key))) return;
     const message = `${node} changes ${key} in ${groupName(shard)}, but the key belongs to shard ${own}`;
     throw new ViolationError('keys are in their own shard', message);
   }

@@ -10,6 +10,7 @@ import { followCommand } from '../../../../cluster/client/follow-command.js';
 import { keyPrefixesOf } from '../../workload/key-prefixes.js';
 import type { Client, ClientWorld } from '../clients/client.js';
 import { Actor, ANSWER_MS_MAX, ENDPOINT, isUnknown } from './actor.js';
+import { startPublisher } from './publisher.js';
 
 const EVERY_EVENT = 'subscribers get every event';
 const CHANNEL = '__keyspace@0__:';
@@ -47,7 +48,7 @@ export function startSubscribers(world: ClientWorld): readonly Client[] {
   });
   // With shards, only a subscriber at the endpoint gets the events of all.
   const second = subscribing(new Actor(world, 'subscriber2'), writes, world.plan.sharding !== undefined);
-  return [writer, subscribing(new Actor(world, 'subscriber1'), writes, true), second];
+  return [writer, subscribing(new Actor(world, 'subscriber1'), writes, true), second, startPublisher(world)];
 }
 
 function subscribing(actor: Actor, writes: readonly Write[], usesEndpoint: boolean): Actor {
