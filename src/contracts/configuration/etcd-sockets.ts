@@ -14,8 +14,8 @@ export const PORTS_LEFT_FILE = 'ports-left';
 /** After how many entries such a member takes a snapshot, in the run in which it leaves its ports. */
 export const LEAVING_SNAPSHOT_ENTRIES = 100;
 
-/** etcd takes the name of a socket for a host, and would ask the user's HTTP proxy for it. */
-export const ETCD_ENVIRONMENT = { NO_PROXY: '*' } as const;
+/** etcd takes the name of a socket for a host, and would ask the user's HTTP proxy for it. Which spelling wins depends on its version of Go. */
+export const ETCD_ENVIRONMENT = { NO_PROXY: '*', no_proxy: '*' } as const;
 
 const SCHEME = 'unix://';
 
