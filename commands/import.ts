@@ -15,7 +15,7 @@ import { fileArgument } from '../src/ui/cli/flags/value-flags.js';
 export default class Import extends DataCommand {
   static override summary = 'Load a file of Redis commands, or a backup, into a cluster.';
   static override description =
-    `The file has one command on each line, as you type them in redis-cli; a line that begins with # is a comment. It may also be RESP, as for "redis-cli --pipe" or in an append-only file, or a backup of conclave. Each may be compressed with gzip. If the cluster has keys of the same name as a backup, it says how many, and asks before it replaces them.
+    `The file has one command on each line, as you type them in redis-cli; a line that begins with # is a comment. It may also be RESP, as for "redis-cli --pipe" or in an append-only file, or a backup of conclave. Each may be compressed with gzip. If the file would replace or delete keys that exist, as a backup, an export or a SET does, it says how many, and asks first.
 
 The whole file is checked first, so a syntax error or a command that the engine lacks changes nothing; the error lists the first 20 such lines. Only commands on data are allowed, with scripts, SELECT and transactions. Commands without an effect, such as PING and SAVE, are ignored.
 
@@ -37,7 +37,7 @@ If the cluster refuses a command, the import stops and exits with code 1, also w
 
   static override flags = {
     ...skipInvalidFlag,
-    yes: { ...yesFlag(), description: 'Let a backup replace keys without asking.' },
+    yes: { ...yesFlag(), description: 'Replace keys without asking.' },
   };
 
   async run(): Promise<unknown> {
@@ -53,12 +53,12 @@ If the cluster refuses a command, the import stops and exits with code 1, also w
     const backend = await this.wokenBackend(flags);
     const loaded = await this.transfer(flags, (options, progress) => {
       const { clusterId, name } = backend;
-      const ask = async ({ count, example }: ExistingKeys): Promise<void> => {
+      const ask = async ({ count, example, of }: ExistingKeys): Promise<void> => {
         progress.clear();
         const which = `${count === 1 ? '' : 'such as '}${shortened(toPrintable(example ?? ''))}`;
         const them = count === 1 ? 'it' : 'them';
         await this.confirm(
-          `"${name}" already has ${formatCount(count, 'key')} of the backup (${which}). Replace ${them}?`,
+          `"${name}" already has ${formatCount(count, 'key')} of the ${of} (${which}). Replace ${them}?`,
           options,
         );
         if (this.clusters.open(name).clusterId !== clusterId) throw clusterChanged(name);

@@ -74,7 +74,7 @@ for (const shape of [
 
       await conclave.output('reset', '--yes');
       expect((await conclave.start(['export', '-']).outcome).stdout).toBe('SET loads 1\n');
-      await conclave.output('import', file);
+      await conclave.output('import', file, '--yes');
       expect(await view(send)).toEqual(before);
 
       const redisPort = await startServer();

@@ -269,7 +269,7 @@ test('a start says that a file of data has changed, and nothing about a removed 
   await checkout.run('reset', '--yes');
   expect(await remarks('SET a 2\n')).toBe('');
   writeFileSync(file, 'SET a 3\n');
-  await checkout.run('import', file);
+  await checkout.run('import', file, '--yes');
   checkout.edit({ data: ['keys.redis'] });
   expect(await remarks('SET a 3\n')).toMatch(/^Warning: "nodes" was removed .*\n.*node add 2 .*\n$/);
 });

@@ -110,9 +110,9 @@ test('a command that loads keys has synced them when it ends', async () => {
   };
   const cluster = await Cluster.up({ nodes: 1, flags: ['--no-sync', '--data', fileWith('from-up')] });
   expect.soft(syncedCopies(cluster, 'default', 'from-up'), 'up').toBe(1);
-  await cluster.command('import', fileWith('from-import'));
+  await cluster.command('import', '--yes', fileWith('from-import'));
   expect.soft(syncedCopies(cluster, 'default', 'from-import'), 'import').toBe(1);
-  expect((await cluster.run('import', fileWith('before-error', 'LPUSH key a\n'))).code).toBe(1);
+  expect((await cluster.run('import', '--yes', fileWith('before-error', 'LPUSH key a\n'))).code).toBe(1);
   expect.soft(syncedCopies(cluster, 'default', 'before-error'), 'import that fails').toBe(1);
   await cluster.command('reset', '--data', fileWith('from-reset'), '--yes');
   expect.soft(syncedCopies(cluster, 'default', 'from-reset'), 'reset').toBe(1);

@@ -1,6 +1,7 @@
 /** The cases of the commands that move keys to and from files. They run on the cluster of the main path. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { beforeAll, expect, test } from 'vitest';
 import { temporaryFolder } from '../../temporary-folder.js';
 import { commandLines } from '../command-lines.js';
@@ -46,6 +47,32 @@ export function testImport(conclave: Conclave): void {
     const file = fileWith('INCR stock\nINCR stock\n');
     expect(await output('import', file)).toBe(`Loaded 2 commands from ${file}.\n`);
     expect(await output('get stock')).toBe('3');
+  });
+
+  test('import asks before an export replaces newer keys, also from standard input', async () => {
+    await output('import', fileWith('SELECT 5\nSET balance 10\nHSET account name Ann\n'));
+    const file = fileWith('');
+    await output('export --db 5', file);
+    await output('import --yes', fileWith('SELECT 5\nSET balance 99\nHSET account plan paid\n'));
+    const question = expect.stringContaining('2 keys of the file (such as account)');
+    expect(await failure('import', file)).toMatchObject({ code: 'CONFIRMATION_NEEDED', message: question });
+    expect(await conclave.run(['import', '-'], { input: gzipSync(readFileSync(file)) })).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('2 keys'),
+    });
+    expect(await output('get balance --db 5')).toBe('99');
+    await output('import --yes', file);
+    expect(await output('get balance --db 5')).toBe('10');
+    await output('exec --db 5 FLUSHDB');
+  });
+
+  test('import counts a replaced key once, and neither SET with NX nor a key of another database', async () => {
+    await output('put twice 1');
+    const harmless = 'SET twice 2 NX\nSELECT 6\nSET twice 2\nDEL twice\nSELECT 0\n';
+    const { message } = await failure('import', fileWith(`${harmless}mset twice 3 new 3\nUNLINK twice\n`));
+    expect(message).toContain('1 key of the file (twice)');
+    await output('import', fileWith(harmless));
+    expect(await output('get twice')).toBe('1');
   });
 
   test('import loads a file with a wrong line only with --skip-invalid, and --json counts the lines', async () => {

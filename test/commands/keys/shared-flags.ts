@@ -28,7 +28,7 @@ function named(lines: readonly string[]): [name: string, line: string][] {
 }
 
 function runLine(conclave: Conclave, line: string): Promise<Outcome> {
-  const words = line.split(' ').map((word) => (word === 'FILE' ? fileWith('SET k 1\n') : word));
+  const words = line.split(' ').map((word) => (word === 'FILE' ? fileWith('SET k 1 NX\n') : word));
   return words[0] === 'edit' ? runWithEditor(conclave, words) : conclave.run(words);
 }
 

@@ -22,7 +22,7 @@ import { CommandChecker } from './command-checker.js';
 import { CommandLoader } from './command-loader.js';
 import { DataInput } from './data-input.js';
 import type { DataTarget } from './engine-limits.js';
-import { type ExistingKeys, findExistingKeys } from './existing-keys.js';
+import { type ExistingKeys, findExistingKeys, type ReplacingData } from './existing-keys.js';
 import { type FileCommand, readRespCommands, readTextCommands } from './read-commands.js';
 
 export interface DataOptions {
@@ -58,10 +58,14 @@ export type LoadedFile = { readonly file: string } & (
 /** Loads the checked files in their order. Each begins in database 0. */
 export type LoadData = (backend: Backend) => Promise<readonly LoadedFile[]>;
 
-/** For each backup among the checked files, the keys of the cluster that it would replace. */
+/** For each of the checked files, the keys of the cluster that it would replace. */
 type FindReplaced = (backend: Backend) => Promise<readonly ExistingKeys[]>;
 
-type LoadFile = (backend: Backend, keys: Keys) => Promise<LoadedFile>;
+interface CheckedFile {
+  readonly data: ReplacingData;
+  load(backend: Backend, keys: Keys): Promise<LoadedFile>;
+}
+
 type OpenFile = DataInput | ArchiveFile;
 
 const RDB_START = /^(?:REDIS\d{4}|VALKEY\d{3})/;
@@ -76,12 +80,12 @@ export async function withCheckedData<T>(
 ): Promise<T> {
   const opened: OpenFile[] = [];
   try {
-    const loads: LoadFile[] = [];
+    const files: CheckedFile[] = [];
     for (const path of paths)
-      loads.push(await checkFile(path, target, options, opened).catch(throwUnchanged));
+      files.push(await checkFile(path, target, options, opened).catch(throwUnchanged));
     const loadAll: LoadData = async (backend) => {
       const loaded: LoadedFile[] = [];
-      for (const load of loads)
+      for (const { load } of files)
         loaded.push(await withWriter(backend, options, (keys) => load(backend, keys)));
       return loaded;
     };
@@ -89,9 +93,8 @@ export async function withCheckedData<T>(
       const onProgress = (count: number): void =>
         options.onProgress?.(`Looked for ${formatNumber(count)} keys in the cluster`);
       const found: ExistingKeys[] = [];
-      for (const file of opened)
-        if (file instanceof ArchiveFile)
-          found.push(await withWriter(backend, options, (keys) => findExistingKeys(file, keys, onProgress)));
+      for (const { data } of files)
+        found.push(await withWriter(backend, options, (keys) => findExistingKeys(data, keys, onProgress)));
       return found;
     };
     return await work(loadAll, findReplaced);
@@ -154,7 +157,7 @@ async function checkFile(
   target: DataTarget,
   options: LoadingOptions,
   opened: OpenFile[],
-): Promise<LoadFile> {
+): Promise<CheckedFile> {
   const input = await DataInput.open(path, options.signal);
   opened.push(input);
   const start = await input.start();
@@ -174,7 +177,7 @@ async function checkCommands(
   format: 'commands' | 'resp',
   target: DataTarget,
   { onProgress, onWarning, signal, skipsInvalid }: LoadingOptions,
-): Promise<LoadFile> {
+): Promise<CheckedFile> {
   const { name } = input;
   const read = format === 'resp' ? readRespCommands : readTextCommands;
   async function* checked(checker: CommandChecker): AsyncGenerator<readonly FileCommand[]> {
@@ -200,7 +203,7 @@ async function checkCommands(
     onWarning?.(badLines.warning(first.skipped));
   }
   if (first.growth?.warning) onWarning?.(first.growth.warning);
-  return async ({ traits }, keys) => {
+  const load: CheckedFile['load'] = async ({ traits }, keys) => {
     const loader = new CommandLoader(keys, traits, name, (loaded) =>
       onProgress?.(`Loaded ${formatNumber(loaded)} of ${formatNumber(total)} commands`),
     );
@@ -218,6 +221,7 @@ async function checkCommands(
       return { file, format, commands: loader.loaded, ignored, skipped };
     throw new UserError('FILE_FAILED', `${name} changed while it was being loaded.`, 'Load it again.');
   };
+  return { data: () => checked(new CommandChecker(name, target)), load };
 }
 
 function skippingAdvice(
@@ -243,7 +247,7 @@ async function checkBackup(
   archive: ArchiveFile,
   { engine }: DataTarget,
   { onProgress, onWarning, signal, skipsInvalid, timeoutMs }: LoadingOptions,
-): Promise<LoadFile> {
+): Promise<CheckedFile> {
   const growth = CollectionGrowth.under(engine);
   const content = await archive.check(signal, (bytes, records) => {
     growth?.addRecords(records, archive.name);
@@ -256,7 +260,7 @@ async function checkBackup(
     onWarning?.(`${lack}\nThese keys are skipped.`);
   }
   if (growth?.warning) onWarning?.(growth.warning);
-  return async (backend, keys) => {
+  const load: CheckedFile['load'] = async (backend, keys) => {
     await raiseTokens(keys, content.highestToken ?? null);
     const counts = new LoadCounts();
     const clocks = clusterClocks(backend, keys, timeoutMs);
@@ -268,6 +272,7 @@ async function checkBackup(
     await loader.finish();
     return { file, format: 'backup', keys: counts.written, expired: counts.expired };
   };
+  return { data: archive, load };
 }
 
 async function rdbError(input: DataInput, cluster: string): Promise<UserError> {

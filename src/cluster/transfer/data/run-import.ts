@@ -25,7 +25,7 @@ import {
 } from './data-files.js';
 import type { ExistingKeys } from './existing-keys.js';
 
-/** `file` may be `-` for standard input. `confirm` is called if a backup would replace keys, and throws to cancel; null: do not ask. */
+/** `file` may be `-` for standard input. `confirm` is called if the file would replace keys, and throws to cancel; null: do not ask. */
 export async function runImport(
   backend: Backend,
   file: string,
