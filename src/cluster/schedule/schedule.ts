@@ -9,6 +9,7 @@
 import { usageError } from '../../base/errors/user-error.js';
 import { withSource } from '../../base/errors/wrong-value.js';
 import { parseMoment } from '../../base/text/duration.js';
+import { findKind } from '../../contracts/faults/catalogue.js';
 import type { FaultCluster } from '../../contracts/faults/fault-kind.js';
 import { faultLineOf, faultWordsOf, withoutComment } from '../../contracts/faults/fault-words.js';
 import { planStep, type StepPlan } from '../../contracts/faults/plan-fault.js';
@@ -71,6 +72,26 @@ export async function readSchedule(
     }
   }
   return steps.sort((one, other) => one.atMs - other.atMs);
+}
+
+/** For a check, which must not pass without the faults that it was asked to test. Throws a usage error. */
+export function requireFault(
+  steps: readonly ScheduledStep[],
+  endMs: number = Number.POSITIVE_INFINITY,
+): void {
+  const first = steps.find(({ words }) => !findKind(words[0] ?? '')?.isRepair);
+  if (first === undefined)
+    throw usageError(
+      'NO_FAULT',
+      'The schedule has no fault.',
+      'Add a line such as "5s kill leader". For a run without faults, use --faults none instead.',
+    );
+  if (first.atMs >= endMs)
+    throw usageError(
+      'NO_FAULT',
+      `The run would end before the first fault of the schedule, at ${formatSeconds(first.atMs)}.`,
+      'Leave out --time, or raise it.',
+    );
 }
 
 export function formatSchedule(steps: readonly ScheduledStep[]): string {

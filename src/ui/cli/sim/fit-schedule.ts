@@ -4,7 +4,7 @@ import { closest, findChoice } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
 import { splitList } from '../../../base/text/list.js';
 import { normalSelector, resolveSelector } from '../../../cluster/api/selectors.js';
-import { type CheckedStep, readSchedule } from '../../../cluster/schedule/schedule.js';
+import { type CheckedStep, readSchedule, requireFault } from '../../../cluster/schedule/schedule.js';
 import { isForApplicationsOnly, type StepPlan } from '../../../contracts/faults/plan-fault.js';
 import { PROXY_WORD } from '../../../contracts/members/proxy-name.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
@@ -25,7 +25,7 @@ const NODES_MIN = 3;
 /** Without a chosen size, the cluster is the smallest one on which every step is valid. Throws usage errors. */
 export async function fitSchedule(
   text: string,
-  { engine = 'raft', keepsConnections, nodeCount, sharding, zones }: PlanChoices,
+  { durationMs, engine = 'raft', keepsConnections, nodeCount, sharding, zones }: PlanChoices,
 ): Promise<PlannedSchedule> {
   const { hasLeader } = ENGINES[engine];
   const proxy = keepsConnections ? PROXY_NAME : undefined;
@@ -53,7 +53,9 @@ export async function fitSchedule(
   for (let count = nodeCount ?? Math.max(NODES_MIN, zoneNames(zones).length); ; count += 1) {
     const founders = [...numberedNodes(count - own.length), ...own].slice(0, count);
     try {
-      return { founders, steps: await read(founders) };
+      const steps = await read(founders);
+      requireFault(steps, durationMs);
+      return { founders, steps };
     } catch (error) {
       if (count === (nodeCount ?? NODES_MAX)) throw error;
     }

@@ -8,7 +8,7 @@ import type { Clusters } from '../../../cluster/api/clusters.js';
 import { parseCondition } from '../../../cluster/api/condition.js';
 import { zoneFlagsOf } from '../../../cluster/api/zones.js';
 import { drawSchedule } from '../../../cluster/schedule/draw-schedule.js';
-import { parseSchedule, type ScheduledStep } from '../../../cluster/schedule/schedule.js';
+import { parseSchedule, requireFault, type ScheduledStep } from '../../../cluster/schedule/schedule.js';
 import { isForApplicationsOnly, type StepPlan } from '../../../contracts/faults/plan-fault.js';
 import { withKeysOf } from '../../../verify/torture/cluster/own-keys.js';
 import { RunFolder } from '../../../verify/torture/folder/run-folder.js';
@@ -129,7 +129,11 @@ export async function scheduleOf(
   backend: Backend,
   strikesProxy = false,
 ): Promise<readonly ScheduledStep[]> {
-  if (schedule !== null) return parseSchedule(schedule, backend, requireOfCluster);
+  if (schedule !== null) {
+    const steps = await parseSchedule(schedule, backend, requireOfCluster);
+    requireFault(steps);
+    return steps;
+  }
   const nodes = countedNodesOf(backend).map(({ id }) => id);
   const { engine, sharding } = backend;
   return drawSchedule({

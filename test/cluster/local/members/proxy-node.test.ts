@@ -169,6 +169,12 @@ test('torture draws no fault for the proxy of an existing cluster', async () => 
   expect(new Set(steps.map(({ words }) => words[1]))).toEqual(new Set(['leader', 'n1']));
 });
 
+test.each(['', '1s start n1'])('torture refuses the schedule %j, which has no fault', async (schedule) => {
+  const desk = await deskAfter('up --nodes 1');
+  const plan = { durationMs: 1000, faults: [], schedule, seed: 1 };
+  await expect(scheduleOf(plan, desk.clusters.open('default'))).rejects.toMatchObject({ code: 'NO_FAULT' });
+});
+
 test('torture kills and pauses the proxy of its own cluster, as far as those faults are allowed', async () => {
   const backend = (await deskAfter(`${KEEPING} --nodes 1`)).clusters.open('default');
   const atProxy = async (...faults: string[]) => {

@@ -149,6 +149,9 @@ it.each<[string, PlanChoices, string]>([
   ['1s kill leadr', {}, 'Line 1: there is no node "leadr".'],
   ['1s kill n5', { nodeCount: 3 }, 'Line 1: there is no node "n5".'],
   ['1s kill leader', { engine: 'paxos' }, 'has no leader'],
+  ['# nothing yet', {}, 'The schedule has no fault.'],
+  ['1s heal', {}, 'The schedule has no fault.'],
+  ['9s kill leader', { durationMs: 9000 }, 'would end before the first fault of the schedule, at 9s.'],
 ])('rejects %s with %j', async (text, choices, message) => {
   await expect(fitSchedule(text, choices)).rejects.toThrow(message);
 });
