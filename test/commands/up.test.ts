@@ -94,9 +94,11 @@ test('up does not resize a cluster, and names the command that does', async () =
   expect((await desk.fails('up --nodes 1', 'CLUSTER_DIFFERS', 2)).hint).toMatch(/node remove n2$/);
 });
 
-test('up says once that a setting has no effect on the engine', async () => {
+test.each(['', ' --json'])('up%s says once that a setting has no effect on the engine', async (flag) => {
   const desk = new Desk();
-  expect((await desk.type('up --nodes 1 --engine paxos --lease-reads')).stderr).toContain('has no effect');
+  expect((await desk.type(`up --nodes 1 --engine paxos --lease-reads${flag}`)).stderr).toContain(
+    'has no effect',
+  );
   expect((await desk.type('up --lease-reads')).stderr).toBe('');
 });
 

@@ -8,6 +8,7 @@ import { alternatives } from '../../base/text/count.js';
 import {
   CLUSTER_SETTINGS,
   type ClusterSettings,
+  lackingSettings,
   type Setting,
   settingsFor,
 } from '../../contracts/settings/cluster-settings.js';
@@ -68,8 +69,20 @@ function settingsOf({ password, ...others }: ClusterOptions): ClusterSettings {
   checkSettings(settings, (name, value) =>
     value === undefined ? name : `${name}: ${JSON.stringify(value)}`,
   );
+  requireEngine(settings);
   checkProtected(settings.bind, password !== undefined, { bind: 'bind', password: 'the option password' });
   return settings;
+}
+
+/** A test must not pass without the options that it is meant to try, and a library has no place for a warning. */
+function requireEngine(settings: ClusterSettings): void {
+  const { engine = CLUSTER_SETTINGS.engine.default, shards } = settings;
+  // A temporary cluster never syncs in the background: there, `sync: false` only allows it to skip the syncs.
+  const lacking = lackingSettings({ ...settings, sync: undefined }, engine, shards !== undefined);
+  const name = settings['etcd-binary'] !== undefined && engine !== 'etcd' ? 'etcd-binary' : lacking[0];
+  if (name === undefined) return;
+  const option = optionNameOf(name, CLUSTER_SETTINGS[name]);
+  throw usageError('WRONG_ENGINE', `The engine ${engine} has no option ${option}.`, `Leave out ${option}.`);
 }
 
 function readOption(option: string, setting: Setting, given: unknown): unknown {

@@ -15,9 +15,9 @@ export interface ClusterOptions {
   readonly keepConnections?: boolean | undefined;
   /** Sync each write to disk before acknowledging it. Without this, writes survive killed nodes but not a power failure. */
   readonly sync?: boolean | undefined;
-  /** The leader answers reads without asking the followers while it has a lease. Ignored except under Raft. Default: true, except in slow motion. */
+  /** The leader answers reads without asking the followers while it has a lease. Only under Raft. Default: true, except in slow motion. */
   readonly leaseReads?: boolean | undefined;
-  /** Fewer heartbeats while nothing happens, and a quicker failover after a kill. Ignored except under Raft. Default: true, except in slow motion. */
+  /** Fewer heartbeats while nothing happens, and a quicker failover after a kill. Only under Raft. Default: true, except in slow motion. */
   readonly adaptiveHeartbeat?: boolean | undefined;
   /** The port of the endpoint on `localhost`. If the port is taken, the start fails with `PORT_TAKEN`. By default a free one. */
   readonly port?: number | undefined;

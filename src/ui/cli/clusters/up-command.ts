@@ -91,9 +91,9 @@ export abstract class StartCommand extends BaseCommand {
     this.remark(
       (isPublic ? '' : warnOfReaders(request.defaults?.['password-file'])) +
         formatFailures(result.failed) +
-        formatIgnored(result) +
         formatChangedData(result, this.optionFor(request, flags)),
     );
+    if (result.ignored?.length) this.warning(describeIgnored(result));
     for (const setting of result.unapplied ?? []) this.warning(describeUnapplied(setting));
     const ofZones = zoneWarning(result.status, this.optionFor(request, flags));
     if (ofZones !== null) this.warning(ofZones);
@@ -184,12 +184,10 @@ export function formatLoaded(files: readonly string[]): string {
   return files.map((file) => `Loaded ${toPrintableText(file)}.\n`).join('');
 }
 
-/** One line, or nothing. */
-function formatIgnored({ ignored = [], status }: UpResult): string {
-  if (ignored.length === 0) return '';
+function describeIgnored({ ignored = [], status }: UpResult): string {
   const kind = status.sharding === undefined ? `Under ${status.engine}` : 'With shards';
   const verb = ignored.length === 1 ? 'has' : 'have';
-  return `${kind}, ${listed(ignored.map((name) => `"${name}"`))} ${verb} no effect; the cluster runs as usual.\n`;
+  return `${kind}, ${listed(ignored.map((name) => `"${name}"`))} ${verb} no effect; the cluster runs as usual.`;
 }
 
 /** One line, or nothing. */
