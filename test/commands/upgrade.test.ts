@@ -186,11 +186,15 @@ test.each(['node start n1', 'up'])('%s says once that it upgrades the data', asy
   expect((await desk.type(line)).stderr).toBe('');
 });
 
-test('a command that only wakes a cluster upgrades its data, and says so', async () => {
+test('a command that only wakes a cluster refuses to upgrade its data', async () => {
   const desk = await clusterOf(TOO_OLD, 'up --nodes 1', 'down');
   const request = { name: 'default', settings: {}, purpose: 'wake', wait: true, rollback: true } as const;
-  await desk.clusters.up(request, { timeoutMs: 5000, isPatient: true });
-  expect(desk.clusters.takeNotices()).toEqual([expect.stringContaining('Upgraded the data')]);
+  const wake = () => desk.clusters.up(request, { timeoutMs: 5000, isPatient: true });
+  await expect(wake()).rejects.toMatchObject({ code: 'UPGRADE_NEEDED' });
+  expect(desk.pids()).toEqual([]);
+  expect(await desk.json('up')).toMatchObject({ upgraded: true });
+  await desk.output('down');
+  await wake();
   expect(await desk.column('versions')).toMatchObject([{ cluster: INSTALLED_RELEASE.clusterVersion }]);
 });
 

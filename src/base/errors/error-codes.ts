@@ -122,7 +122,8 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
       'A write or a change of the members was sent but not confirmed; it may have taken effect, or may still do so.',
     UNREACHABLE:
       'No node or server could be reached, or the connection broke without leaving a write in doubt.',
-    UPGRADE_NEEDED: 'Running processes have a release that is too old for this; run `conclave upgrade`.',
+    UPGRADE_NEEDED:
+      'Processes or data have a release that is too old for this; run `conclave upgrade`, or `conclave up` for a stopped cluster.',
     VALUE_TOO_LONG: 'Standard input is longer than a value may be, so nothing was written.',
     WRONGTYPE: 'The key holds another type than the command works on.',
     WRONG_PASSWORD: 'The password is missing or wrong.',
@@ -209,7 +210,8 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     NO_CHANGE: '`ring diff` was given no change to the ring.',
     NO_COMMAND: 'A line of the REPL has a repeat count, but no command.',
     NO_DELAY: 'A fault that delays something lacks the time.',
-    NO_FAULT: 'A line of a schedule has a time, but no step.',
+    NO_FAULT:
+      'A line of a schedule has a time but no step, or a check would run without any fault of its schedule.',
     NO_LINK: 'A fault of links has the same node as its only sender and receiver.',
     NO_NODES: 'The ring has no nodes, or the change would leave none.',
     NO_PROJECT: '`trust` or `--project` needs a config file, and there is none that conclave may use.',
@@ -274,7 +276,7 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     NO_LEADER: 'The cluster or the shard has no leader at present, or its engine never has one.',
     TOO_LARGE: 'A request, or the value of a lock, exceeds its limit and was not sent.',
     UNKNOWN_COMMAND: 'There is no such command, or it is a command of Redis that conclave lacks.',
-    WRONG_ENGINE: 'A planted bug, or the data in the folder of a node, belongs to another engine.',
+    WRONG_ENGINE: 'A planted bug, a setting, or the data in the folder of a node, belongs to another engine.',
   },
   '126': {
     COMMAND_NOT_EXECUTABLE: 'The command that conclave should run cannot be executed.',

@@ -1,8 +1,10 @@
 /** Decides what a start does. Everything here is pure, and the plan is plain data. */
 
+import { UserError } from '../../../base/errors/user-error.js';
 import { STORED_SETTINGS } from '../../../contracts/settings/cluster-settings.js';
 import {
   clusterExists,
+  clusterOption,
   type Difference,
   notStartedHere,
   type UpRequest,
@@ -66,6 +68,7 @@ export function planStart(request: UpRequest, observed: Observed): StartPlan {
   const { hasOtherRelease, isEndpointOutdated, isEndpointRunning, isStopped, record } = observed;
   if (record?.attached !== undefined) throw notStartedHere(record);
   if (record !== null && request.isNew) throw clusterExists(record.name, removalCommand(record));
+  if (record !== null && request.purpose === 'wake' && observed.hasEarlierData) throw notUpgraded(record);
   const resolved = resolveSettings(request, observed);
   const { endpoint, lacking, marks, shape } = resolved;
   const plan =
@@ -112,6 +115,15 @@ export function planStart(request: UpRequest, observed: Observed): StartPlan {
     },
     endsRecovery: request.wait,
   };
+}
+
+/** The release that wrote the data may refuse it after a start, so only a user who asks for one gets it. */
+function notUpgraded(record: Existing['record']): UserError {
+  return new UserError(
+    'UPGRADE_NEEDED',
+    `"${record.name}" is stopped, and has the data of an earlier release. Nothing was done.`,
+    `Use that release, or upgrade the data for good: conclave up${clusterOption(record)}`,
+  );
 }
 
 function planCreation({ settings }: UpRequest, { shape }: ResolvedSettings): NodesPlan {
