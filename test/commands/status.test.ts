@@ -168,6 +168,16 @@ test('logs merges the nodes of its --cluster for --json, and filters by node, --
   }
 });
 
+test('logs exits with 1 if it cuts a long file for a pipe, unless --limit asks for a part', async () => {
+  const desk = await deskAfter('up --nodes 1');
+  desk.files.save(desk.home.nodeLogFile('default', 'n1'), `${'x'.repeat(32 * 2 ** 20)}\nlast\n`);
+  expect(await desk.type('logs n1')).toMatchObject({ code: 1, stderr: expect.stringContaining('left out') });
+  expect(await desk.type('logs n1 --limit 1')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('last'),
+  });
+});
+
 test('logs --timeout limits the search for the leader', async () => {
   const desk = await deskAfter('up --nodes 1');
   desk.node('n1').answer = () => undefined;
