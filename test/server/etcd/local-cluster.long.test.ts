@@ -7,6 +7,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test
 import { callEtcd, type MemberList } from '../../../src/base/process/call-etcd.js';
 import { listenIn } from '../../../src/base/process/socket-file.js';
 import type { ClusterStatus } from '../../../src/cluster/api/status.js';
+import { ETCD_ENVIRONMENT } from '../../../src/contracts/configuration/etcd-sockets.js';
 import { Conclave } from '../../commands/conclave.js';
 import { hasEtcd } from './etcd-cluster.js';
 import { extraPortsOf } from './extra-ports.js';
@@ -82,9 +83,11 @@ describe.skipIf(!hasEtcd)('a cluster with etcd', () => {
     const folder = conclave.home.etcdSocketsFolder('default');
     chmodSync(folder, 0o755);
     // etcd would ask this proxy for the sockets of its peers.
-    const env = { HTTP_PROXY: 'http://proxy.invalid', NO_PROXY: '', no_proxy: '' };
+    const env = { HTTP_PROXY: 'http://127.0.0.1:1', NO_PROXY: 'localhost', no_proxy: 'localhost' };
     await conclave.output('node', 'kill', 'all');
     expect(await conclave.run(['up'], { env })).toMatchObject({ code: 0 });
+    // The etcd of this test shows only the spelling that its Go prefers.
+    expect(ETCD_ENVIRONMENT).toMatchObject({ NO_PROXY: '*', no_proxy: '*' });
     expect(statSync(folder).mode & 0o777).toBe(0o700);
   });
 
