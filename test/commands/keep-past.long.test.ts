@@ -72,6 +72,7 @@ test('the past begins where a restore or a recovery has ended', async () => {
   const restored = { revision: await commitIndex('copy'), after: 'restore' };
   expect(recordOf('copy').pastBeginning).toEqual(restored);
   expect(recordFromNodes(home, 'copy')?.pastBeginning).toEqual(restored);
+  await expectOwnRevisions('copy', 2);
   await conclave.output('snapshot', '-c', 'copy');
   await conclave.output('node', 'stop', 'all', '-c', 'copy');
   expect(kept('copy')).toEqual(['']);
@@ -84,4 +85,21 @@ test('the past begins where a restore or a recovery has ended', async () => {
   const recovered = { revision: (await commitIndex('default')) - 1, after: 'recover' };
   expect(recordOf().pastBeginning).toEqual(recovered);
   expect(recordFromNodes(home, 'default')?.pastBeginning).toEqual(recovered);
+  expect(recordFromNodes(home, 'default')?.revisionOffset).toBe(recordOf().revisionOffset);
+  await expectOwnRevisions('default', recovered.revision + 1);
 });
+
+/** `former` is a position in the log of the cluster, which may have named another write before. */
+async function expectOwnRevisions(name: string, former: number): Promise<void> {
+  const run = (line: string): Promise<string> => conclave.output(...line.split(' '), '-c', name);
+  const refusal = async (line: string): Promise<string> =>
+    (await conclave.failure(...line.split(' '), '-c', name)).code;
+  await run('put kept newer');
+  expect(await refusal(`watch kept --from ${former} --limit 1`)).toBe('COMPACTED');
+  expect(await refusal(`rewind ${former + 1} --yes`)).toBe('OUT_OF_REACH');
+  const revision = JSON.parse(await run('revisions kept --json')).revisions.at(-1).revision;
+  expect(await run(`watch kept --from ${revision} --limit 1`)).toBe(`${revision}\tput\tkept\tnewer\n`);
+  const { undo } = JSON.parse(await run(`rewind ${revision - 1} --yes --json`));
+  expect(await run(`get kept --as-of ${undo.split(' ')[2]}`)).toBe('newer');
+  expect(await run('get kept')).toBe('safe');
+}

@@ -122,6 +122,8 @@ test('keys of all types and tokens survive the way from 16 shards to none, to 5,
   await conclave.output('backup', file, '-c', 'whole');
   await conclave.output('restore', file, '-c', 'five', '--shards', '5', ...CALM);
   expect(await contentOf('five')).toEqual(content);
+  const ofFormer = await conclave.failure('watch', 'a', '--from', '2', '--time', '1s', '-c', 'five');
+  expect(ofFormer.code).toBe('COMPACTED');
   const five = await keysOf('five');
   for (const name of NAMES.slice(0, 20))
     expect(await five.send(['LOCK', 'ACQUIRE', name, 'x', '1000'])).toBeGreaterThan(TOKEN);

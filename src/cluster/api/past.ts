@@ -24,6 +24,7 @@ export interface PastOptions {
 export interface Past extends Omit<PastService, 'locate' | 'read'> {
   /** Asks the cluster what it has committed by now, which becomes the present. Returns its revision. */
   refresh(): Promise<number>;
+  revisionAt(logIndex: number): number;
   /** The reader is valid until the next call of another method. */
   keysAt(point: Point, database: number): Promise<{ readonly moment: Moment; readonly keys: KeyReader }>;
   /** Ends the process, and rejects pending calls. */

@@ -4,6 +4,7 @@ import { ErrorReply, type Reply } from '../../base/resp/reply.js';
 import { ReplyDecoder } from '../../base/resp/reply-decoder.js';
 import { visible } from '../../base/text/printable.js';
 import type { PastBeginning, Point } from '../../contracts/past/past.js';
+import { shifted } from '../../contracts/past/revision-offset.js';
 import type { PastRefusal, PastService, PastSource } from '../../contracts/past/service.js';
 import { parseReport } from '../../contracts/report/node-report.js';
 import type { Backend } from '../api/backend.js';
@@ -29,6 +30,7 @@ interface PastRecord {
   readonly createdMs: number;
   readonly nodes: readonly string[];
   readonly pastBeginning?: PastBeginning | undefined;
+  readonly revisionOffset?: number | undefined;
 }
 
 /** The machine that has the files of the nodes. */
@@ -66,8 +68,10 @@ export async function openPast(
       warned.add(text);
     }
   };
+  // The process knows only positions in the log.
+  const { revisionOffset: offset = 0 } = machine.record();
   const child = machine.start(
-    (refusal) => explain(refusal, machine),
+    (refusal) => explain(shifted(refusal, offset), machine),
     (method, values) => warn(pointsIn(values), method === 'revisions'),
   );
   const close = (): void => {
@@ -82,8 +86,13 @@ export async function openPast(
       throw await backend.explain(error, null, machine.nowMs() - startedMs);
     });
     await child.method('locate')(source);
-    return source.commitIndex;
+    return source.commitIndex + offset;
   };
+  const withOffset =
+    <Question, Answer>(ask: (question: Question) => Promise<Answer>) =>
+    async (question: Question): Promise<Answer> =>
+      shifted(await ask(shifted(question, -offset)), offset);
+  const open = withOffset(child.method('open'));
   signal?.addEventListener('abort', close);
   try {
     signal?.throwIfAborted();
@@ -95,18 +104,19 @@ export async function openPast(
   return {
     refresh,
     close,
+    revisionAt: (logIndex) => logIndex + offset,
     keysAt: async (point, database) => {
-      const { revision, timeMs } = await child.method('open')(point);
+      const { revision, timeMs } = await open(point);
       return { moment: { revision, timeMs }, keys: readerOf(child.method('read'), database) };
     },
-    check: child.method('check'),
-    revisions: child.method('revisions'),
-    otherWrites: child.method('otherWrites'),
-    pin: child.method('pin'),
+    check: withOffset(child.method('check')),
+    revisions: withOffset(child.method('revisions')),
+    otherWrites: (since, until, scope) => child.method('otherWrites')(since - offset, until - offset, scope),
+    pin: (revision) => child.method('pin')(revision - offset),
     unpin: child.method('unpin'),
-    open: child.method('open'),
+    open,
     copy: child.method('copy'),
-    compare: child.method('compare'),
+    compare: withOffset(child.method('compare')),
     differences: child.method('differences'),
     planRewind: child.method('planRewind'),
     nextPart: child.method('nextPart'),

@@ -81,6 +81,8 @@ export interface NodeConfiguration extends StoredSettings {
   readonly ephemeral?: boolean | undefined;
   /** The node does not read it. It is here so that a lost record of the cluster can be restored with it. */
   readonly pastBeginning?: PastBeginning | undefined;
+  /** See `contracts/past/revision-offset.ts`. */
+  readonly revisionOffset?: number | undefined;
   /** The member that holds the connections of the endpoint. On etcd, it is the one node that runs no member. */
   readonly proxy?: NodeId | undefined;
   /** Only under Raft. Left out: every node has every key. */

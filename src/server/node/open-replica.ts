@@ -61,7 +61,7 @@ async function openEngine(
   isSoleSurvivor: boolean,
   host: Host,
 ): Promise<NodeReplica> {
-  const { engine, firstPlacementAlgorithm = 1, sharding, zoneDelay, zones } = configuration;
+  const { engine, firstPlacementAlgorithm = 1, revisionOffset, sharding, zoneDelay, zones } = configuration;
   const survivor = { isSoleSurvivor, intactFolders: isSoleSurvivor ? intactFolders(configuration) : [] };
   if (engine === 'paxos') return PaxosReplica.open({ ...paxosSettings(configuration), ...survivor }, host);
   if (engine === 'raft') {
@@ -73,7 +73,7 @@ async function openEngine(
             fileSystem: await fileSystemWithPast(configuration, host),
           })
         : await ShardedReplica.open(
-            { ...settings, firstPlacementAlgorithm, sharding, zoneDelay, zones },
+            { ...settings, firstPlacementAlgorithm, revisionOffset, sharding, zoneDelay, zones },
             host,
           );
     await outlastEarlierPromise(configuration.dataFolder, settings.leaseMs ?? 0);

@@ -48,6 +48,7 @@ export function writeNodeConfiguration(
     skipsSync: record.skipsSync,
     ephemeral: record.ephemeral || undefined,
     pastBeginning: record.pastBeginning,
+    revisionOffset: record.revisionOffset,
     proxy,
     firstOnPrefix: firstOnPrefix(home, record),
     limits: nodeLimits(record.electionTimeoutMs),

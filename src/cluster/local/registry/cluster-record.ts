@@ -145,8 +145,9 @@ export interface CommonRecord extends NamedCluster, StoredSettings {
   readonly isResting?: true | undefined;
   /** The machine went down while the nodes synced in the background, and no `up` or `dev` has said so yet. */
   readonly hasLostPower?: true | undefined;
-  /** Left out unless the cluster was restored or recovered. */
+  /** These two are left out unless the cluster was restored or recovered. */
   readonly pastBeginning?: PastBeginning | undefined;
+  readonly revisionOffset?: number | undefined;
   readonly createdMs: number;
 }
 
@@ -394,7 +395,7 @@ const RECORD = v.object({
   ...Object.fromEntries(
     STORED_SETTINGS.map(({ field, type }) => [field, v.optional(v.custom((value) => typeof value === type))]),
   ),
-  messageDelayMs: v.optional(v.number()),
+  ...v.entriesFromList(['messageDelayMs', 'revisionOffset'], v.optional(v.number())),
   sharding: v.optional(sharding),
   firstPlacementAlgorithm: v.optional(count),
   members: v.pipe(v.array(member), v.nonEmpty()),

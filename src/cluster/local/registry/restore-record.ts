@@ -80,6 +80,7 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
     ...(engine === 'etcd' ? { hasParts: true } : {}),
     ...(configuration.skipsSync ? { skipsSync: true } : {}),
     ...(configuration.pastBeginning ? { pastBeginning: configuration.pastBeginning } : {}),
+    ...(configuration.revisionOffset ? { revisionOffset: configuration.revisionOffset } : {}),
     ...(configuration.proxy ? { proxy: configuration.proxy } : {}),
     ephemeral: dirname(configuration.dataFolder) === home.ephemeralFolder(name),
     portsFixed: false,

@@ -2,6 +2,7 @@
 
 import { randomBytes, randomUUID } from 'node:crypto';
 import { usageError } from '../../../base/errors/user-error.js';
+import { revisionOffsetAt } from '../../../contracts/past/revision-offset.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { PLACEMENT_ALGORITHM } from '../../../contracts/shards/placement.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
@@ -58,6 +59,7 @@ export async function newRecord(home: Home, request: UpRequest, plan: StartPlan)
     ...(plan.data && { data: plan.data }),
     ...(project && { project: project.summary }),
     ...(operation && { operations: [{ ...operation, worker: ownWorker(home) }] }),
+    ...(operation?.kind === 'restore' && { revisionOffset: revisionOffsetAt(home.machine.wallMs()) }),
     portsFixed: basePort !== undefined,
     formed: false,
     createdMs: home.machine.wallMs(),

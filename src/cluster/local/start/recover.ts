@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { MapReply, type Reply } from '../../../base/resp/reply.js';
 import type { PastBeginning } from '../../../contracts/past/past.js';
+import { revisionOffsetAt } from '../../../contracts/past/revision-offset.js';
 import { hasOwnLog } from '../../../contracts/report/engines.js';
 import { hasToStayDown, repairOf } from '../../../server/wal/damage-remedy.js';
 import { DamagedLogError, DamagedSnapshotError } from '../../../server/wal/errors.js';
@@ -91,7 +92,8 @@ export function recover(
       if (!isAsConfirmed) throw clusterChanged(cluster);
       await stopNodes(home, cluster, idsOf(record), stopGraceMs(record));
       const pastBeginning = await beginningAfterRecovery(home, record, id);
-      record = { ...recoveredFrom(record, id, { others, intact: merged }), pastBeginning };
+      const revisionOffset = revisionOffsetAt(home.machine.wallMs());
+      record = { ...recoveredFrom(record, id, { others, intact: merged }), pastBeginning, revisionOffset };
       saveClusterRecord(home, record);
     }
     const request = {

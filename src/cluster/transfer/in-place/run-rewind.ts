@@ -108,7 +108,7 @@ class Rewind {
       options.onWarning?.(
         `If this rewind fails, its point may be lost. Its files could not be kept: ${failure}`,
       );
-    const revision = await new StagedRewind(backend, past, point, options).run();
+    const revision = past.revisionAt(await new StagedRewind(backend, past, point, options).run());
     // After a late Ctrl-C the past is closed, but the rewind must still be reported.
     await past.unpin(request.pattern === undefined && request.database === undefined).catch(() => {});
     return revision;

@@ -47,7 +47,7 @@ export class StagedRewind {
     this.id = options.host.randomBytes(ID_BYTES).toString('hex');
   }
 
-  /** Returns the revision of the rewind. An error says whether anything may have changed. */
+  /** Returns the log index of the rewind. An error says whether anything may have changed. */
   async run(): Promise<number> {
     try {
       return await this.withKeys(this.options.signal, (keys) =>

@@ -48,7 +48,7 @@ const NODE = v.object({
       redirects: v.boolean(),
     }),
   ),
-  firstPlacementAlgorithm: v.optional(whole(1)),
+  ...v.entriesFromList(['firstPlacementAlgorithm', 'revisionOffset'], v.optional(whole(1))),
   limits: v.object(
     v.entriesFromList(
       [

@@ -85,8 +85,9 @@ export interface ListeningPort {
 
 /** The gateways of an attached etcd have different cluster ids, and the same revisions. */
 function watchersOf({ configuration, engine, scheduler }: ClientServerOptions): ServerContext['watchers'] {
-  const { clusterId, limits } = configuration;
-  return openWatchers(engine, scheduler, isAttached(configuration) ? '' : clusterId, limits.requestTimeoutMs);
+  const { clusterId, limits, revisionOffset } = configuration;
+  const id = isAttached(configuration) ? '' : clusterId;
+  return openWatchers(engine, scheduler, id, limits.requestTimeoutMs, revisionOffset);
 }
 
 /** Each by its name, for the commands that show or change it, and all together. */

@@ -12,8 +12,8 @@ const TIMEOUT_MS = 5000;
 export class CheckoutGuard {
   private constructor(
     private readonly checkout: Backend,
-    /** Before the tests; null if the engine has no revisions. */
-    private readonly revision: number | null,
+    /** Before the tests; null if the engine has no log. */
+    private readonly commitIndex: number | null,
   ) {}
 
   /** Null unless the cluster is running. */
@@ -28,15 +28,15 @@ export class CheckoutGuard {
 
   /** Empty unless the cluster was flushed since the tests began. */
   async flushNote(): Promise<string> {
-    const { checkout, revision } = this;
-    if (revision === null || !hasPast(checkout)) return '';
+    const { checkout, commitIndex } = this;
+    if (commitIndex === null || !hasPast(checkout)) return '';
     try {
-      if ((await checkout.describe()).commitIndex === revision) return '';
-      const { lastFlush } = await withPast(checkout, { timeoutMs: TIMEOUT_MS }, (past) =>
-        past.revisions({ since: { revision }, limit: CHANGES_MAX }),
+      if ((await checkout.describe()).commitIndex === commitIndex) return '';
+      const { lastFlush, since } = await withPast(checkout, { timeoutMs: TIMEOUT_MS }, (past) =>
+        past.revisions({ since: { revision: past.revisionAt(commitIndex) }, limit: CHANGES_MAX }),
       );
       if (lastFlush === undefined) return '';
-      return `Note: the cluster of this checkout was flushed while the tests ran. To get its keys back as they were before the tests:\n  ${rewindCommand(revision, checkout.name)}\n`;
+      return `Note: the cluster of this checkout was flushed while the tests ran. To get its keys back as they were before the tests:\n  ${rewindCommand(since.revision, checkout.name)}\n`;
     } catch (error) {
       if (!isOperatingError(error)) throw error;
       return `Note: conclave cannot tell whether the tests have flushed the cluster of this checkout. ${error.message}\n`;

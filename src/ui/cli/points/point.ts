@@ -48,7 +48,7 @@ export function parseSince(given: string, nowMs: number): TimePoint {
 /** Times are local unless they name a zone. A time of day means the last time that a clock showed it. Throws a usage error. */
 export function parsePoint(given: string, nowMs: number): Point {
   const text = given.trim();
-  if (/^\d{1,15}$/.test(text)) return { revision: Number(text) };
+  if (/^\d+$/.test(text) && Number.isSafeInteger(Number(text))) return { revision: Number(text) };
   const agoMs = /[a-z]/i.test(text) ? durationOf(text.replace(/ ago$/i, ''), Number.NaN) : Number.NaN;
   const point = Number.isNaN(agoMs) ? timeOf(text, nowMs) : { timeMs: Math.floor(nowMs - agoMs) };
   if (point.timeMs > 0 && point.timeMs <= nowMs) return point;

@@ -90,7 +90,7 @@ export class ShardedReplica implements NodeReplica {
       awaitTick: () => groups.turns.ticks.awaitTick(),
     });
     this.placements = new Placements(cluster.core, sharding, this.directory);
-    const sources = new Sources(host);
+    const sources = new Sources(host, settings.revisionOffset);
     const order = new WriteOrder(host.steps);
     this.routes = shardIds(sharding.shards).map((shard) => this.routeTo(shard, sources, order));
     this.trimmer = new LogTrimmer(groups.log, () => this.replicas, host, snapshotLogBytes);

@@ -20,6 +20,7 @@ export interface ShardedSettings extends RaftReplicaSettings, ZoneSettings {
   readonly sharding: Sharding;
   /** The algorithm by which the founders place the shards. It never changes, unlike the one in the metadata group's configuration. */
   readonly firstPlacementAlgorithm: number;
+  readonly revisionOffset?: number | undefined;
 }
 
 export function firstPlacement(settings: ShardedSettings): ShardPlacement {

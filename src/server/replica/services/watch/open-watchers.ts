@@ -18,7 +18,9 @@ export function openWatchers(
   host: Pick<Host, 'after' | 'defer' | 'nowMs' | 'timeouts'>,
   clusterId: string,
   requestMs: number,
+  revisionOffset?: number,
 ): NodeWatchers | null {
+  // With shards, the replica that a watch reads from adds the offset.
   if (shards !== null) return new ShardWatchers(shards, host, clusterId, requestMs);
-  return history && new Watchers(history, host, clusterId);
+  return history && new Watchers(history, host, clusterId, revisionOffset);
 }

@@ -30,16 +30,19 @@ const TOO_MANY_COPIES = new ErrorReply(
 export class Watchers {
   private readonly all = new Set<Watcher>();
   private readonly copying = new Set<Watcher>();
+  private readonly history: ChangeHistory;
   private readonly readings: SharedReadings;
   private isChecking = false;
 
-  /** `clusterId` must change whenever revisions may be used again. */
+  /** `clusterId` must change whenever revisions may be used again. For `offset`, see `contracts/past/revision-offset.ts`. */
   constructor(
-    private readonly history: ChangeHistory,
+    history: ChangeHistory,
     private readonly host: Pick<Host, 'after' | 'defer'>,
     private readonly clusterId: string,
+    private readonly offset: number = 0,
   ) {
-    this.readings = new SharedReadings(history, (watcher) =>
+    this.history = offset === 0 ? history : withOffset(history, offset);
+    this.readings = new SharedReadings(this.history, (watcher) =>
       this.whenRead(watcher, () => this.readings.add(watcher)),
     );
   }
@@ -62,6 +65,8 @@ export class Watchers {
 
   private refusalOf({ from, history, isInitial, scope }: WatchRequest, present: Present): ErrorReply | null {
     if (history !== null && !this.continues(history, present)) return OTHER_HISTORY;
+    // 0 and 1 are the beginning of any history.
+    if (from !== null && from > 1 && from <= this.offset) return OTHER_HISTORY;
     if (from !== null && from > present.revision + 1) {
       return compacted(
         `revision ${from} is ahead of the cluster, which is at ${present.revision}; it may have been restored or recovered`,
@@ -90,7 +95,7 @@ export class Watchers {
       if (!watcher.isEnded) this.readings.add(watcher);
     };
     if (!isInitial) {
-      follow(from === null ? present.revision : Math.max(from - 1, 0));
+      follow(from === null ? present.revision : Math.max(from - 1, this.offset));
       return;
     }
     if (scope.isPrefix) this.copying.add(watcher);
@@ -134,4 +139,21 @@ export class Watchers {
     };
     this.host.after(WATCH_PROGRESS_MS, () => this.history.confirm(checked));
   }
+}
+
+function withOffset(history: ChangeHistory, offset: number): ChangeHistory {
+  const moved = <T extends { readonly revision: number }>(one: T, by: number = offset): T => ({
+    ...one,
+    revision: one.revision + by,
+  });
+  return {
+    confirm: (done) =>
+      history.confirm((present) => done(present instanceof ErrorReply ? present : moved(present))),
+    read: (after, reader) =>
+      history.read(after - offset, {
+        changed: ({ changes, revision }) => reader.changed({ changes, revision: revision + offset }),
+        compacted: (excess) => reader.compacted(excess),
+      }),
+    copy: (scope, present, done) => history.copy(scope, moved(present, -offset), (copy) => done(moved(copy))),
+  };
 }

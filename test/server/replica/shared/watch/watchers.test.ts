@@ -44,6 +44,7 @@ function watchersOn(
   cluster: VirtualCluster,
   id: string,
   clusterId = 'one',
+  offset = 0,
 ): Watchers & { openReadings: number } {
   const real = cluster.node(id).raft?.engine.history as ChangeHistory;
   const history: ChangeHistory = {
@@ -59,7 +60,7 @@ function watchersOn(
       return { isLive: true, end };
     },
   };
-  const watchers = Object.assign(new Watchers(history, cluster.hosts.get(id) as Host, clusterId), {
+  const watchers = Object.assign(new Watchers(history, cluster.hosts.get(id) as Host, clusterId, offset), {
     openReadings: 0,
   });
   return watchers;
@@ -138,6 +139,22 @@ it('refuses to resume in the future, or in the history of another cluster', asyn
   await cluster.pass(50);
   expect(ahead.error).toMatch(/^COMPACTED revision 1000 is ahead/);
   expect(client.error).toMatch(/^COMPACTED the cluster was restored/);
+});
+
+it('with an offset, refuses a revision of the former cluster, and serves its own and the beginning', async () => {
+  const cluster = await start();
+  const watchers = watchersOn(cluster, 'n1', 'restored', 1000);
+  await cluster.ask('n1', 'SET a 1');
+  const initial = new Client({ key: 'a', initial: true }).follow(watchers);
+  await cluster.pass(50);
+  const next = (initial.position.revision ?? 0) + 1;
+  await cluster.ask('n1', 'SET a 2');
+  const clients = [2, 1000, 1, next].map((from) => new Client({ key: 'a', from }).follow(watchers));
+  await cluster.pass(100);
+  expect([initial, ...clients].map(({ error, lines }) => error.slice(0, 9) || lines.join())).toEqual([
+    ...['put a 1,put a 2', 'COMPACTED', 'COMPACTED'],
+    ...['put a 1,put a 2', 'put a 2'],
+  ]);
 });
 
 it('the initial keys are those of one moment, although they change while a slow client reads them', async () => {

@@ -24,7 +24,10 @@ export class Sources {
   private readonly notices = new WeakMap<RaftEngine, NoticeSource>();
   private lastStreamId: number | null = null;
 
-  constructor(private readonly host: Pick<Host, 'after' | 'defer' | 'random'>) {}
+  constructor(
+    private readonly host: Pick<Host, 'after' | 'defer' | 'random'>,
+    private readonly revisionOffset?: number,
+  ) {}
 
   /** For a stream from a source on another node. */
   newStreamId(): number {
@@ -64,7 +67,8 @@ export class Sources {
 
   private serveWatch(engine: RaftEngine, words: WatchWords, sink: Sink): () => void {
     const [, database, text, isPrefix, from, isInitial] = words;
-    const watchers = this.watchers.get(engine) ?? new Watchers(engine.history, this.host, '');
+    const watchers =
+      this.watchers.get(engine) ?? new Watchers(engine.history, this.host, '', this.revisionOffset);
     this.watchers.set(engine, watchers);
     const request = { scope: { database, text, isPrefix }, from, isInitial, history: null };
     let isEnded = false;
