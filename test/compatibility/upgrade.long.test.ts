@@ -89,13 +89,14 @@ function restartsOf({ home }: Conclave): readonly string[] {
   return entries.slice(first).map(({ event, node }) => `${node}:${event}`);
 }
 
-/** Sends the signal as soon as the command has stopped a node. */
-async function interruptUpgrade(conclave: Conclave, signal: NodeJS.Signals): Promise<void> {
+/** Sends the signal as soon as the command has stopped a node. `stopsAll`: it has told all nodes to stop by then, and the others follow. */
+async function interruptUpgrade(conclave: Conclave, signal: NodeJS.Signals, stopsAll = false): Promise<void> {
   const before = conclave.pids();
   const { child, outcome } = conclave.start(['upgrade']);
   await expect.poll(() => conclave.pids(), { interval: 5 }).not.toEqual(expect.arrayContaining(before));
   child.kill(signal);
   await outcome;
+  if (stopsAll) await expect.poll(() => conclave.pids().filter((pid) => before.includes(pid))).toEqual([]);
   expect(await conclave.json('status')).toMatchObject({ unfinished: [{ command: 'conclave upgrade' }] });
 }
 
@@ -169,7 +170,7 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
       const urls = [`--from=redis://127.0.0.1:${port}/0`, `--to=redis://127.0.0.1:${port}/1`];
       expect((await conclave.failure('move', ...urls)).hint).toContain('conclave upgrade');
       expect(conclave.pids()).toEqual(pids);
-      await interruptUpgrade(conclave, 'SIGKILL');
+      await interruptUpgrade(conclave, 'SIGKILL', true);
       await conclave.output('upgrade');
       await expectUpgraded(conclave);
     },
