@@ -33,3 +33,25 @@ test('a running watch reports missed changes if one node lacks them and the othe
   for (let step = 0; step < 100 && failure === null; step += 1) await vi.advanceTimersByTimeAsync(100);
   expect(failure).toMatchObject({ code: 'COMPACTED' });
 });
+
+test.each([
+  ['n1', ['p1', 'n1']],
+  ['p1', ['p1']],
+])('a watch runs on %s if it is given %j', async (expected, ids) => {
+  const following = greeting(() => new PushReply(['following', 7, 'history']));
+  const nodes = await Promise.all(ids.map((id) => ListeningNode.start(id, following)));
+  const ending = new AbortController();
+  onTestFinished(async () => {
+    ending.abort();
+    await Promise.all(nodes.map((node) => node.stop()));
+  });
+  const members = () =>
+    nodes.map(({ address }) => (address.id === 'p1' ? { ...address, role: 'proxy' as const } : address));
+  await new GroupWatch(
+    { host: processHost, members, password: null, consistency: 'linearizable', timeoutMs: 30_000 },
+    { key: 'k' },
+    ending.signal,
+  ).begun();
+  const asked = nodes.filter(({ requests }) => requests.length > 0);
+  expect(asked.map(({ address }) => address.id)).toEqual([expected]);
+});
