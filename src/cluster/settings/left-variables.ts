@@ -20,8 +20,8 @@ export interface LeftVariables {
 }
 
 /**
- * `variables` with their origin, which is the working directory. `isChosen`: the cluster counts in other projects too. `earlier` were left
- * before, and stay in the environment.
+ * `variables` with their origin, which is the working directory. `isChosen`: the cluster counts in other projects too, as that of `run` does.
+ * `earlier` were left before, and stay in the environment.
  */
 export function withOrigin(
   variables: Variables,
@@ -30,6 +30,7 @@ export function withOrigin(
   earlier: Variables = {},
 ): Variables {
   const { CONCLAVE_CLUSTER: cluster = '', [ORIGIN_VARIABLE]: _, ...others } = variables;
+  if (isChosen && clusters.isTemporary(cluster)) return { ...variables, [ORIGIN_VARIABLE]: '' };
   const values = { ...earlier, ...others, ...(!isChosen && { CONCLAVE_CLUSTER: cluster }) };
   return { ...variables, [ORIGIN_VARIABLE]: originOf({ place: placeOf(clusters), cluster, values }) };
 }
