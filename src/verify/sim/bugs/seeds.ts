@@ -88,5 +88,5 @@ export const BUG_SEEDS: Readonly<Record<string, BugSeed>> = {
   'messages-die-with-leader': { seed: 9, invariant: 'messages are right' },
   'move-ignores-zones': { seed: 3, invariant: 'moves keep the spread' },
   'move-not-synced': { seed: 26, invariant: 'committed entries survive moves' },
-  'old-placement-followed': { seed: 6, invariant: 'placements never go back' },
+  'old-placement-followed': { seed: 4, invariant: 'placements never go back' },
 };
