@@ -10,7 +10,7 @@ import { nodeHash } from './node-hash.js';
 
 /** As in Redis, it leaves out the replicas that have failed, so that clients do not read from them. */
 export function describeSlots(client: Viewer, topology: Topology): Reply {
-  return topology.groups().map(({ master, replicas, slots }) => {
+  return topology.ranges().map(({ master, replicas, slots }) => {
     const nodes = [master, ...replicas.filter(({ id }) => topology.isReachable(id))];
     return [
       ...slots,
@@ -77,14 +77,14 @@ function describeNode(client: Viewer, topology: Topology, member: MemberAddress)
     0,
     topology.epoch,
     topology.isReachable(member.id) ? 'connected' : 'disconnected',
-    ...groupsOf(member, topology).map(({ slots }) => slots.join('-')),
-    ...(flags.includes('myself') ? migrationMarks(client) : []),
+    ...groupsOf(member, topology).map(({ slots }) => (slots[0] === slots[1] ? slots[0] : slots.join('-'))),
+    ...(flags.includes('myself') ? migrationMarks(client, topology) : []),
   ].join(' ');
 }
 
 /** Clients refuse to connect if the state is `fail`, so it is `ok` as long as any slots are served. */
 export function describeState(topology: Topology): string {
-  const groups = topology.groups();
+  const groups = topology.ranges();
   const slotsUp = groups.reduce((sum, { isUp, slots }) => sum + (isUp ? slots[1] - slots[0] + 1 : 0), 0);
   const lines = [
     `cluster_state:${slotsUp > 0 ? 'ok' : 'fail'}`,
@@ -101,11 +101,11 @@ export function describeState(topology: Topology): string {
 }
 
 function groupsOf({ id }: MemberAddress, topology: Topology): readonly SlotGroup[] {
-  return topology.groups().filter(({ master }) => master.id === id);
+  return topology.ranges().filter(({ master }) => master.id === id);
 }
 
 /** `[slot->-target]` at the source and `[slot-<-source]` at the target. As in Redis, a node has them only in its own line. */
-function migrationMarks(client: Viewer): readonly string[] {
+function migrationMarks(client: Viewer, topology: Topology): readonly string[] {
   const { engine, migrations } = client.server;
   if (engine.shards === null || client.endpoint?.host !== undefined) return [];
   const { all } = engine.shards;
@@ -115,6 +115,7 @@ function migrationMarks(client: Viewer): readonly string[] {
     if (other === null) return [];
     const suffix = `-${migration?.isImporting ? '<' : '>'}-${nodeHash(client, other)}]`;
     const [first, last] = slotsOf(id, all.length);
-    return Array.from({ length: last - first + 1 }, (_, at) => `[${first + at}${suffix}`);
+    const marks = Array.from({ length: last - first + 1 }, (_, at) => `[${first + at}${suffix}`);
+    return topology.earlyOwnerOf(id) === undefined ? marks : marks.slice(1);
   });
 }

@@ -92,7 +92,7 @@ export class Migration {
     return !this.isComplete;
   }
 
-  private get isTargetUp(): boolean {
+  get isTargetUp(): boolean {
     const { target } = this.rule;
     return this.shard.replicas.includes(target) && this.node.isReachable(target);
   }

@@ -7,15 +7,18 @@ import { keysOf } from '../../../base/resp/catalog/command-keys.js';
 import { keySlot } from '../../../base/resp/key-slot.js';
 import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { REDIS_ERRORS } from '../../../contracts/faults/command-rule.js';
-import { type ShardId, shardOfKey } from '../../../contracts/shards/slots.js';
+import { type ShardId, shardOfKey, slotsOf } from '../../../contracts/shards/slots.js';
+import type { MemberAddress } from '../../../protocols/consensus/types.js';
+import type { Shard } from '../../replica/contract/engine.js';
 import { routeOf } from '../../replica/services/dispatch.js';
 import type { ClientCommand } from '../../store/command.js';
 import type { Uses } from '../context/server-context.js';
 import type { Migration } from '../faults/migrations.js';
+import { Topology, type TopologySource } from './topology.js';
 
 const UNSTABLE = new ErrorReply(REDIS_ERRORS.TRYAGAIN, 'received');
 
-export type MigratingClient = Uses<'database' | 'hasSentAsking' | 'shardScope', 'migrations'>;
+export type MigratingClient = Uses<'database' | 'hasSentAsking' | 'shardScope', keyof TopologySource>;
 
 export class MigratingRequests {
   private isAsking = false;
@@ -34,6 +37,9 @@ export class MigratingRequests {
     const migration =
       server.migrations.isActive && shardScope === 'LED' ? server.migrations.of(shard) : undefined;
     if (migration === undefined) return undefined;
+    const owner = this.earlyOwnerOf(slot, shard);
+    if (owner !== undefined)
+      return migration.isImporting ? null : new ErrorReply(`MOVED ${slot} ${owner.host}:${owner.clientPort}`);
     // As in Redis, the keys that a transaction has watched do not count.
     const commands = command.kind === 'single' ? [command] : command.commands;
     const keys = [...new Set(commands.flatMap((each) => keysIn(each.arguments)))];
@@ -48,6 +54,19 @@ export class MigratingRequests {
     return gone.length < keys.length
       ? UNSTABLE
       : new ErrorReply(`ASK ${slot} ${target.host}:${target.clientPort}`);
+  }
+
+  /** The shards that this node imports, if the present request may use them. */
+  get askedShards(): readonly Shard[] {
+    const { all } = this.client.server.migrations;
+    return this.isAsking ? all.filter(({ isImporting }) => isImporting).map(({ shard }) => shard) : [];
+  }
+
+  /** Undefined unless the slot has passed to the target ahead of its shard. */
+  earlyOwnerOf(slot: number, shard: ShardId): MemberAddress | undefined {
+    const { server } = this.client;
+    const [first] = slotsOf(shard, server.engine.shards?.all.length ?? 1);
+    return slot === first ? new Topology(server).earlyOwnerOf(shard) : undefined;
   }
 
   /** Asks this node's replica, which answers at once unless it is busy with a long command. The key then counts as present. */

@@ -46,9 +46,9 @@ export class SlotChannels {
   private departed(): ReadonlySet<ShardId> {
     const topology = new Topology(this.server);
     const served = topology.served();
-    const elsewhere = (this.server.engine.shards?.all ?? []).filter(
-      (shard) => !served.includes(shard) && topology.leaderOf(shard) !== null,
-    );
+    const elsewhere = (this.server.engine.shards?.all ?? [])
+      .filter((shard) => !served.includes(shard) && topology.leaderOf(shard) !== null)
+      .filter(({ id }) => topology.earlyOwnerOf(id)?.id !== topology.self.id);
     return this.followed.intersection(new Set(elsewhere.map(({ id }) => id)));
   }
 

@@ -9,7 +9,7 @@ import { isProxyName } from '../../../contracts/members/proxy-name.js';
 import { isLedReport } from '../../../contracts/report/engines.js';
 import { isServing } from '../../../contracts/report/etcd-report.js';
 import { isProxyIn } from '../../../contracts/report/membership.js';
-import { type SlotRange, slotsOf } from '../../../contracts/shards/slots.js';
+import { type ShardId, type SlotRange, slotsOf } from '../../../contracts/shards/slots.js';
 import { isQuorum, isVoter, majorityOf } from '../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
 import type { Engine, Shard } from '../../replica/contract/engine.js';
@@ -45,7 +45,7 @@ export class Topology {
 
   constructor(
     private readonly server: TopologySource,
-    endpoint: Viewer['endpoint'] = null,
+    private readonly endpoint: Viewer['endpoint'] = null,
   ) {
     const { engine, information } = server;
     const { address } = information;
@@ -67,9 +67,37 @@ export class Topology {
     return this.knownGroups;
   }
 
-  /** The member that answers, in the eyes of clients. Some need one to call itself `myself`, so the proxy speaks for a master. */
+  /** The groups as clients are told them, in the order of their slots. The target of a migration may have one slot of a shard already. */
+  ranges(): readonly SlotGroup[] {
+    return this.groups().flatMap((group, shard) => {
+      const master = this.shards.length > 0 ? this.earlyOwnerOf(shard) : undefined;
+      if (master === undefined) return group;
+      const [first, last] = group.slots;
+      return [
+        { ...group, slots: [first, first], master, replicas: [] },
+        { ...group, slots: [first + 1, last] },
+      ];
+    });
+  }
+
+  /**
+   * The target of a migration that has the first slot of the shard from the start, because it has no other. Some clients follow ASK only to a
+   * master of slots, which a new master of Redis is once its first slot has arrived.
+   */
+  earlyOwnerOf(shard: ShardId): MemberAddress | undefined {
+    const migration = this.server.migrations.of(shard);
+    if (!migration?.isTargetUp) return undefined;
+    const { target } = migration.rule;
+    return this.groups().some(({ master }) => master.id === target) ? undefined : this.addressOf(target);
+  }
+
+  /**
+   * The member that answers, in the eyes of clients. Some need one to call itself `myself`, so the proxy speaks for a master. With shards, so
+   * does a replica to the clients of the endpoint, whose writes it takes.
+   */
   get myself(): MemberAddress {
-    return this.addressOf(this.self.id) ?? this.groups()[0]?.master ?? this.self;
+    const master = this.endpoint !== null && this.shards.length > 0 ? this.masterAbove() : undefined;
+    return master ?? this.addressOf(this.self.id) ?? this.groups()[0]?.master ?? this.self;
   }
 
   /** Undefined for a node that is no replica. */
@@ -109,13 +137,11 @@ export class Topology {
 
   /** How much of the logs that this node serves another node is known to have, or how much this one has applied. */
   offsetOf(id: NodeId): number {
-    const hasShards = this.server.engine.shards !== null;
-    const statuses = hasShards ? this.served().flatMap(({ local }) => local?.status() ?? []) : [this.status];
-    const offsets = statuses.map((status) => {
-      if (!isLedReport(status)) return 0;
-      if (id === this.self.id) return status.role === 'leader' ? status.commitIndex : status.lastApplied;
-      if (status.engine === 'raft') return status.followers.find((one) => one.id === id)?.matchIndex ?? 0;
-      return status.etcdMembers.find(({ name }) => name === id)?.raftIndex ?? 0;
+    if (this.server.engine.shards === null) return this.offsetIn(this.status, id);
+    const offsets = this.served().map(({ announcedIndex, local, replicas }) => {
+      if (local === null) return announcedIndex;
+      // A replica without a copy of the shard reads from the leader.
+      return this.offsetIn(local.status(), replicas.includes(id) ? id : this.self.id);
     });
     return offsets.reduce((sum, offset) => sum + offset, 0);
   }
@@ -151,6 +177,13 @@ export class Topology {
     const { status } = this;
     if (status.engine === 'etcd') return isServing(status);
     return isLedReport(status) ? status.leader !== null : this.reachesQuorum();
+  }
+
+  private offsetIn(status: ReturnType<Engine['status']>, id: NodeId): number {
+    if (!isLedReport(status)) return 0;
+    if (id === this.self.id) return status.role === 'leader' ? status.commitIndex : status.lastApplied;
+    if (status.engine === 'raft') return status.followers.find((one) => one.id === id)?.matchIndex ?? 0;
+    return status.etcdMembers.find(({ name }) => name === id)?.raftIndex ?? 0;
   }
 
   private get status(): ReturnType<Engine['status']> {
@@ -202,16 +235,18 @@ export class Topology {
     const above = mastersOfReplicas(
       held.map(({ master, shard }) => ({
         master: master.id,
-        holders: shard.replicas.filter((id) => !this.server.migrations.isTarget(id)),
+        holders: shard.replicas,
+        preferred: shard.preferred,
       })),
     );
+    const replicas = members.filter(({ id }) => !this.server.migrations.isTarget(id));
     return led.map(({ master, shard }) => ({
       slots: slotsOf(shard.id, shards.length),
       master,
-      replicas: members.filter(({ id }) => above.get(id) === master.id),
+      replicas: replicas.filter(({ id }) => above.get(id) === master.id),
       // A whole status is costly, and CLUSTER INFO, which the endpoint sends ten times a second, does not need it.
       get offset(): number {
-        return shard.local?.status().commitIndex ?? 0;
+        return shard.local?.status().commitIndex ?? shard.announcedIndex;
       },
       isUp: this.linked.has(shard.leader ?? '') && this.hasMajority(shard),
     }));

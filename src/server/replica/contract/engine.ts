@@ -178,6 +178,8 @@ export interface ReplicaCounter {
 export interface CountGoal {
   /** Until this many followers show the writes to reads, those that only have them in their logs do not raise the count. */
   readonly readable: number;
+  /** Those of these nodes that follow the group must be among them. */
+  readonly needed?: readonly NodeId[];
   /** Another node has answered, so the count may have grown. */
   changed(): void;
 }
@@ -190,6 +192,10 @@ export interface Shard {
   readonly term: Term;
   /** The voters, as far as this node knows. */
   readonly replicas: readonly NodeId[];
+  /** The node that the placement wants as its leader. */
+  readonly preferred: NodeId | undefined;
+  /** The commit index that its leader has announced last; 0 if none has. */
+  readonly announcedIndex: number;
   /** This node's replica while it is a voter and not recovering; otherwise null. Do not keep it: replicas move. */
   readonly local: RaftNodeEngine | null;
   readonly replicaCounts: ReplicaCounter;

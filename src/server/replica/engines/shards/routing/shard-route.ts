@@ -119,6 +119,14 @@ export class ShardRoute implements Shard {
     return configuration === undefined ? planned() : votersOf(configuration);
   }
 
+  get preferred(): NodeId | undefined {
+    return this.options.planned()[0];
+  }
+
+  get announcedIndex(): number {
+    return this.options.known()?.commitIndex ?? 0;
+  }
+
   /** For how long ticks have nothing to do here, unless an input arrives. */
   get quietMs(): number {
     const { reads, replicaCounts, streams, writes } = this;
