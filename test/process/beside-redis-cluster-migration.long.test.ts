@@ -15,7 +15,7 @@ const [gone, gone2, goneList, watched] = KEYS.filter((key) => movesAt(key) < 1 /
   string,
   ...string[],
 ];
-const [kept, kept2, deleted, fresh, fresh2, absent] = KEYS.filter((key) => movesAt(key) > 0.5);
+const [kept, kept2, deleted, fresh, fresh2, absent, made, dropped] = KEYS.filter((key) => movesAt(key) > 0.5);
 const READ = `"return redis.call('get', KEYS[1])"`;
 const EMPTY_SHA = 'da39a3ee5e6b4b0d3255bfef95601890afd80709';
 
@@ -56,6 +56,20 @@ const TRANSACTIONS = [
   [gone, absent],
 ].map(([one, other]) => ['MULTI', `APPEND ${one} x`, `STRLEN ${other}`, 'EXEC']);
 
+/** Scripts that declare `key`, and use others. */
+const scriptsWith = (key: string | undefined): string[] =>
+  [
+    `redis.call('get', '${gone2}')`,
+    `redis.call('get', '${absent}')`,
+    `redis.call('mget', KEYS[1], '${gone2}')`,
+    `redis.call('mget', KEYS[1], '${kept2}')`,
+    `redis.call('mget', '${absent}', '${absent}')`,
+    `redis.call('mget', '${absent}', '${gone2}')`,
+    `redis.pcall('exists', '${absent}')`,
+    `redis.call('spublish', '${absent}', 1)`,
+    `redis.call('set', '${made}', 1) and redis.call('rename', '${made}', KEYS[1])`,
+  ].flatMap((call) => ['EVAL', 'EVAL_RO'].map((name) => `${name} "return ${call}" 1 ${key}`));
+
 /** Redis serves a key at the target although it is still at the source, and then finds nothing or makes a second copy. */
 const isAboutKept = (line: string): boolean =>
   /^(GET|TTL|EXISTS|EVAL|EVAL_RO) /.test(line) && line.includes(kept!) && !line.includes(gone);
@@ -88,7 +102,7 @@ test.skipIf(!hasRedis)(
       );
     };
 
-    const strings = [gone, gone2, watched, kept, kept2, deleted];
+    const strings = [gone, gone2, watched, kept, kept2, deleted, dropped];
     await compare(source, ...strings.map((key) => `SET ${key} old`), `RPUSH ${goneList} a b`);
     const [watching, queueing] = [await open(sourceId), await open(sourceId)];
     await compare(watching, `WATCH ${watched}`);
@@ -123,6 +137,12 @@ test.skipIf(!hasRedis)(
       );
       await compare(dialogue, 'READONLY', `GET ${gone}`, 'READWRITE');
     }
+    for (const line of scriptsWith(kept)) await compare(source, line, 'MULTI', line, 'EXEC');
+    for (const line of scriptsWith(gone))
+      await compare(target, line, 'ASKING', line, 'ASKING', 'MULTI', line, 'EXEC');
+    const keyless = `EVAL "return redis.call('get', '${gone}')" 0`;
+    for (const dialogue of [source, target, third]) await compare(dialogue, keyless, 'ASKING', keyless);
+    await compare(source, `EVAL "redis.call('del', KEYS[1]) redis.call('set', KEYS[1], 1)" 1 ${dropped}`);
     await compare(source, `DEL ${deleted}`, `SET ${deleted} again`, `SET ${fresh} 1`);
     await compare(target, 'ASKING', `SET ${fresh} 1`, 'ASKING', `MGET ${fresh} ${gone}`);
     await compare(source, `GET ${fresh}`, `MGET ${fresh} ${kept}`);

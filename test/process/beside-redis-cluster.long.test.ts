@@ -46,6 +46,11 @@ const SCRIPTS = [
     `EVAL "#!lua\\n${READ}" 1 a`,
     'EVAL "#!lua\\nreturn 1" 0',
   ],
+  ...['b', 'd'].flatMap((key) => [
+    `EVAL "return redis.call('get', '${key}')" 1 a`,
+    `EVAL "return redis.call('mget', 'a', '${key}')" 1 a`,
+    `EVAL "#!lua flags=no-writes\\nreturn redis.call('get', '${key}')" 1 a`,
+  ]),
   ...['MULTI', `EVAL_RO "${READ}" 1 a`, `EVAL "${WRITE}" 1 a`, 'EXEC'],
 ];
 const CHANNELS = [
@@ -72,7 +77,7 @@ const CHANNELS = [
 const COMMANDS = [...WITHOUT_KEYS, ...WITH_KEYS, ...SCRIPTS, ...CHANNELS];
 const EVERYTHING = [...ABOUT_THE_CLUSTER, ...COMMANDS, 'READONLY', ...COMMANDS, 'READWRITE', 'GET a'];
 const FLUSHES = [
-  ...['FLUSHALL', 'FLUSHDB ASYNC', 'SWAPDB 0 1', 'MULTI', 'FLUSHALL', 'EXEC'],
+  ...['FLUSHALL', 'FLUSHDB ASYNC', 'SWAPDB 0 1', 'FUNCTION FLUSH', 'MULTI', 'FLUSHALL', 'EXEC'],
   ...[`EVAL "return redis.call('flushall')" 0`, `EVAL "${WRITE}" 0`, 'DBSIZE'],
 ];
 

@@ -13,13 +13,14 @@ import { unsupportedIn } from './front-end-host.js';
 import { LongScripts } from './process/long-scripts.js';
 import type { Runtime } from './runtime.js';
 
-type FrontEnd = Pick<ClientServer, 'answerScript' | 'status' | 'withSightings'>;
+type FrontEnd = Pick<ClientServer, 'answerScript' | 'movingKeysOf' | 'status' | 'withSightings'>;
 
 export class Scripting {
   readonly interpreter: Interpreter;
   readonly unsupported: UnsupportedCommands;
   private frontEnd: FrontEnd = {
     answerScript: () => undefined,
+    movingKeysOf: () => undefined,
     status: () => null,
     withSightings: ({ reply }) => reply,
   };
@@ -30,6 +31,7 @@ export class Scripting {
       log: (level, text) => log[level]({ text }, 'a script logs'),
       askNode: (words, clientNode) => this.frontEnd.answerScript(words, clientNode),
       withSightings: (call, run, read) => this.frontEnd.withSightings(call, run, read),
+      movingKeysOf: (shard) => this.frontEnd.movingKeysOf(shard),
       callFailed: (words, error) => this.unsupported.callFailed(words, error),
       supervisor: new LongScripts(folder, log, () => this.frontEnd.status()),
     });

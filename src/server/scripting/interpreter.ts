@@ -6,6 +6,7 @@ import {
   type CompiledScript,
   type Interpreter,
   type Invocation,
+  type MovingKeysOf,
   ScriptAborted,
   type WithSightings,
 } from '../store/commands/scripts/interpreter.js';
@@ -52,6 +53,10 @@ class LuaInterpreter implements Interpreter {
 
   get withSightings(): WithSightings | undefined {
     return this.surroundings.withSightings;
+  }
+
+  get movingKeysOf(): MovingKeysOf | undefined {
+    return this.surroundings.movingKeysOf;
   }
 
   get slowScripts(): ReadonlySet<string> {

@@ -3,6 +3,7 @@ import type { BinaryString, ErrorReply } from '../../base/resp/reply.js';
 import type {
   AskNode,
   Invocation,
+  MovingKeysOf,
   ScriptAborted,
   WithSightings,
 } from '../store/commands/scripts/interpreter.js';
@@ -16,6 +17,7 @@ export interface Surroundings {
   log(level: 'debug' | 'info' | 'warn', message: BinaryString): void;
   readonly askNode?: AskNode;
   readonly withSightings?: WithSightings;
+  readonly movingKeysOf?: MovingKeysOf;
   /** A command of `redis.call` or `redis.pcall` has got an error. */
   callFailed?(words: readonly BinaryString[], error: ErrorReply): void;
 }

@@ -43,6 +43,8 @@ export interface SingleCommand extends Identified {
   readonly isProbe?: true;
   /** Only for a script, so it is never stored: its writes fail as on a replica of Redis. */
   readonly isOnReplica?: true;
+  /** Likewise only for a script, and never with that mark: its calls fail as on Redis while its slot migrates. */
+  readonly meetsMigration?: true;
   /** Likewise only for a script: see `commands/scripts/shown-calls.ts`. */
   readonly showsCalls?: true;
 }

@@ -19,7 +19,7 @@ import { BlockedClients } from '../../replica/services/blocking/blocked-clients.
 import { DEFAULT_KEYS_MAX } from '../../replica/services/tracking/tracked-keys.js';
 import { Tracking } from '../../replica/services/tracking/tracking.js';
 import { openWatchers } from '../../replica/services/watch/open-watchers.js';
-import type { AskNode, WithSightings } from '../../store/commands/scripts/interpreter.js';
+import type { AskNode, MovingKeysOf, WithSightings } from '../../store/commands/scripts/interpreter.js';
 import { commandCatalog } from '../catalog/command-catalog.js';
 import { sightingsForScripts } from '../consumers/script-sightings.js';
 import { clientId } from '../context/client-ids.js';
@@ -204,6 +204,11 @@ export class ClientServer implements Clients {
   }
 
   readonly answerScript: AskNode = (words, clientNode) => answerScript(this.context, words, clientNode);
+
+  readonly movingKeysOf: MovingKeysOf = (shard) => {
+    const migration = this.context.migrations.of(shard);
+    return migration?.exportsTo ? migration : undefined;
+  };
 
   status(): Reply {
     return presentStatus({ server: this.context });

@@ -1,6 +1,7 @@
 /** What shards change for the requests of one connection: `CROSSSLOT`, `MOVED`, replicas that only read, and commands without a key. */
 
 import { scriptTraits } from '../../../base/resp/catalog/scripts.js';
+import { calledIn } from '../../../base/resp/catalog/specification.js';
 import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { shardOfSlot } from '../../../contracts/shards/slots.js';
 import type { Answer, Shard, Shards } from '../../replica/contract/engine.js';
@@ -56,7 +57,7 @@ export class ShardRequests {
   scopedRequest(route: Route, command: SingleCommand): Request | null {
     if (!route.isScript && !route.coversDatabases) return null;
     const slot = slotOfCommand(command);
-    if (slot !== null && !this.runsAsReplica(slot)) return null;
+    if (slot !== null && this.markFor(slot) === null) return null;
     if (!route.isWrite) return { type: 'alone', run: (answer) => this.read(command, answer) };
     // A script whose first line announces writes is refused before it runs, and Redis sends that one to the master.
     const run = (answer: Answer): void =>
@@ -73,7 +74,7 @@ export class ShardRequests {
    */
   write(command: WriteCommand, answer: Answer): void {
     const { client, shards } = this;
-    const covered = client.shardScope === 'LED' ? shards.all : coveredShards(client);
+    const covered = client.shardScope === 'LED' ? this.shardsFor(command) : coveredShards(client);
     if (command.kind === 'single' && isAboutDatabases(command))
       for (const shard of covered) client.writtenShards.add(shard);
     shards.write(this.restricted(command), covered, answer);
@@ -89,14 +90,37 @@ export class ShardRequests {
     else read(coveredShards(client));
   }
 
-  /** The leader runs all scripts, so those that came to a replica carry a mark by which their writes fail. */
+  /** As in Redis, a script that declares no key can use those of its node. */
+  private shardsFor(command: WriteCommand): readonly Shard[] {
+    const { client, migrating, shards } = this;
+    if (!this.isRedirectedScript(command) || slotOfCommand(command) !== null) return shards.all;
+    return [migrating.askedShards, coveredShards(client)].find(({ length }) => length > 0) ?? shards.all;
+  }
+
+  /** The leader runs all scripts, so they carry a mark if the node of their client would refuse some calls. */
   private restricted(command: WriteCommand): WriteCommand {
-    if (command.kind === 'clock' || !isRedirected(this.client)) return command;
-    const commands = commandsOf(command);
-    if (!commands.some(runsScript) || !this.runsAsReplica(slotOfCommand(command))) return command;
-    const marked = (each: SingleCommand): SingleCommand =>
-      runsScript(each) ? { ...each, isOnReplica: true } : each;
-    return command.kind === 'single' ? marked(command) : { ...command, commands: commands.map(marked) };
+    if (command.kind === 'clock' || !this.isRedirectedScript(command)) return command;
+    const mark = this.markFor(slotOfCommand(command));
+    const marked = (each: SingleCommand): SingleCommand => (runsScript(each) ? { ...each, ...mark } : each);
+    return command.kind === 'single'
+      ? marked(command)
+      : { ...command, commands: command.commands.map(marked) };
+  }
+
+  private isRedirectedScript(command: WriteCommand): boolean {
+    return command.kind !== 'clock' && isRedirected(this.client) && commandsOf(command).some(runsScript);
+  }
+
+  private markFor(
+    slot: number | ErrorReply | null,
+  ): Pick<SingleCommand, 'isOnReplica' | 'meetsMigration'> | null {
+    const { client } = this;
+    if (this.runsAsReplica(slot)) return { isOnReplica: true };
+    if (!client.server.migrations.isActive || !isRedirected(client)) return null;
+    if (typeof slot !== 'number') return { meetsMigration: true };
+    const shard = shardOfSlot(slot, this.shards.all.length);
+    const isMoving = client.server.migrations.of(shard) && !this.migrating.earlyOwnerOf(slot, shard);
+    return isMoving ? { meetsMigration: true } : null;
   }
 
   private runsAsReplica(slot: number | ErrorReply | null): boolean {
@@ -172,8 +196,9 @@ function commandsOf(command: ClientCommand): readonly SingleCommand[] {
 }
 
 /** As in Redis, a script counts as a read until it tries to write. */
-function changesKeys({ arguments: [name = ''] }: SingleCommand): boolean {
-  return routeOf(name)?.specification.flags.includes('write') === true;
+function changesKeys({ arguments: words }: SingleCommand): boolean {
+  const route = routeOf(words[0] ?? '');
+  return route !== null && calledIn(route.specification, words).flags.includes('write');
 }
 
 /** SUNSUBSCRIBE is not among them, because Redis 8 takes it on any node. */

@@ -6,6 +6,7 @@
  * A time may be negated: it then sets the machine's clock even if that is later. The high bit of a database marks a revised command (see
  * `revised-commands.ts`). Another bit marks a script that runs as on a replica of Redis, and a third asks for the calls of a script; both are
  * only forwarded. That third bit together with the high one is the second mark of a revised command, and all three bits are the third mark.
+ * No script is revised, so there the high bit says that it meets a migration. Release 0.14.0 then runs it without that restriction.
  * The body may be followed by a trailer (`entry-trailer.ts`).
  */
 
@@ -13,6 +14,7 @@ import { readList } from '../../../base/bytes/composite-fields.js';
 import { PayloadReader } from '../../../base/bytes/payload-reader.js';
 import { PayloadWriter } from '../../../base/bytes/payload-writer.js';
 import { countStep } from '../../../base/progress/work-meter.js';
+import { scriptTraits } from '../../../base/resp/catalog/scripts.js';
 import { UnknownEntryError } from '../../../contracts/versions/unknown-entry.js';
 import type { SingleCommand, TransactionCommand, WatchedKey, WriteCommand } from '../command.js';
 import { nameAt } from './command-names.js';
@@ -252,7 +254,7 @@ function singleBytesMax(command: SingleCommand): number {
 function writeSingle(writer: PayloadWriter, command: SingleCommand): void {
   writer.writeByte(
     command.database |
-      (command.isRevised ? HIGH_BIT : 0) |
+      (command.isRevised || command.meetsMigration ? HIGH_BIT : 0) |
       (command.isNewer ? NEWER_BITS : 0) |
       (command.isQuiet ? QUIET_BITS : 0) |
       (command.isOnReplica ? REPLICA_BIT : 0) |
@@ -270,13 +272,14 @@ function readSingle(reader: PayloadReader, wordsMax?: number): SingleCommand {
     commandArguments.push(at === 0 ? readName(reader) : reader.readString());
   }
   if (database < REPLICA_BIT) return { kind: 'single', database, arguments: commandArguments };
-  if (database < HIGH_BIT)
+  if (database < HIGH_BIT || scriptTraits(commandArguments[0] ?? '') !== undefined)
     return {
       kind: 'single',
       database: database % REPLICA_BIT,
       arguments: commandArguments,
       ...((database & REPLICA_BIT) !== 0 && { isOnReplica: true }),
       ...((database & CALLS_BIT) !== 0 && { showsCalls: true }),
+      ...(database >= HIGH_BIT && { meetsMigration: true }),
     };
   if (database >= NEWER_BITS)
     return {

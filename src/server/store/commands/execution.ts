@@ -58,6 +58,7 @@ export class Execution {
   isQuiet = false;
   /** See `SingleCommand`. */
   isOnReplica = false;
+  meetsMigration = false;
   showsCalls = false;
   /** Whether a script has called the command. Only a reply may depend on it, since a log has the effects without the script. */
   isInScript = false;
@@ -84,13 +85,22 @@ export class Execution {
   }
 
   /** Call it before each command that is not part of a script. */
-  prepare({ database, isNewer, isOnReplica, isQuiet, isRevised, showsCalls }: SingleCommand): void {
+  prepare({
+    database,
+    isNewer,
+    isOnReplica,
+    isQuiet,
+    isRevised,
+    meetsMigration,
+    showsCalls,
+  }: SingleCommand): void {
     countStep(COMMAND_STEPS);
     this.databaseNumber = database;
     this.isRevised = isRevised === true;
     this.isNewer = isNewer === true;
     this.isQuiet = isQuiet === true;
     this.isOnReplica = isOnReplica === true;
+    this.meetsMigration = meetsMigration === true;
     this.showsCalls = showsCalls === true;
     this.isInScript = false;
   }

@@ -157,18 +157,19 @@ describe('scripts', () => {
     expect(await ask(evalIn(name, 1), 'MULTI', evalIn(name, 2), 'EXEC')).toEqual([7, 'OK', 'QUEUED', [7]]);
   });
 
-  test('a script stores no key outside its slot, and none in the metadata group', async () => {
+  test('a script stores no key outside its shard, and none in the metadata group', async () => {
     const ask = await nodes.connect('n1');
     const [own, far] = [nodes.keyOf(0), nodes.keyOf(1)];
     const near = KEYS.find((key) => shardOfKey(key, SHARDS) === 0) ?? '';
     const set = "return redis.call('set', ARGV[1], 1)";
     const call = (script: string, key: string) => ['EVAL', script, '1', own, key];
     await ask('FLUSHALL');
-    expect(await ask(call(set, far), call(set, near), call(set, `{${own}}:1`))).toEqual([
+    expect(await ask(call(set, far), call(`#!lua\n${set}`, near), call(set, `{${own}}:1`))).toEqual([
       expect.stringContaining('-ERR Script attempted to access a non local key in a cluster node'),
       expect.stringContaining('-ERR Script attempted to access keys that do not hash to the same slot'),
       'OK',
     ]);
+    expect(await ask(call(set, near))).toEqual(['OK']);
     const keys = "return redis.call('keys', ARGV[1])";
     const crossing = `#!lua flags=allow-cross-slot-keys\n${set}`;
     expect(await ask(call(keys, `{${own}}:*`), call(keys, '*'), call(crossing, near))).toEqual([

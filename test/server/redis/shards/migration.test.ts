@@ -1,10 +1,11 @@
 /** A shard whose slots migrate, as clients see it. `test/process/beside-redis-cluster` compares the replies with those of Redis. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { keySlot } from '../../../../src/base/resp/key-slot.js';
 import { movesAt } from '../../../../src/contracts/faults/migration-rule.js';
 import { keyInShard, slotsOf } from '../../../../src/contracts/shards/slots.js';
+import { Topology } from '../../../../src/server/redis/shards/topology.js';
 import type { RaftEngine } from '../../../../src/server/replica/engines/raft/raft-engine.js';
-import type { Host } from '../harness.js';
+import { type Host, until } from '../harness.js';
 import { portOf, ServedShards } from './served-shards.js';
 
 const SHARDS = 3;
@@ -20,14 +21,26 @@ const [late = '', late2 = '', absent = ''] = KEYS.filter((key) => movesAt(key) >
 const redirection = (code: string, node: string): string =>
   `-${code} ${keySlot(TAG)} 127.0.0.1:${portOf(node)}`;
 
+const NOT_LOCAL = expect.stringContaining('-ERR Script attempted to access a non local key');
+const SPLIT = expect.stringContaining("-ERR Unable to execute command 'mget' in script because undeclared");
+/** A script that declares `key` unless that is null, and makes the calls. */
+function calling(key: string | null, ...calls: string[]): string[] {
+  const lines = calls.map((call) => `reply = redis.call('${call.replaceAll(' ', "', '")}')`);
+  return ['EVAL', `local reply ${lines.join(' ')} return reply`, ...(key === null ? ['0'] : ['1', key])];
+}
+
 async function halfway(nodeCount = 3) {
   const nodes = new ServedShards(nodeCount, SHARDS);
   nodes.redirects = true;
+  const hosts = new Map<string, Host>();
+  nodes.interpreter = {
+    ...nodes.interpreter,
+    movingKeysOf: (shard) => hosts.get(nodes.leader(shard))?.server.movingKeysOf(shard),
+  };
   await nodes.up();
   const source = nodes.leader(0);
   const leads = (id: string): number => Number(nodes.states().some(({ leader }) => leader === id));
   const [target = '', third = ''] = nodes.followers(0).sort((one, other) => leads(one) - leads(other));
-  const hosts = new Map<string, Host>();
   for (const id of nodes.ids) hosts.set(id, await nodes.startServer(id));
   const connect = (id: string) => nodes.connectTo(hosts.get(id)!);
   const [atSource, atTarget, atThird] = [await connect(source), await connect(target), await connect(third)];
@@ -118,6 +131,56 @@ test('commands, scripts, WATCH and EXEC with keys on both sides get TRYAGAIN, an
   expect(await atSource(`MGET ${late} ${late2}`, `MGET ${early} ${early2}`)).toEqual([['old', 'old'], ask]);
 });
 
+test('at the source, a script can use only the keys that are still there', async () => {
+  const { ask, atSource } = await halfway();
+  const calls = [
+    `get ${late2}`,
+    `get ${early}`,
+    `set ${absent} 1`,
+    `mget ${late} ${early}`,
+    `spublish ${absent} 1`,
+  ];
+  for (const declared of [late, null])
+    expect(await atSource(...calls.map((call) => calling(declared, call)))).toEqual([
+      ...['old', NOT_LOCAL, NOT_LOCAL, SPLIT, 0],
+    ]);
+  const read = calling(late, `get ${early}`);
+  expect(await atSource(read.with(0, 'EVAL_RO'), 'MULTI', read, 'EXEC')).toEqual([
+    ...[NOT_LOCAL, 'OK', 'QUEUED', [NOT_LOCAL]],
+  ]);
+  expect(await atSource(calling(late, `del ${late}`, `set ${late} new`), `GET ${late}`)).toEqual([
+    NOT_LOCAL,
+    ask,
+  ]);
+  expect((await atSource('MULTI', `DEL ${late2}`, calling(late2, `get ${late2}`), 'EXEC'))[3]).toEqual([
+    1,
+    NOT_LOCAL,
+  ]);
+});
+
+test('at the target, a script can create keys, but combines only those that have arrived', async () => {
+  const { ask, atSource, atTarget, moved, source } = await halfway();
+  expect(await atTarget(calling(early, `get ${early}`))).toEqual([moved(source)]);
+  const asking = async (...calls: string[]) => (await atTarget('ASKING', calling(early, ...calls)))[1];
+  expect(await asking(`mget ${early} ${absent}`)).toEqual(SPLIT);
+  expect(await asking(`mget ${early} ${late}`)).toEqual(SPLIT);
+  expect(await asking(`set ${absent} 1`, `mget ${early2} ${absent}`)).toEqual(['old', '1']);
+  expect(await atSource(`GET ${absent}`)).toEqual([ask]);
+  const keyless = calling(null, `get ${early}`);
+  expect(await atTarget(keyless, 'ASKING', keyless)).toEqual([NOT_LOCAL, 'OK', 'old']);
+});
+
+test('a script that the source has admitted may use its keys, even if they leave before it runs', async () => {
+  const { atSource, hosts, migrate, nodes, source } = await halfway();
+  expect(await atSource(`DEL ${late}`, calling(late, `get ${late}`))).toEqual([1, null]);
+  const client = await hosts.get(source)!.connect();
+  client.send(calling(late2, `get ${late2}`));
+  while (!String(await (await hosts.get(source)!.connect()).call('CLIENT LIST')).includes('cmd=eval'));
+  migrate(0.95);
+  while (client.replies.length === 0) await nodes.pass(1);
+  expect(await client.next(1)).toEqual(['old']);
+});
+
 test('a transaction whose key moves before EXEC is sent to the target as a whole', async () => {
   const { ask, atSource, atTarget, migrate } = await halfway();
   await atSource(`WATCH ${late}`, 'MULTI', `SET ${late} new`);
@@ -129,8 +192,13 @@ test('a transaction whose key moves before EXEC is sent to the target as a whole
 test('the endpoint and the tools, which select their shards, get no ASK', async () => {
   const { connect, source } = await halfway();
   for (const greeting of ['SHARD DEFAULT ALL', 'SHARD SELECT 0']) {
-    const replies = await (await connect(source))(greeting, `MGET ${early} ${late}`, `GET ${absent}`);
-    expect(replies).toEqual(['OK', ['old', 'old'], null]);
+    const replies = await (await connect(source))(
+      greeting,
+      `MGET ${early} ${late}`,
+      `GET ${absent}`,
+      calling(late, `get ${early}`),
+    );
+    expect(replies).toEqual(['OK', ['old', 'old'], null, 'old']);
   }
 });
 
@@ -235,14 +303,40 @@ test('a target that has won an election meanwhile keeps the shard when the sourc
   expect(nodes.leader(0)).toBe(target);
 });
 
-test('a replica is a master without slots while it is the target', async () => {
-  const { atSource, atTarget, heal } = await halfway(7);
+test('a replica that is the target has one slot from the start, so that clients know it as a master', async () => {
+  const { atSource, atTarget, atThird, heal, target } = await halfway(7);
   const [id] = await atTarget('CLUSTER MYID');
   const [role, count] = await atTarget('ROLE', 'DBSIZE');
   expect([role, count]).toEqual([expect.arrayContaining(['master']), 0]);
-  expect(String(await atSource('CLUSTER NODES'))).toMatch(
-    new RegExp(`^${id} \\S+ master - .* connected$`, 'm'),
-  );
+  for (const ask of [atSource, atTarget, atThird]) {
+    const [lines, ranges] = (await ask('CLUSTER NODES', 'CLUSTER SLOTS')) as [string, unknown[][]];
+    expect(lines).toMatch(new RegExp(`^${id} \\S+ \\S*master - .* connected 0( \\[1-<-.*)?$`, 'm'));
+    expect(ranges[0]).toEqual([0, 0, ['127.0.0.1', portOf(target), id, []]]);
+    expect(ranges[1]?.slice(0, 2)).toEqual([1, slotsOf(0, SHARDS)[1]]);
+  }
+  // The empty key is in slot 0, like the tag `06S`.
+  const toTarget = `-MOVED 0 127.0.0.1:${portOf(target)}`;
+  for (const ask of [atSource, atThird]) expect(await ask(['GET', ''])).toEqual([toTarget]);
+  const script = calling('', 'mset {06S}a 1 {06S}b 2');
+  expect(await atTarget(['SET', '', '1'], script)).toEqual(['OK', 'OK']);
   heal();
+  expect(await atSource(['GET', ''])).toEqual(['1']);
   expect(await atTarget('ROLE')).toEqual([expect.arrayContaining(['slave'])]);
+});
+
+test('the target keeps the subscribers of its first slot', async () => {
+  const { atTarget, hosts, nodes, target } = await halfway(7);
+  const client = await hosts.get(target)!.connect();
+  const pushesReach = async (count: number): Promise<void> => {
+    while (client.pushes.length < count) await nodes.pass(1);
+  };
+  client.send('HELLO 3', 'SSUBSCRIBE 06S');
+  await pushesReach(1);
+  const checks = vi.spyOn(Topology.prototype, 'served');
+  onTestFinished(() => checks.mockRestore());
+  await until(() => checks.mock.calls.length > 0);
+  await nodes.pass(100);
+  await atTarget('SPUBLISH 06S news');
+  await pushesReach(2);
+  expect(client.pushes[1]).toEqual(['smessage', '06S', 'news']);
 });

@@ -1,5 +1,6 @@
 /** What the script commands need from a Lua interpreter. The module `server/scripting` implements it. */
 import type { BinaryString, ErrorReply, Reply } from '../../../../base/resp/reply.js';
+import type { ShardId } from '../../../../contracts/shards/slots.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 
 /** A script has exceeded a limit. Whoever ran it must drop its changes and answer with `reply`. */
@@ -57,10 +58,20 @@ export type WithSightings = (
   read: (words: readonly BinaryString[]) => Reply,
 ) => Reply;
 
+/** What the source of a migration of slots knows about its keys. */
+export interface MovingKeys {
+  hasMoved(key: BinaryString): boolean;
+  noteMissing(key: BinaryString): void;
+}
+
+/** Undefined unless this node is the source of a migration of the shard. */
+export type MovingKeysOf = (shard: ShardId) => MovingKeys | undefined;
+
 export interface Interpreter {
   /** Missing where scripts run without a node, as in the simulator. */
   readonly askNode?: AskNode | undefined;
   readonly withSightings?: WithSightings | undefined;
+  readonly movingKeysOf?: MovingKeysOf | undefined;
   /** The names of the scripts whose last run was slow. */
   readonly slowScripts?: ReadonlySet<string>;
   /**

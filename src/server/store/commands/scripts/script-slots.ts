@@ -1,15 +1,20 @@
-/** Keeps a script within its shard. A key that it stored elsewhere could never be found. */
+/** Keeps a script within its shard, since a key that it stored elsewhere could never be found, and to the rules of Redis Cluster. */
 
 import { coversDatabases, keysOf } from '../../../../base/resp/catalog/command-keys.js';
 import type { CommandDescription } from '../../../../base/resp/catalog/description.js';
 import { keySlot } from '../../../../base/resp/key-slot.js';
 import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
 import { type ShardId, shardOfSlot } from '../../../../contracts/shards/slots.js';
+import type { Execution } from '../execution.js';
 import { parseScan } from '../scan.js';
 import { checkPatternSlots } from '../sort/patterns.js';
+import type { MovingKeys } from './interpreter.js';
 
 const NOT_LOCAL = new ErrorReply('ERR Script attempted to access a non local key in a cluster node');
+/** Unlike `NOT_LOCAL`, this does not mean that the script mixes slots. */
+const MIGRATED = new ErrorReply(`ERR ${NOT_LOCAL.detail}`);
 const OTHER_SLOT = new ErrorReply('ERR Script attempted to access keys that do not hash to the same slot');
+const MIXED_SLOTS = "in script attempted to access keys that don't hash to the same slot";
 /** A pattern that begins with a hash tag, or with plain text and one, matches the keys of a single slot. */
 const TAGGED_PATTERN = /^[^*?[\\{]*\{[^*?[\\}]+\}/;
 
@@ -17,6 +22,31 @@ const TAGGED_PATTERN = /^[^*?[\\{]*\{[^*?[\\}]+\}/;
 export interface ScriptShard {
   readonly id: ShardId;
   readonly count: number;
+}
+
+/** The keys that a script finds on the node of its client while their slot migrates. */
+export class ScriptMigration {
+  private readonly deletedMeanwhile: ReadonlySet<BinaryString>;
+
+  /** On Redis, no declared key leaves between the admission of a script and its run, unless its transaction `hasWritten`. */
+  constructor(
+    private readonly execution: Execution,
+    private readonly moving: MovingKeys,
+    private readonly declared: ReadonlySet<BinaryString>,
+    readonly isAtTarget: boolean,
+    hasWritten: boolean,
+  ) {
+    const expected = isAtTarget || hasWritten ? [] : [...declared];
+    this.deletedMeanwhile = new Set(expected.filter((key) => execution.find(key) === null));
+  }
+
+  isHere(key: BinaryString): boolean {
+    if (this.deletedMeanwhile.has(key)) return true;
+    if (this.execution.find(key) !== null)
+      return this.declared.has(key) || this.moving.hasMoved(key) === this.isAtTarget;
+    this.moving.noteMissing(key);
+    return false;
+  }
 }
 
 export class ScriptSlots {
@@ -27,6 +57,8 @@ export class ScriptSlots {
     private readonly shard: ScriptShard,
     firstKey: BinaryString | undefined,
     private readonly allowsOtherSlots: boolean,
+    /** Present while the shard migrates. */
+    private readonly migration: ScriptMigration | undefined,
   ) {
     this.slot = firstKey === undefined ? null : keySlot(firstKey);
   }
@@ -35,13 +67,29 @@ export class ScriptSlots {
   refusalOf(description: CommandDescription, words: readonly BinaryString[]): ErrorReply | null {
     const keys = keysOf(description, words);
     if (keys.length === 0) return this.refusalWithoutKeys(description, words);
-    for (const key of keys) {
-      const slot = keySlot(key);
-      if (!this.isLocal(slot)) return NOT_LOCAL;
-      this.slot ??= slot;
-      if (slot !== this.slot && !this.allowsOtherSlots) return OTHER_SLOT;
-    }
-    return checkPatternSlots(words);
+    const slot = keySlot(keys[0] ?? '');
+    if (keys.some((key, at) => at > 0 && keySlot(key) !== slot))
+      return new ErrorReply(`ERR Command '${description.name.toLowerCase()}' ${MIXED_SLOTS}`);
+    if (!this.isLocal(slot)) return NOT_LOCAL;
+    const refusal = this.refusalInMigration(description, keys);
+    if (refusal !== null) return refusal;
+    this.slot ??= slot;
+    return slot === this.slot || this.allowsOtherSlots ? checkPatternSlots(words) : OTHER_SLOT;
+  }
+
+  /** A call fails where the same command of a client would get ASK or TRYAGAIN. So a script can create no key at the source. */
+  private refusalInMigration(
+    { group, name }: CommandDescription,
+    keys: readonly BinaryString[],
+  ): ErrorReply | null {
+    const { migration } = this;
+    if (migration === undefined || group === 'pubsub') return null;
+    const isHere = [...new Set(keys)].map((key) => migration.isHere(key));
+    if (isHere.every(Boolean) || (migration.isAtTarget && isHere.length === 1)) return null;
+    if (!migration.isAtTarget && !isHere.some(Boolean)) return MIGRATED;
+    return new ErrorReply(
+      `ERR Unable to execute command '${name.toLowerCase()}' in script because undeclared keys were accessed during rehashing of the slot`,
+    );
   }
 
   private refusalWithoutKeys(
@@ -61,7 +109,7 @@ export class ScriptSlots {
 
 /** Whether the error of a call is what `CROSSSLOT` is outside a script. */
 export function isSlotRefusal(error: ErrorReply): boolean {
-  return error === NOT_LOCAL || error === OTHER_SLOT;
+  return error === NOT_LOCAL || error === OTHER_SLOT || error.message.endsWith(MIXED_SLOTS);
 }
 
 function patternOf(words: readonly BinaryString[]): BinaryString | undefined {

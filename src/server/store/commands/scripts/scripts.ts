@@ -21,7 +21,7 @@ import {
   SHARE_KEYS,
 } from './script-cache.js';
 import { type CallTargets, type Permissions, ScriptCalls } from './script-calls.js';
-import { type ScriptShard, ScriptSlots } from './script-slots.js';
+import { ScriptMigration, type ScriptShard, ScriptSlots } from './script-slots.js';
 import { flagsOf } from './shebang.js';
 import { CallList, withCalls } from './shown-calls.js';
 
@@ -74,12 +74,24 @@ export class Scripts {
     if (keyCount > words.length - 3) return TOO_MANY_KEYS;
     if (keyCount < 0) return NEGATIVE_KEYS;
     const traits = scriptTraits(command);
+    const { clientNode, effects, interpreter, shard } = this.request;
+    const moving = shard && execution.meetsMigration ? interpreter.movingKeysOf?.(shard.id) : undefined;
+    // The leader is the source, so a script from another node has come to the target.
+    const migration =
+      moving &&
+      new ScriptMigration(
+        execution,
+        moving,
+        new Set(words.slice(3, 3 + keyCount)),
+        clientNode !== undefined,
+        effects.count > 0,
+      );
     const { name, script } =
       traits?.source === 'sha'
         ? this.find(execution, source.toLowerCase())
         : this.load(execution, source, Origin.Evaluated);
     const permissions = this.permissionsOf(script.text, traits?.isReadOnly === true, execution.isOnReplica);
-    const slots = this.slotsOf(script.text, keyCount > 0 ? words[3] : undefined);
+    const slots = this.slotsOf(script.text, keyCount > 0 ? words[3] : undefined, migration);
     const { databaseNumber } = execution;
     const shown = execution.showsCalls ? new CallList() : null;
     const reply = script.run(
@@ -101,12 +113,16 @@ export class Scripts {
     return { mayWrite, mayGrow: true };
   }
 
-  private slotsOf(text: BinaryString, firstKey: BinaryString | undefined): ScriptSlots | null {
+  private slotsOf(
+    text: BinaryString,
+    firstKey: BinaryString | undefined,
+    migration?: ScriptMigration,
+  ): ScriptSlots | null {
     const { shard } = this.request;
     if (shard === undefined) return null;
-    const flags = flagsOf(text) ?? [];
-    if (flags.includes('no-cluster')) refuse(NO_CLUSTER_FLAG);
-    return new ScriptSlots(shard, firstKey, flags.includes('allow-cross-slot-keys'));
+    const flags = flagsOf(text);
+    if (flags?.includes('no-cluster')) refuse(NO_CLUSTER_FLAG);
+    return new ScriptSlots(shard, firstKey, flags?.includes('allow-cross-slot-keys') ?? true, migration);
   }
 
   private manage(execution: Execution, words: readonly BinaryString[]): Reply {
