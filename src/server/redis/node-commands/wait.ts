@@ -7,7 +7,7 @@
 import type { Cancel } from '../../../base/host/scheduler.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { majorityOf } from '../../../protocols/consensus/quorum.js';
-import type { Configuration } from '../../../protocols/consensus/types.js';
+import type { Configuration, NodeId } from '../../../protocols/consensus/types.js';
 import type { Answer, ReplicaCounter } from '../../replica/contract/engine.js';
 import { UNBLOCKED } from '../../replica/services/blocking/waiting-room.js';
 import { leastCounts } from '../../replica/shared/shard-choices.js';
@@ -18,7 +18,8 @@ import type { NodeBehaviour } from '../context/node-command.js';
 import { NO_REPLY } from '../context/request.js';
 import type { ServerContext, Uses } from '../context/server-context.js';
 import { NOT_SYNCED, syncedCounts } from '../context/synced-counts.js';
-import { isOnReadOnlyReplica, type ScopedClient } from '../shards/shard-scope.js';
+import { isOnReadOnlyReplica, isRedirected, type ScopedClient } from '../shards/shard-scope.js';
+import { Topology } from '../shards/topology.js';
 import { timeoutOf } from './timeout-argument.js';
 
 type Caller = Uses<'blocked' | 'inputEnded' | 'interceptor' | 'isExecuting', keyof Server> &
@@ -127,6 +128,14 @@ function readableOf({ needsSync, wanted }: Wait): number {
   return needsSync ? 0 : Number(wanted);
 }
 
+/** A client that waits for all replicas of its master then reads from them, so a follower that is not listed cannot take their place. */
+function awaitedReplicas(client: Caller, count: number): readonly NodeId[] {
+  if (!isRedirected(client)) return [];
+  const topology = new Topology(client.server);
+  const listed = topology.replicasOf(topology.self.id).filter(({ id }) => topology.isReachable(id));
+  return listed.length <= count ? listed.map(({ id }) => id) : [];
+}
+
 function poll(client: Caller, counts: ReplicaCounter, parsed: Wait, answer: Answer): void {
   const { timeoutMs, wanted } = parsed;
   const { configuration, scheduler } = client.server;
@@ -134,7 +143,12 @@ function poll(client: Caller, counts: ReplicaCounter, parsed: Wait, answer: Answ
   // A lost leader must not block a client that already has enough replicas.
   const askedUntilMs = scheduler.nowMs() + configuration.electionTimeoutMs;
   let cancel: Cancel | undefined;
-  const replicas = counts.follow({ readable: readableOf(parsed), changed: () => look() });
+  const readable = readableOf(parsed);
+  const replicas = counts.follow({
+    readable,
+    needed: awaitedReplicas(client, readable),
+    changed: () => look(),
+  });
   const end = (reason: 'TIMEOUT' | 'ERROR' | 'LEFT'): void => {
     cancel?.();
     client.blocked = null;

@@ -95,7 +95,11 @@ export class ReplicaCounts {
       behind: new Set(),
       goal,
     };
-    const isReadable = (): boolean => followed.applied.size >= goal.readable;
+    const isMissing = (id: NodeId): boolean =>
+      !followed.applied.has(id) && id !== this.group.leader() && this.group.members().voters.includes(id);
+    const shown = (): number =>
+      Math.min(followed.applied.size, goal.readable - (goal.needed?.filter(isMissing).length ?? 0));
+    const isReadable = (): boolean => shown() >= goal.readable;
     this.followed.add(followed);
     this.group.announceCommit();
     this.ask();
@@ -104,7 +108,7 @@ export class ReplicaCounts {
         const progress = this.group.ownProgress();
         if (progress !== null) take(followed, progress);
         if (!isReadable()) this.askFollowers(followed);
-        return isReadable() ? followed.reached : followed.applied.size;
+        return isReadable() ? followed.reached : shown();
       },
       isConfirmed: () => followed.index !== null && isReadable(),
       end: () => this.followed.delete(followed),
