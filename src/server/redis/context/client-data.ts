@@ -24,6 +24,8 @@ export class ClientData {
   database = 0;
   /** This node answers reads from its own state (READONLY). */
   stale = false;
+  /** It has asked which nodes are masters, with ROLE or CLUSTER. */
+  hasAskedForRoles = false;
   /** Its last request was ASKING. */
   hasSentAsking = false;
   /** Null unless the connection has come through the endpoint. */

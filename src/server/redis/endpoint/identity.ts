@@ -52,6 +52,15 @@ export function isMaster(client: Viewer, topology?: Topology): boolean {
 }
 
 /**
+ * Without redirects too, a replica does not flush for a client that knows of replicas, because that may visit each node and expect what
+ * Redis does. Other clients take any node for a single Redis.
+ */
+export function refusesFlush(client: Viewer & Uses<'hasAskedForRoles' | 'shardScope' | 'stale'>): boolean {
+  const { hasAskedForRoles, isTool, shardScope, stale } = client;
+  return (hasAskedForRoles || stale) && !isTool && shardScope === 'LED' && !isMaster(client);
+}
+
+/**
  * ENDPOINT CLUSTER|STANDALONE port [host]: the endpoint sends it ahead of the requests of each client, so before that authenticates. It
  * changes only how the node describes itself to this connection, and outlasts RESET. So does ENDPOINT GENERATION number.
  * ENDPOINT PROOF word does nothing here, since the port has checked the word before there was a session.

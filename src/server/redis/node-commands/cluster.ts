@@ -33,7 +33,7 @@ import { noteListing } from '../shards/scan-coverage.js';
 import { isRedirected } from '../shards/shard-scope.js';
 import { Topology } from '../shards/topology.js';
 
-type Caller = Viewer & Uses<'isProbe' | 'shardScope' | 'stale', 'notes' | 'scheduler'>;
+type Caller = Viewer & Uses<'hasAskedForRoles' | 'isProbe' | 'shardScope' | 'stale', 'notes' | 'scheduler'>;
 
 const INVALID_SLOT = new ErrorReply('ERR Invalid slot');
 const INVALID_SLOT_OR_LIMIT = new ErrorReply('ERR Invalid slot or number of keys');
@@ -64,6 +64,7 @@ export const clusterCommand: NodeBehaviour<Caller> = {
     const { notes } = client.server;
     const topology = new Topology(client.server, client.endpoint);
     if (DISCOVERY.has(name) && !client.isTool) {
+      client.hasAskedForRoles = true;
       if (!notes.has('cluster-in-use')) notes.write('cluster-in-use', 'yes');
       if (!isRemote(client)) noteListing(client.server, topology);
     }

@@ -77,6 +77,7 @@ export const reset: NodeBehaviour<ResetCaller> = {
     client.database = 0;
     client.name = '';
     client.stale = false;
+    client.hasAskedForRoles = false;
     client.isNoEvict = false;
     client.isNoTouch = false;
     client.shardScope = client.defaultShardScope;

@@ -25,9 +25,13 @@ interface AsReplica {
   readonly isReadOnly: boolean;
 }
 
-export const role: NodeBehaviour<Caller> = { inTransaction: true, run: immediately(roleOf) };
+export const role: NodeBehaviour<Caller & Uses<'hasAskedForRoles'>> = {
+  inTransaction: true,
+  run: immediately(roleOf),
+};
 
-function roleOf(client: Caller): Reply {
+function roleOf(client: Caller & Uses<'hasAskedForRoles'>): Reply {
+  client.hasAskedForRoles = true;
   const own = replicationOf(client);
   if ('host' in own) return ['slave', own.host, own.port, own.isLinked ? 'connected' : 'connect', own.offset];
   const replicas = own.replicas.map(({ clientPort, host, offset }) => [host, `${clientPort}`, `${offset}`]);

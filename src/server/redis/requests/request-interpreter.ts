@@ -16,11 +16,13 @@ import { checkArity, unknownCommand } from '../../store/commands/arity.js';
 import { checkSizes } from '../../store/commands/command-checks.js';
 import { EXACT_VERSION, VERSION_READ } from '../../store/commands/internal-reads.js';
 import { NO_MESSAGES } from '../../store/commands/publish.js';
+import { READ_ONLY_REPLICA } from '../../store/errors.js';
 import { transactionCommands } from '../catalog/transaction-commands.js';
 import { ConsumerRequests } from '../consumers/consumer-requests.js';
 import type { NodeCommand } from '../context/node-command.js';
 import { type AnsweredRequest, answered, type Request, type TransactionWrite } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
+import { refusesFlush } from '../endpoint/identity.js';
 import { NO_AUTHENTICATION } from '../node-commands/auth.js';
 import { isPublishing } from '../pubsub/publishing.js';
 import { checkSubscriberMode } from '../pubsub/subscriber-mode.js';
@@ -162,7 +164,7 @@ export class RequestInterpreter {
     return { type: 'answered', reply, substitute };
   }
 
-  private refusalOf({ command, specification, words }: KnownRecord): ErrorReply | null {
+  private refusalOf({ command, route, specification, words }: KnownRecord): ErrorReply | null {
     const { authenticated, server } = this.client;
     const { name } = specification;
     const refusal = checkArity(specification, words);
@@ -171,6 +173,7 @@ export class RequestInterpreter {
     if (name === 'DISCARD' && this.refused !== null) return null;
     if (!this.hasTransactions && isAboutTransactions(name)) return noTransactions(name);
     if (specification.description.group === 'pubsub' && server.engine.messages === null) return NO_MESSAGES;
+    if (route?.isWrite && route.coversDatabases && refusesFlush(this.client)) return READ_ONLY_REPLICA;
     return checkSubscriberMode(this.client, specification, words) ?? checkSizes(specification, words);
   }
 

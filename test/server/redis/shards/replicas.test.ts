@@ -1,6 +1,8 @@
 /** A node that is listed as a replica is one, of one master. */
 import { expect, test } from 'vitest';
 import { keySlot } from '../../../../src/base/resp/key-slot.js';
+import { TOOL_NAME } from '../../../../src/contracts/faults/tool-commands.js';
+import { PLACEMENT_ALGORITHM, placeShards } from '../../../../src/contracts/shards/placement.js';
 import { mastersOfReplicas } from '../../../../src/server/redis/shards/replica-masters.js';
 import { type Ask, isOfMetadataGroup, portOf, ServedShards } from './served-shards.js';
 
@@ -35,6 +37,7 @@ test.each([
     const nodes = await start(size, shards);
     const groups = await listed(await nodes.connect('n1'));
     expect(new Set(groups.flatMap((group) => group.slice(1))).size).toBe(replicas);
+    if (replicas >= shards) expect(groups.filter(({ length }) => length === 1)).toEqual([]);
     for (const id of nodes.ids) {
       const ask = await nodes.connect(id);
       expect(await listed(ask)).toEqual(groups);
@@ -48,6 +51,8 @@ test.each([
         expect([(role as unknown[])[0], info]).toEqual(['master', expect.stringContaining('role:master')]);
       else {
         expect(role).toEqual(['slave', '127.0.0.1', portOf(master), 'connected', expect.any(Number)]);
+        // Lettuce reads from no replica whose offset is 0.
+        expect(info).toMatch(/master_repl_offset:[1-9]/);
         expect(info).toContain(`role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:${portOf(master)}\r\n`);
       }
       expect(hello).toContain(master === id ? 'master' : 'replica');
@@ -61,10 +66,48 @@ test.each([
         expect(await ask(`GET ${key}`, ['EVAL_RO', READ, '1', key], count)).toEqual([
           ...[reply, reply, Number(own.includes(shard))],
         ]);
+        if (own.length === 1)
+          expect(await ask(['EVAL', "return redis.call('get', ARGV[1])", '0', key])).toEqual([
+            own.includes(shard) ? '1' : expect.stringContaining('non local key'),
+          ]);
       }
     }
   },
 );
+
+test.each([0, 1, 2])(
+  'after a failover of shard %i, the former master is the replica of its successor',
+  async (shard) => {
+    const nodes = await start(6, 3);
+    const master = nodes.leader(shard);
+    const successor = nodes
+      .followers(shard)
+      .find((id) => nodes.states().every(({ leader }) => leader !== id))!;
+    await nodes.handOver(shard, successor);
+    const ask = await nodes.connect(successor);
+    expect((await listed(ask))[shard]).toEqual([successor, master]);
+    nodes.kill(master);
+    expect((await listed(ask)).map(({ length }) => length)).toEqual([2, 2, 2].with(shard, 1));
+  },
+);
+
+test('no master lacks a replica while another has two, whatever the nodes, shards and zones', () => {
+  const lacking: string[] = [];
+  for (const zones of [1, 2, 3])
+    for (let size = 2; size <= 9; size += 1)
+      for (let shards = 1; 2 * shards <= size; shards += 1) {
+        const nodes = Array.from({ length: size }, (_, at) => ({
+          name: `n${at + 1}`,
+          weight: 1,
+          zone: `z${at % zones}`,
+        }));
+        const placement = placeShards(nodes, { shards, replicas: 3 }, PLACEMENT_ALGORITHM);
+        const masters = mastersOfReplicas(placement.map((holders) => ({ master: holders[0]!, holders })));
+        if (new Set(masters.values()).size < shards)
+          lacking.push(`${size} nodes, ${shards} shards, ${zones} zones`);
+      }
+  expect(lacking).toEqual([]);
+});
 
 test('with redirects, nothing that a client sends to a replica changes a key', async () => {
   const nodes = await start(3, 1);
@@ -74,6 +117,7 @@ test('with redirects, nothing that a client sends to a replica changes a key', a
   expect(await ask('FLUSHALL', 'FLUSHDB', 'SWAPDB 0 1', 'MULTI', 'FLUSHALL', 'DISCARD')).toEqual([
     ...[READ_ONLY, READ_ONLY, READ_ONLY, 'OK', READ_ONLY, 'OK'],
   ]);
+  expect(await ask('FUNCTION FLUSH', 'SCRIPT FLUSH')).toEqual([READ_ONLY, 'OK']);
   const write = ['EVAL', WRITE, '1', key];
   expect(await ask(['EVAL', "return redis.call('flushall')", '0'], write, 'READONLY', write)).toEqual([
     ...[inScript, moved, 'OK', inScript],
@@ -99,6 +143,31 @@ test('without redirects, a replica forwards writes, and says that it is not read
   expect(await ask('INFO replication', 'SET a 1', 'DBSIZE', 'FLUSHALL', 'DBSIZE')).toEqual([
     ...[expect.stringMatching(/role:slave.*slave_read_only:0/s), 'OK', 2, 'OK', 0],
   ]);
+});
+
+test.each(['ROLE', 'CLUSTER SLOTS', 'CLUSTER NODES', 'READONLY'])(
+  'without redirects, a replica does not flush for an application that has sent %s',
+  async (greeting) => {
+    const nodes = await start(3, 1, false);
+    const follower = await nodes.startServer(nodes.followers(0)[0]!);
+    const ask = await nodes.connectTo(follower);
+    await ask(greeting);
+    expect(await ask('FLUSHALL', 'FLUSHDB', 'SWAPDB 0 1', 'MULTI', 'FLUSHALL', 'DISCARD', 'SET a 1')).toEqual(
+      [...[READ_ONLY, READ_ONLY, READ_ONLY, 'OK', READ_ONLY, 'OK', 'OK']],
+    );
+    expect(await ask('RESET', 'FLUSHALL')).toEqual(['RESET', 'OK']);
+    for (const first of [`CLIENT SETNAME ${TOOL_NAME}`, 'ENDPOINT CLUSTER 7000', 'SHARD SELECT ALL'])
+      expect((await (await nodes.connectTo(follower))(first, greeting, 'FLUSHALL'))[2], first).toBe('OK');
+    expect((await (await nodes.connect(nodes.leader(0)))(greeting, 'FLUSHALL'))[1]).toBe('OK');
+  },
+);
+
+test('a replica does not call itself one to a client of the endpoint, for which it flushes', async () => {
+  const nodes = await start(3, 1);
+  const ask = await nodes.connect(nodes.followers(0)[0]!);
+  expect(
+    (await ask('ENDPOINT CLUSTER 7000', 'SHARD DEFAULT ALL', 'CLUSTER NODES', 'FLUSHALL')).slice(2),
+  ).toEqual([...[expect.stringContaining('myself,master'), 'OK']]);
 });
 
 test('a node that follows several masters goes to the one that would have the fewest replicas', () => {
@@ -132,4 +201,17 @@ test.each([
     );
   expect(await master(`SET ${key} 2`, `WAIT ${replicas} 0`)).toEqual(['OK', replicas]);
   for (const ask of readers) expect(await ask(`GET ${key}`)).toEqual(['2']);
+});
+
+test('WAIT 1 waits for the one listed replica, although another follower has the write', async () => {
+  const nodes = await start(6, 3);
+  for (const shard of [0, 1, 2]) {
+    const [key, master] = [nodes.keyOf(shard), await nodes.connect(nodes.leader(shard))];
+    const replica = (await listed(master))[shard]![1]!;
+    const reader = await nodes.connect(replica);
+    const untilMs = nodes.nowMs + 40;
+    nodes.carries = ({ message, to }) => nodes.nowMs >= untilMs || to !== replica || message.type !== 'raft';
+    expect(await master(`SET ${key} 2`, 'WAIT 1 0')).toEqual(['OK', expect.any(Number)]);
+    expect(await reader('READONLY', `GET ${key}`)).toEqual(['OK', '2']);
+  }
 });
