@@ -74,7 +74,7 @@ export class OwnCertificates {
       return 'The cluster has a new authority for TLS. Restart your applications, and replace any copy of $REDIS_CA_FILE.';
     const missing = names.filter((name) => !this.permits(name));
     if (missing.length === 0) return undefined;
-    return `The certificate lacks ${listed(missing)}, because applications would reject it under the authority that they have read. To connect that way, delete ${join(this.folder, AUTHORITY_FILE)}, and start again.`;
+    return `The certificate lacks ${listed(missing)}, because applications would reject that under the authority that they have read. For a new authority, delete ${join(this.folder, AUTHORITY_FILE)}, and start again.`;
   }
 
   /** The key and the certificate to present. Throws if the files are lost. */

@@ -12,6 +12,7 @@ import type {
   EnginePipeline,
   EtcdNodeEngine,
   KeyCopy,
+  ReplicaCounter,
   RevisionAnswer,
 } from '../replica/contract/engine.js';
 import { asReadReply, stopping } from '../replica/contract/error-replies.js';
@@ -42,6 +43,7 @@ import { EtcdLocks } from './locks/etcd-locks.js';
 import { describeGateway } from './members/describe-gateway.js';
 import { GrowthCompactor } from './members/growth-compactor.js';
 import { LeaderWatchdog } from './members/leader-watchdog.js';
+import { countMembers } from './members/member-counts.js';
 import { ANSWER_MS_MAX } from './members/member-status.js';
 import { Members } from './members/members.js';
 import { moveLeader } from './members/move-leader.js';
@@ -82,7 +84,8 @@ export class EtcdEngine implements EtcdNodeEngine {
   readonly hasTransactions = true;
   readonly hasOwnLog = false;
   readonly answeringIndex = null;
-  readonly replicaCounts = null;
+  /** Null for an attached etcd, whose members are no nodes. */
+  readonly replicaCounts: ReplicaCounter | null;
   /** Writes of a key, and those of a `pipeline`, always keep their order. */
   readonly orderedTerm = 0;
   readonly shards = null;
@@ -173,6 +176,9 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.listing = new KeyListing(pages, names, host);
     const compactor = quotaBytes === undefined ? null : new GrowthCompactor(client, quotaBytes);
     this.members = new Members(client, access, () => host.nowMs(), compactor);
+    const followers = Math.floor(settings.configuration.voters.length / 2);
+    this.replicaCounts =
+      followers === 0 ? null : { known: () => followers, follow: (goal) => countMembers(client, goal) };
     this.reaper = new LeaseReaper({ ...common, openLeases, members: this.members });
     this.outages = new Outages(client, this.members, host, settings.electionTimeoutMs);
     this.fieldClocks = new FieldClocks(common);

@@ -1,6 +1,6 @@
 /**
- * WAIT replicas timeout: how many followers of the leader have every write that was answered before. As in Redis, as many
- * as the client asks for then show those writes to reads.
+ * WAIT replicas timeout: how many followers of the leader have every write that was answered before. Outside a transaction
+ * or a script, it counts only those that show the writes to reads.
  * WAITAOF local replicas timeout: whether a majority has synced those writes, and how many followers have.
  */
 
@@ -49,14 +49,17 @@ export const wait: NodeBehaviour<Caller> = {
   inTransaction: true,
   run: (client, words, answer) => {
     const { server } = client;
-    const { replicaCounts } = server.engine;
+    const { kind, replicaCounts } = server.engine;
     const parsed = parseWait(words);
     if (client.interceptor?.failures.isOnReplica || isOnReadOnlyReplica(client))
       answer(words[0] === 'WAIT' ? ON_REPLICA : AOF_ON_REPLICA);
     else if (parsed instanceof ErrorReply) answer(parsed);
-    else if (replicaCounts === null || (parsed.needsSync && server.configuration.skipsSync))
+    else if (
+      replicaCounts === null ||
+      (parsed.needsSync && (server.configuration.skipsSync || kind === 'etcd'))
+    )
       answer(replyAtOnce(server, parsed));
-    else answerByRaft(client, replicaCounts, parsed, answer);
+    else answerByCount(client, replicaCounts, parsed, answer);
   },
 };
 
@@ -93,14 +96,14 @@ function replyAtOnce({ configuration, engine, unsupported }: Server, parsed: Wai
 
 /**
  * Under Paxos, a majority has accepted every answered write, and nothing copies it to further nodes. While the voters
- * change, that may be the smaller one of two majorities. A gateway to etcd knows no more than that a majority has it.
+ * change, that may be the smaller one of two majorities.
  */
 function otherVoters({ voters, votersOutgoing }: Configuration): number {
   const sets = [voters, votersOutgoing].filter((set) => set.length > 0);
   return Math.min(...sets.map((set) => majorityOf(set.length))) - 1;
 }
 
-function answerByRaft(client: Caller, ofAll: ReplicaCounter, parsed: Wait, answer: Answer): void {
+function answerByCount(client: Caller, ofAll: ReplicaCounter, parsed: Wait, answer: Answer): void {
   const { configuration, engine } = client.server;
   const { needsSync, timeoutMs, wanted } = parsed;
   // With shards, it is about those that the connection has written to.
@@ -119,13 +122,15 @@ function answerByRaft(client: Caller, ofAll: ReplicaCounter, parsed: Wait, answe
   const longestMs = client.inputEnded
     ? client.server.configuration.limits.requestTimeoutMs
     : Number.POSITIVE_INFINITY;
-  const isDone = known >= wanted && !canAsk && readableOf(parsed) <= 0;
+  const isDone = known >= wanted && !canAsk && readableOf(parsed, known) === 0;
   if (client.isExecuting || isDone) answer(replyOf(parsed, known));
   else poll(client, counts, { ...parsed, timeoutMs: timeoutMs || longestMs }, answer);
 }
 
-function readableOf({ needsSync, wanted }: Wait): number {
-  return needsSync ? 0 : Number(wanted);
+/** A client that asks for none still gets a count, so the followers that have the writes are asked for a moment. */
+function readableOf({ needsSync, wanted }: Wait, known: number): number {
+  if (needsSync) return 0;
+  return wanted > 0 ? Number(wanted) : known;
 }
 
 /** A client that waits for all replicas of its master then reads from them, so a follower that is not listed cannot take their place. */
@@ -143,7 +148,7 @@ function poll(client: Caller, counts: ReplicaCounter, parsed: Wait, answer: Answ
   // A lost leader must not block a client that already has enough replicas.
   const askedUntilMs = scheduler.nowMs() + configuration.electionTimeoutMs;
   let cancel: Cancel | undefined;
-  const readable = readableOf(parsed);
+  const readable = readableOf(parsed, counts.known());
   const replicas = counts.follow({
     readable,
     needed: awaitedReplicas(client, readable),

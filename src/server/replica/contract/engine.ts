@@ -176,7 +176,7 @@ export interface ReplicaCounter {
 }
 
 export interface CountGoal {
-  /** Until this many followers show the writes to reads, those that only have them in their logs do not raise the count. */
+  /** How many followers should show the writes to reads. Only if it is 0 do those count that merely have them in their logs. */
   readonly readable: number;
   /** Those of these nodes that follow the group must be among them. */
   readonly needed?: readonly NodeId[];

@@ -475,7 +475,7 @@ describe('WAIT', () => {
     const [one, other] = [await host.connect(), await host.connect()];
     host.engine.replicas = 1;
     const id = await one.call('CLIENT ID');
-    await one.ask('WAIT 0 0', 'WAITAOF 1 1 0', 'MULTI', 'WAIT 99 0', 'EXEC');
+    await one.ask('WAITAOF 1 1 0', 'MULTI', 'WAIT 99 0', 'EXEC');
     expect(host.engine.countsBegun).toBe(0);
     expect(await one.call('WAIT 2 10')).toBe(1);
     one.send('WAIT 2 0');
@@ -483,6 +483,12 @@ describe('WAIT', () => {
     expect(await other.call(`CLIENT UNBLOCK ${id} ERROR`)).toBe(1);
     expect(await one.next(1)).toEqual(['-UNBLOCKED client unblocked via CLIENT UNBLOCK']);
     expect([host.engine.countsBegun, host.engine.openCounts]).toEqual([2, 0]);
+  });
+
+  it('asks the followers even if the client wants none', async () => {
+    const host = await startHost();
+    Object.assign(host.engine, { replicas: 2, replicasAtLeader: 1 });
+    expect(await (await host.connect()).call('WAIT 0 0')).toBe(1);
   });
 
   it('answers at once inside MULTI', async () => {

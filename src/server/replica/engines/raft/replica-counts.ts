@@ -108,7 +108,7 @@ export class ReplicaCounts {
         const progress = this.group.ownProgress();
         if (progress !== null) take(followed, progress);
         if (!isReadable()) this.askFollowers(followed);
-        return isReadable() ? followed.reached : shown();
+        return goal.readable === 0 ? followed.reached : shown();
       },
       isConfirmed: () => followed.index !== null && isReadable(),
       end: () => this.followed.delete(followed),

@@ -1211,6 +1211,16 @@ describe('the number of replicas that have the writes', () => {
     expect([count.now(), count.isConfirmed(), asked()]).toEqual([2, true, []]);
   });
 
+  it('leaves out a follower that has not applied the writes, even if enough others have', () => {
+    const rig = new Rig(['n1', 'n2', 'n3']);
+    rig.win(['n2']);
+    for (const follower of ['n2', 'n3']) rig.acknowledge(follower);
+    const count = rig.engine.replicaCounts.follow({ readable: 1, changed: () => {} });
+    count.now();
+    rig.engine.replicaCounts.applied('n2', rig.core.commitIndex);
+    expect(count.now()).toBe(1);
+  });
+
   it('is reported only by a leader that has committed an entry in the requested term', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2', 1, two);
