@@ -16,4 +16,8 @@ export const LISTED_BREAKS: readonly { readonly facts: RegExp; readonly step: st
     facts: /^gone: .*: \.shards\[\]\.learners\[\]/,
     step: 'The proxy is no longer a member in any list.',
   },
+  {
+    facts: /^gone: import @\/keys\.redis: /,
+    step: '`import` asks before a file of commands replaces or deletes keys',
+  },
 ];

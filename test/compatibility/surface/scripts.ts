@@ -95,7 +95,7 @@ export const SCRIPTS: Readonly<Record<string, readonly string[]>> = {
     'export @/keys.redis',
     'export @/some.redis.gz --match k*',
     'export -',
-    'import @/keys.redis --yes',
+    'import @/keys.redis',
     'import @/backup --yes',
     'import @/schedule.txt',
     'import @/missing',
