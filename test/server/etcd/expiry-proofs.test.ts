@@ -163,6 +163,15 @@ test('a clock that was set back does not make a gateway keep asking about a leas
     expect(gateway.calls.filter(({ text }) => text.includes('"keys":true')).length).toBeLessThan(5);
   }));
 
+test('with one clock, a key that has expired while the machine slept is deleted at once, so that caches learn of it', () =>
+  simulate(async (world) => {
+    const gateway = await start(world, 0, { hasOneClock: true });
+    await gateway.ask('SET lock a EX 600', 'SET lock2 a EX 7200');
+    await world.stepClocks([gateway], 3_600_000);
+    await world.sleep(1000);
+    expect(world.etcd.names(/lock/)).toEqual(['p/0/lock2']);
+  }));
+
 test('leases are revoked early however far their times are spread', () =>
   simulate(async (world) => {
     const gateway = await start(world);

@@ -80,7 +80,11 @@ export class LeaseReaper {
     if (epoch !== this.epoch) {
       this.epoch = epoch;
       this.restartedMs ??= nowMs;
-      for (const [id, { atMs }] of guard.clock.deadlines.recent) this.plan(id, atMs);
+      const { clock } = guard;
+      // With one clock, that clock decides. It has run while the machine slept, and the leases have not.
+      const offsetMs = clock.isShared ? clock.nowMs() - nowMs : Number.NEGATIVE_INFINITY;
+      for (const [id, { atMs }] of clock.deadlines.recent)
+        this.plan(id, Math.min(atMs, Number(expiryOf(id)) - offsetMs));
     }
     if (this.isBusy || client.endpoint === null || members.reports.length === 0) return;
     const overdueMs = guard.clock.passedMs;
