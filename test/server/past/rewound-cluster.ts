@@ -110,6 +110,11 @@ export class RewoundCluster {
       (...values: unknown[]) => Reflect.apply(service[name], service, values).catch(refused),
     ]);
     await refresh();
-    return { ...Object.fromEntries(calls), refresh, close: () => {} };
+    return {
+      ...Object.fromEntries(calls),
+      refresh,
+      revisionAt: (logIndex: number) => logIndex,
+      close: () => {},
+    };
   }
 }
