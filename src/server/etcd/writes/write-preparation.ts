@@ -207,8 +207,11 @@ export class WritePreparation {
     const isProven = write.proof === 'awaited' && !this.restsOnClock(trial);
     if (isProven) write.proof = 'obtained';
     // The wait for a proof must not use up the time to live of the write's own keys and fields.
+    // At a later time, a busy hash needs a further proof, so it gets one only after a long wait.
+    const hasWaited = isProven && this.parts.host.nowMs() - write.time.atMs > 2 * PROOF_POLL_MS;
     const isLate =
-      isProven && trial.changes.values().some((record) => record?.expiresAtMs || mayHoldTimes(record));
+      isProven &&
+      trial.changes.values().some((record) => record?.expiresAtMs || (hasWaited && mayHoldTimes(record)));
     if (!isLate && !this.isOvertaken(trial, earlier)) return trial;
     this.times.advance(write);
     return this.run(write, find, earlier);
