@@ -1,6 +1,6 @@
 /** Takes a cluster down: stops all its processes, in whatever state they are. */
 
-import { attempt, UserError } from '../../../base/errors/user-error.js';
+import { UserError } from '../../../base/errors/user-error.js';
 import type { DownResult } from '../../api/control.js';
 import { OUT_OF_SIGHT_HINT } from '../../api/status.js';
 import { Ports } from '../ports/ports.js';
@@ -12,7 +12,6 @@ import { ENDPOINT } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
 import { keepStopped, removeCluster, setClusterAside } from '../registry/registry.js';
-import { saveReservation } from '../registry/reservations.js';
 import { queryNode } from '../state/node-probe.js';
 
 async function answeringNodes(home: Home, record: ClusterRecord): Promise<readonly string[]> {
@@ -63,10 +62,6 @@ export function takeDown(
       return result;
     }
     await requireNoAnswers(home, record);
-    const folder = record.project?.folder;
-    // A deletion must also work on a full disk.
-    if (folder !== undefined && home.machine.isThere(folder))
-      attempt(() => saveReservation(home, name, { folder }));
     if (wipe === 'keep files') return { ...result, setAside: setClusterAside(home, name) };
     removeCluster(home, name);
     return result;

@@ -1,7 +1,4 @@
-/**
- * The addresses that `env` has handed out for clusters that do not exist yet. The first start of each takes its address over. A
- * project whose cluster was deleted has only its folder here, so that the name still leads to its file.
- */
+/** The addresses that `env` has handed out for clusters that do not exist yet. The first start of each takes its address over. */
 import { basename, join } from 'node:path';
 import { attempt } from '../../../base/errors/user-error.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
@@ -31,32 +28,24 @@ export function readReservation(home: Home, name: string): Reservation | null {
     : null;
 }
 
-export function reservedFolder(home: Home, name: string): string | undefined {
-  const { folder } = Object(attempt(() => home.machine.readJson(fileOf(home, name))));
-  return typeof folder === 'string' ? folder : undefined;
+export function reservedPorts(home: Home, except: string): readonly number[] {
+  return allReservations(home).flatMap(([name, { folder, port }]) =>
+    name !== except && attempt(() => home.machine.factsOf(folder)) ? port : [],
+  );
 }
 
-export function reservedPorts(home: Home, except: string): readonly number[] {
-  return reservedNames(home).flatMap((name) => {
-    const reservation = name === except ? null : attempt(() => readReservation(home, name));
-    return reservation && attempt(() => home.machine.factsOf(reservation.folder)) ? reservation.port : [];
+function allReservations(home: Home): readonly (readonly [name: string, reservation: Reservation])[] {
+  return home.machine.listFolder(home.reservationsFolder).flatMap((file) => {
+    const name = basename(file, '.json');
+    const reservation = attempt(() => readReservation(home, name));
+    return reservation ? [[name, reservation] as const] : [];
   });
 }
 
-function reservedNames(home: Home): readonly string[] {
-  return home.machine.listFolder(home.reservationsFolder).map((file) => basename(file, '.json'));
-}
-
 /** Also forgets those of checkouts that are gone. */
-export function saveReservation(
-  home: Home,
-  name: string,
-  reservation: Reservation | Pick<Reservation, 'folder'>,
-): void {
-  for (const other of reservedNames(home)) {
-    const folder = reservedFolder(home, other);
-    if (folder !== undefined && !attempt(() => home.machine.factsOf(folder))) removeReservation(home, other);
-  }
+export function saveReservation(home: Home, name: string, reservation: Reservation): void {
+  for (const [other, { folder }] of allReservations(home))
+    if (!attempt(() => home.machine.factsOf(folder))) removeReservation(home, other);
   writeJson(home, fileOf(home, name), { version: FORMATS.reservation.version, ...reservation });
 }
 

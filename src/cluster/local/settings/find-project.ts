@@ -15,7 +15,7 @@ import {
 } from '../../api/settings.js';
 import { readClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { reservedFolder } from '../registry/reservations.js';
+import { readReservation } from '../registry/reservations.js';
 import { foldersUpFrom, isSeparateCheckout } from './checkouts.js';
 import { isTrusted } from './trust.js';
 
@@ -46,8 +46,9 @@ export function findProject(start: string, home: Home): Pick<Settings, 'project'
 
 /** See `Settings.projectOf`. */
 export function findProjectOf(cluster: string, home: Home): ReturnType<Settings['projectOf']> {
-  const folder =
-    attempt(() => readClusterRecord(home, cluster))?.project?.folder ?? reservedFolder(home, cluster);
+  const folder = attempt(
+    () => (readClusterRecord(home, cluster)?.project ?? readReservation(home, cluster))?.folder,
+  );
   if (folder === undefined || clusterNameOf(folder) !== cluster) return null;
   const { project, unusableProject } = findProject(folder, home);
   if (project?.cluster === cluster) return project;

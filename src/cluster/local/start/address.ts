@@ -17,7 +17,6 @@ import {
   type Reservation,
   readReservation,
   removeReservation,
-  reservedFolder,
   saveReservation,
 } from '../registry/reservations.js';
 import { findBasePort } from '../settings/settings-sources.js';
@@ -43,8 +42,8 @@ export async function withAddress(home: Home, request: UpRequest, observed: Obse
 /** Returns the port that `env` has printed, if it has reserved an address. */
 export function endReservation(home: Home, { name, project, settings }: UpRequest): number | undefined {
   const reservation = readReservation(home, name);
-  if (reservedFolder(home, name) !== undefined) removeReservation(home, name);
   if (reservation === null) return undefined;
+  removeReservation(home, name);
   return project?.usedKeys.includes('port') ? settings.port : reservation.port;
 }
 

@@ -47,10 +47,10 @@ test('the file applies to a cluster that env has only promised', async () => {
   expect(isApplied()).toBe(true);
 });
 
-test('the file applies to a cluster that is made again after its deletion', async () => {
-  const { desk, isApplied, option } = await edited();
-  await desk.output(`down --wipe --yes ${option}`, `up ${option}`);
-  expect([isApplied(), desk.home.machine.isThere(desk.home.reservationsFolder)]).toEqual([true, false]);
+test('a deleted cluster leaves no trace of its project', async () => {
+  const { desk, option } = await edited();
+  await desk.output(`down --wipe --yes ${option}`);
+  expect(desk.home.machine.isThere(desk.home.reservationsFolder)).toBe(false);
 });
 
 test.each(['up', 'node start all', 'recover --yes'])('"%s" refuses a file with a mistake', async (line) => {
