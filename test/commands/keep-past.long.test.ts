@@ -86,6 +86,8 @@ test('the past begins where a restore or a recovery has ended', async () => {
   expect(recordOf().pastBeginning).toEqual(recovered);
   expect(recordFromNodes(home, 'default')?.pastBeginning).toEqual(recovered);
   expect(recordFromNodes(home, 'default')?.revisionOffset).toBe(recordOf().revisionOffset);
+  // An earlier release would show the revisions without their offset.
+  expect([recordOf().version, recordOf('copy').version]).toEqual([10, 10]);
   await expectOwnRevisions('default', recovered.revision + 1);
 });
 

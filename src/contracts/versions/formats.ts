@@ -32,15 +32,16 @@ export const FORMATS = {
    * with shards has version 3, and version 2 of `node`. Only an attachment with a standalone gateway has version 4, and only a cluster
    * whose first placement is even has version 5, and version 4 of `node`. Only a cluster that keeps connections has version 6 under
    * Raft, and version 7 under another engine. Only a local etcd, whose members have sockets, has version 8, and version 5 of `node`.
-   * Only a cluster with zones or TLS has version 9, and version 6 of `node`.
+   * Only a cluster with zones or TLS has version 9, and version 6 of `node`. Only one whose revisions have an offset has version 10,
+   * and version 7 of `node`.
    */
-  cluster: { version: 9, title: 'cluster record', code: 'HOME_TOO_NEW' },
+  cluster: { version: 10, title: 'cluster record', code: 'HOME_TOO_NEW' },
   /** The version is in the name of the file. */
   moveJournal: { version: 1, title: 'move journal', code: 'HOME_TOO_NEW' },
   /** The version is in the name of the folder. A release ignores a pin that it does not know. */
   pin: { version: 1, title: 'pinned history', code: 'DATA_TOO_NEW' },
   /** Only gateways to an attached etcd have version 3. */
-  node: { version: 6, title: 'node configuration', code: 'HOME_TOO_NEW' },
+  node: { version: 7, title: 'node configuration', code: 'HOME_TOO_NEW' },
   /** Version 2 adds `standalone`, and version 3 `bind`. */
   endpoint: { version: 3, title: 'endpoint', code: 'HOME_TOO_NEW' },
   /** Each version up to 5 adds effects on commands. Only a migration of slots and a faulty certificate have version 6. */
@@ -84,12 +85,13 @@ interface Versioned {
   readonly firstPlacementAlgorithm?: unknown;
   readonly keepsConnections?: unknown;
   readonly proxy?: unknown;
+  readonly revisionOffset?: unknown;
   readonly sharding?: unknown;
   readonly tls?: unknown;
   readonly zones?: unknown;
 }
 
-/** The oldest version that keeps out the releases that would misread the shards, zones or TLS of a cluster, its proxy, its parts or sockets on etcd, or its standalone gateway. */
+/** The oldest version that keeps out the releases that would misread the revisions, shards, zones or TLS of a cluster, its proxy, its parts or sockets on etcd, or its standalone gateway. */
 export function versionFor(
   format: 'cluster' | 'node',
   {
@@ -99,11 +101,13 @@ export function versionFor(
     firstPlacementAlgorithm,
     keepsConnections,
     proxy,
+    revisionOffset,
     sharding,
     tls,
     zones,
   }: Versioned,
 ): number {
+  if (revisionOffset !== undefined) return format === 'cluster' ? 10 : 7;
   if (tls || zones !== undefined) return format === 'cluster' ? 9 : 6;
   if (etcdProgram) return format === 'cluster' ? 8 : 5;
   if (format === 'cluster' && (keepsConnections || proxy !== undefined)) return engine === 'raft' ? 6 : 7;

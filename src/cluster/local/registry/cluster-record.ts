@@ -385,7 +385,7 @@ const sharding = v.object({
   redirects: v.boolean(),
 });
 const RECORD = v.object({
-  version: v.picklist([1, 2, 3, 4, 5, 6, 7, 8, FORMATS.cluster.version]),
+  version: v.picklist([1, 2, 3, 4, 5, 6, 7, 8, 9, FORMATS.cluster.version]),
   engine: v.picklist(ENGINE_NAMES),
   ...v.entriesFromList(['name', 'clusterId', 'clusterSecret'], v.string()),
   ...v.entriesFromList(['heartbeatMs', 'electionTimeoutMs', 'createdMs'], v.number()),

@@ -39,8 +39,9 @@ export async function newRecord(home: Home, request: UpRequest, plan: StartPlan)
   }
   const zones = zonesOfFounders(plan.nodes, shape.zones);
   const placement = sharding && { firstPlacementAlgorithm: PLACEMENT_ALGORITHM };
+  const offset = operation?.kind === 'restore' && { revisionOffset: revisionOffsetAt(home.machine.wallMs()) };
   return {
-    version: versionFor('cluster', { ...plan.shape, ...kind, ...placement }),
+    version: versionFor('cluster', { ...plan.shape, ...kind, ...placement, ...offset }),
     ...home.named(name),
     clusterId: randomUUID(),
     clusterSecret: randomBytes(32).toString('hex'),
@@ -59,7 +60,7 @@ export async function newRecord(home: Home, request: UpRequest, plan: StartPlan)
     ...(plan.data && { data: plan.data }),
     ...(project && { project: project.summary }),
     ...(operation && { operations: [{ ...operation, worker: ownWorker(home) }] }),
-    ...(operation?.kind === 'restore' && { revisionOffset: revisionOffsetAt(home.machine.wallMs()) }),
+    ...offset,
     portsFixed: basePort !== undefined,
     formed: false,
     createdMs: home.machine.wallMs(),
