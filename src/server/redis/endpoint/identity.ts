@@ -52,12 +52,13 @@ export function isMaster(client: Viewer, topology?: Topology): boolean {
 }
 
 /**
- * Without redirects too, a replica does not flush for a client that knows of replicas, because that may visit each node and expect what
- * Redis does. Other clients take any node for a single Redis.
+ * Without redirects too, a replica does not flush, because a client of Redis Cluster may visit each node and expect what Redis does. Without
+ * shards, a client that has not asked about replicas takes any node for a single Redis.
  */
 export function refusesFlush(client: Viewer & Uses<'hasAskedForRoles' | 'shardScope' | 'stale'>): boolean {
-  const { hasAskedForRoles, isTool, shardScope, stale } = client;
-  return (hasAskedForRoles || stale) && !isTool && shardScope === 'LED' && !isMaster(client);
+  const { hasAskedForRoles, isTool, server, shardScope, stale } = client;
+  const expectsReplicas = server.engine.shards !== null || hasAskedForRoles || stale;
+  return expectsReplicas && !isTool && shardScope === 'LED' && !isMaster(client);
 }
 
 /**

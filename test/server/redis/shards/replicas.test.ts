@@ -140,27 +140,22 @@ test('a flush that was queued on a master is refused once that is a replica', as
 test('without redirects, a replica forwards writes, and says that it is not read-only', async () => {
   const nodes = await start(3, 1, false);
   const ask = await nodes.connect(nodes.followers(0)[0]!);
-  expect(await ask('INFO replication', 'SET a 1', 'DBSIZE', 'FLUSHALL', 'DBSIZE')).toEqual([
-    ...[expect.stringMatching(/role:slave.*slave_read_only:0/s), 'OK', 2, 'OK', 0],
+  expect(await ask('INFO replication', 'SET a 1', 'DBSIZE')).toEqual([
+    ...[expect.stringMatching(/role:slave.*slave_read_only:0/s), 'OK', 2],
   ]);
 });
 
-test.each(['ROLE', 'CLUSTER SLOTS', 'CLUSTER NODES', 'READONLY'])(
-  'without redirects, a replica does not flush for an application that has sent %s',
-  async (greeting) => {
-    const nodes = await start(3, 1, false);
-    const follower = await nodes.startServer(nodes.followers(0)[0]!);
-    const ask = await nodes.connectTo(follower);
-    await ask(greeting);
-    expect(await ask('FLUSHALL', 'FLUSHDB', 'SWAPDB 0 1', 'MULTI', 'FLUSHALL', 'DISCARD', 'SET a 1')).toEqual(
-      [...[READ_ONLY, READ_ONLY, READ_ONLY, 'OK', READ_ONLY, 'OK', 'OK']],
-    );
-    expect(await ask('RESET', 'FLUSHALL')).toEqual(['RESET', 'OK']);
-    for (const first of [`CLIENT SETNAME ${TOOL_NAME}`, 'ENDPOINT CLUSTER 7000', 'SHARD SELECT ALL'])
-      expect((await (await nodes.connectTo(follower))(first, greeting, 'FLUSHALL'))[2], first).toBe('OK');
-    expect((await (await nodes.connect(nodes.leader(0)))(greeting, 'FLUSHALL'))[1]).toBe('OK');
-  },
-);
+test('without redirects, a replica does not flush for an application', async () => {
+  const nodes = await start(3, 1, false);
+  const follower = await nodes.startServer(nodes.followers(0)[0]!);
+  const ask = await nodes.connectTo(follower);
+  expect(await ask('FLUSHALL', 'FLUSHDB', 'SWAPDB 0 1', 'MULTI', 'FLUSHALL', 'DISCARD', 'SET a 1')).toEqual([
+    ...[READ_ONLY, READ_ONLY, READ_ONLY, 'OK', READ_ONLY, 'OK', 'OK'],
+  ]);
+  for (const first of [`CLIENT SETNAME ${TOOL_NAME}`, 'ENDPOINT CLUSTER 7000', 'SHARD SELECT ALL'])
+    expect((await (await nodes.connectTo(follower))(first, 'FLUSHALL'))[1], first).toBe('OK');
+  expect(await (await nodes.connect(nodes.leader(0)))('FLUSHALL')).toEqual(['OK']);
+});
 
 test('a replica does not call itself one to a client of the endpoint, for which it flushes', async () => {
   const nodes = await start(3, 1);
