@@ -1,6 +1,7 @@
 /** The Pub/Sub messages of a cluster with shards. All pass through the log of the metadata group, which gives them one order on every node. */
 
 import type { ErrorReply } from '../../../../../base/resp/reply.js';
+import { membersOf } from '../../../../../protocols/consensus/quorum.js';
 import type { Audience } from '../../../../store/publication.js';
 import type { MessageSource } from '../../../contract/engine.js';
 import { MessageOrder } from './message-order.js';
@@ -27,7 +28,7 @@ export class ShardMessages implements MessageSource {
     const marks = new RelayMarks(cluster.store, {
       changed: () => {
         // Requests on other nodes may be waiting for these marks.
-        cluster.proposer.announceCommitSoon();
+        for (const member of membersOf(cluster.configuration)) cluster.core.announceCommitTo(member);
         host.defer(() => this.update());
       },
       gap: () => this.audience?.missed(),
