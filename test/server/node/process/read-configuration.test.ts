@@ -55,7 +55,7 @@ describe('the configuration of a node', () => {
   });
 
   it.each([
-    ['a newer format', { ...valid, version: 7 }, /format 7.*only supports formats up to 6/],
+    ['a newer format', { ...valid, version: 8 }, /format 8.*only supports formats up to 7/],
     ['a missing field', { ...valid, clusterId: undefined }, /"clusterId" is missing/],
     ['a number of the wrong type', { ...valid, heartbeatMs: '50' }, /"heartbeatMs" must be a whole number/],
     ['a nested field', { ...valid, members: [{ id: 'n1' }] }, /"members\.0\.host" is missing/],
