@@ -149,7 +149,9 @@ export function remedyFor(
 export function rebuildRemedy(record: ClusterRecord, endpointPort?: number): string {
   const port = endpointPort === undefined ? '' : ` --port ${endpointPort}`;
   const steps = ['backup keys.backup', 'down --wipe --keep-files', `restore keys.backup${port}`];
-  return `To create the cluster again with its keys: ${steps.map((step) => `conclave ${step}${clusterOption(record)}`).join(' && ')}`;
+  // Once the cluster is deleted, only the working directory leads to the config file.
+  const place = record.project === undefined ? '' : ', run this in the folder of its project';
+  return `To create the cluster again with its keys${place}: ${steps.map((step) => `conclave ${step}${clusterOption(record)}`).join(' && ')}`;
 }
 
 function describeShards(own: Sharding | undefined, wanted: Sharding | undefined): string {
