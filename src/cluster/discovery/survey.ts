@@ -26,7 +26,7 @@ import {
   siblingNames,
 } from './redis-variables.js';
 import { areApart, type ServerUse, serverUses } from './servers.js';
-import { authorityVariables, type TlsUse, tlsUseOf } from './tls-use.js';
+import { authorityVariables, isUnusedTlsExample, type TlsUse, tlsUseOf } from './tls-use.js';
 import { withoutDatabase } from './url-path.js';
 import { opacityOf, type Variable } from './variables.js';
 
@@ -110,7 +110,9 @@ export function surveyOf(settings: ProjectSettings, clients: readonly ClientPack
   const takesInactive = !all
     .flat()
     .some((one) => one.isService && one.inactiveProfile === undefined && namesLocalRedis(one));
-  const found = all.flatMap((definitions) => decide(definitions, takesInactive, settings) ?? []);
+  const each = all.flatMap((definitions) => decide(definitions, takesInactive, settings) ?? []);
+  const mapped = mappedIn(each);
+  const found = each.filter(({ definition }) => !isUnusedTlsExample(definition, mapped));
   // The sentinels stay, and so must the password and the authority with which the client reaches their Redis.
   const first = found.slice(0, ENTRIES_MAX).map((one): Decision => {
     const rival = one.template === null ? undefined : sentinelSignFor(one.definition.name, settings);

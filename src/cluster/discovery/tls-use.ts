@@ -22,6 +22,17 @@ export function namesAuthority(name: string): boolean {
   return isForClients(name) && AUTHORITY.test(name);
 }
 
+/** Such a line shows how to use TLS, and must not turn it on for the plain addresses that are in use. */
+export function isUnusedTlsExample({ isComment, value }: Definition, mapped: readonly Definition[]): boolean {
+  return (
+    isComment === true && SECURE_URL.test(value) && mapped.some((one) => !one.isComment && isPlainUrl(one))
+  );
+}
+
+function isPlainUrl({ value }: Definition): boolean {
+  return isRedisUrl(value) && !SECURE_URL.test(value);
+}
+
 /** `replaced` has the definition that has decided for each variable that will lead to the cluster, and `others` for those of other local servers. */
 export function tlsUseOf(
   replaced: readonly Definition[],
@@ -30,9 +41,7 @@ export function tlsUseOf(
 ): TlsUse | null {
   const local = replaced.filter(namesLocalRedis);
   const switches = besides(SWITCH, replaced, settings);
-  const isPlain =
-    local.some(({ value }) => isRedisUrl(value) && !SECURE_URL.test(value)) ||
-    switches.some(({ value }) => !ON.test(value));
+  const isPlain = local.some(isPlainUrl) || switches.some(({ value }) => !ON.test(value));
   const [server] = secureServers(settings);
   const [authority] = authorityVariables(replaced, settings);
   const isServerUsed =

@@ -34,6 +34,7 @@ test.each<[string, string, Files?]>([
   ['told', 'REDIS_URL=rediss://cache.example.com'],
   ['told', 'REDIS_URL=redis://localhost', { '.env.production': 'REDIS_URL=rediss://cache.example.com' }],
   ['kept', 'ConnectionStrings__Redis=localhost:6380,ssl=true'],
+  ['absent', 'REDIS_URL=redis://localhost\n#CACHE_URL=rediss://localhost/3?ssl_cert_reqs=required'],
   ['absent', 'REDIS_HOST=localhost', compose('--tls-port 0')],
   ['absent', 'REDIS_HOST=localhost\nREDIS_TLS=false\nREDIS_CA_CERT=ca.pem'],
   ['absent', 'REDIS_HOST=localhost\n# REDIS_TLS=true\nSMTP_TLS=true\nDB_CA=ca.pem'],
