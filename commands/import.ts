@@ -58,7 +58,9 @@ If the cluster refuses a command, the import stops and exits with code 1, also w
         const which = `${count === 1 ? '' : 'such as '}${shortened(toPrintable(example ?? ''))}`;
         const them = count === 1 ? 'it' : 'them';
         await this.confirm(
-          `"${name}" already has ${formatCount(count, 'key')} of the ${of} (${which}). Replace ${them}?`,
+          of === 'backup'
+            ? `"${name}" already has ${formatCount(count, 'key')} of the backup (${which}). Replace ${them}?`
+            : `The file replaces or deletes ${formatCount(count, 'key')} of "${name}" (${which}). Load it?`,
           options,
         );
         if (this.clusters.open(name).clusterId !== clusterId) throw clusterChanged(name);

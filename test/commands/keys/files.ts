@@ -54,7 +54,7 @@ export function testImport(conclave: Conclave): void {
     const file = fileWith('');
     await output('export --db 5', file);
     await output('import --yes', fileWith('SELECT 5\nSET balance 99\nHSET account plan paid\n'));
-    const question = expect.stringContaining('2 keys of the file (such as account)');
+    const question = expect.stringContaining('2 keys of "default" (such as account)');
     expect(await failure('import', file)).toMatchObject({ code: 'CONFIRMATION_NEEDED', message: question });
     expect(await conclave.run(['import', '-'], { input: gzipSync(readFileSync(file)) })).toMatchObject({
       code: 2,
@@ -66,11 +66,21 @@ export function testImport(conclave: Conclave): void {
     await output('exec --db 5 FLUSHDB');
   });
 
+  test('import asks before a flush, and before a command stores its result in a key that exists', async () => {
+    await output('import', fileWith('SELECT 5\nFLUSHDB\nSADD kept a\nSADD other b\n'));
+    const count = async (text: string) =>
+      /deletes (\d+) key/.exec((await failure('import', fileWith(text))).message)?.[1];
+    expect(await count('SELECT 5\nFLUSHDB\nDEL kept\n')).toBe('2');
+    expect(await count('SELECT 5\nSUNIONSTORE kept other\n')).toBe('1');
+    expect(Number(await count('SELECT 6\nFLUSHALL\n'))).toBeGreaterThanOrEqual(2);
+    await output('exec --db 5 FLUSHDB');
+  });
+
   test('import counts a replaced key once, and neither SET with NX nor a key of another database', async () => {
     await output('put twice 1');
     const harmless = 'SET twice 2 NX\nSELECT 6\nSET twice 2\nDEL twice\nSELECT 0\n';
     const { message } = await failure('import', fileWith(`${harmless}mset twice 3 new 3\nUNLINK twice\n`));
-    expect(message).toContain('1 key of the file (twice)');
+    expect(message).toContain('1 key of "default" (twice)');
     await output('import', fileWith(harmless));
     expect(await output('get twice')).toBe('1');
   });

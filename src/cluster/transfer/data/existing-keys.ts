@@ -1,13 +1,13 @@
 /** Finds the keys of a cluster that loading a file would replace. */
 import { describedWrite } from '../../../base/resp/catalog/catalog.js';
 import { keysOf } from '../../../base/resp/catalog/command-keys.js';
-import { KEY_BYTES_MAX } from '../../../base/resp/limits.js';
+import { findKeys } from '../../../base/resp/catalog/key-specification.js';
+import { DATABASE_COUNT, KEY_BYTES_MAX } from '../../../base/resp/limits.js';
 import type { BinaryString, Words } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { type ArchivedKey, beginsKey } from '../../../contracts/archive/record.js';
 import type { Keys } from '../../api/keys.js';
 import type { ArchiveFile } from '../backup/archive-file.js';
-import type { KeyName } from '../backup/refused-keys.js';
 import type { FileCommand } from './read-commands.js';
 
 /** Each key is asked for alone, since the engine may take only one key or slot in a command. */
@@ -23,27 +23,42 @@ export interface ExistingKeys {
 /** A backup, or what reads the checked commands of a file from its beginning. */
 export type ReplacingData = ArchiveFile | (() => AsyncIterable<readonly FileCommand[]>);
 
-type TakeNames = (names: readonly KeyName[]) => Promise<void>;
+/** A name without a key stands for its whole database. */
+type TakeNames = (
+  names: readonly { readonly database: number; readonly key: BinaryString | null }[],
+) => Promise<void>;
 
 export async function findExistingKeys(
   data: ReplacingData,
   keys: Pick<Keys, 'send'>,
   onProgress: (checked: number) => void,
 ): Promise<ExistingKeys> {
-  // Commands may name a key several times. An empty database has null, so that none of its keys is asked for.
-  const existing = new Map<number, Set<BinaryString> | null>();
+  // Commands may name a key several times.
+  const databases = new Map<
+    number,
+    { readonly size: number; readonly found: Set<BinaryString>; isFlushed: boolean }
+  >();
   let checked = 0;
   const take: TakeNames = async (names) => {
-    for (const [database, all] of Map.groupBy(names, (name) => name.database)) {
-      if (existing.get(database) === null) continue;
-      await keys.send(['SELECT', String(database)]);
-      if (!existing.has(database))
-        existing.set(database, (await keys.send(['DBSIZE'])) === 0 ? null : new Set());
-      const found = existing.get(database);
-      for (let start = 0; found && start < all.length; start += KEYS_AT_ONCE) {
-        const some = all.slice(start, start + KEYS_AT_ONCE);
-        const replies = await Promise.all(some.map(({ key }) => keys.send(['EXISTS', key])));
-        for (const [at, { key }] of some.entries()) if (Number(replies[at]) > 0) found.add(key);
+    for (const [number, all] of Map.groupBy(names, (name) => name.database)) {
+      if (databases.get(number)?.size === 0) continue;
+      await keys.send(['SELECT', String(number)]);
+      const database = databases.get(number) ?? {
+        size: Number(await keys.send(['DBSIZE'])),
+        found: new Set(),
+        isFlushed: false,
+      };
+      databases.set(number, database);
+      const named = all.flatMap(({ key }) => key ?? []);
+      if (named.length < all.length) {
+        database.isFlushed = true;
+        const example = await keys.send(['RANDOMKEY']);
+        if (typeof example === 'string') database.found.add(example);
+      }
+      for (let start = 0; database.size > 0 && start < named.length; start += KEYS_AT_ONCE) {
+        const some = named.slice(start, start + KEYS_AT_ONCE);
+        const replies = await Promise.all(some.map((key) => keys.send(['EXISTS', key])));
+        for (const [at, key] of some.entries()) if (Number(replies[at]) > 0) database.found.add(key);
         checked += some.length;
         onProgress(checked);
       }
@@ -51,8 +66,10 @@ export async function findExistingKeys(
   };
   const isBackup = typeof data !== 'function';
   await (isBackup ? data.read((records) => take(records.filter(isLoaded))) : readReplaced(data(), take));
-  const found = [...existing.values()].flatMap((names) => [...(names ?? [])]);
-  return { of: isBackup ? 'backup' : 'file', count: found.length, example: found[0] ?? null };
+  const all = [...databases.values()];
+  const count = all.reduce((sum, { found, isFlushed, size }) => sum + (isFlushed ? size : found.size), 0);
+  const [example = null] = all.find(({ found }) => found.size > 0)?.found ?? [];
+  return { of: isBackup ? 'backup' : 'file', count, example };
 }
 
 /** The loader leaves out a key that has expired, and explains one that is too long. */
@@ -70,14 +87,18 @@ async function readReplaced(file: AsyncIterable<readonly FileCommand[]>, take: T
     const names = commands.flatMap(({ words }) => {
       const name = upperCase(words[0] ?? '');
       if (name === 'SELECT') database = Number(words[1]);
+      if (name === 'FLUSHALL')
+        return Array.from({ length: DATABASE_COUNT }, (_, each) => ({ database: each, key: null }));
       return discardedKeys(name, words).map((key) => ({ database, key }));
     });
     await take(names);
   }
 }
 
-function discardedKeys(name: string, words: Words): Words {
+function discardedKeys(name: string, words: Words): readonly (BinaryString | null)[] {
   const command = describedWrite(name);
-  if (command?.effect !== 'replaces' && command?.effect !== 'deletes') return [];
+  if (command?.effect === 'flushes') return [null];
+  if (command?.effect !== 'replaces' && command?.effect !== 'deletes')
+    return (command?.keys ?? []).flatMap((each) => (each.use === 'OW update' ? findKeys(each, words) : []));
   return command.optionsIn?.(words).some((word) => upperCase(word) === 'NX') ? [] : keysOf(command, words);
 }
