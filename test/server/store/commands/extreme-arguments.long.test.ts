@@ -162,10 +162,7 @@ it(`commands do the same alone, in a paused transaction and in a script (seed ${
       frozen.end();
       if (name !== 'KEYS') expect(encoded(replies), shown).toBe(encoded([reply]));
 
-      const script = {
-        ...command,
-        arguments: ['EVAL', 'return redis.pcall(unpack(ARGV))', '0', ...command.arguments],
-      };
+      const script = commandFor(0, ['EVAL', 'return redis.pcall(unpack(ARGV))', '0', ...command.arguments]);
       const isScript =
         !commandTable.get(name)?.specification.flags.includes('blocking') && random.chance(0.5);
       const outcome = speculation.run(isScript ? entry(script) : transaction, timeMs, conditions);
