@@ -1,4 +1,5 @@
 /** Everything that a release stored opens with the plain command. `record.js` made the fixtures. */
+import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -335,7 +336,9 @@ test.for(STORED.filter((name) => /-(zones|tls|sockets)$/.test(name)))(
     await conclave.output('up', '--timeout', '60s');
     expect(placesIn(await conclave.json('status'))).toEqual(placesIn(readJson(join(folder, 'status.json'))));
     if (authority !== undefined) {
-      expect(storedAuthority(folder)).toBe(authority);
+      // It is published anew without its constraints on addresses. Clients that have the former copy connect as before.
+      const [now, before] = [new X509Certificate(storedAuthority(folder)), new X509Certificate(authority)];
+      expect([now.subject, now.publicKey.equals(before.publicKey)]).toEqual([before.subject, true]);
       const socket = connect({
         host: '127.0.0.1',
         port: readJson(endpointFile(conclave.home, 'default')).port,
