@@ -99,6 +99,17 @@ it('subscribers are closed, and get no copy, if the former leader may have relay
   expect(heard).toEqual([CLOSED, 'b']);
 });
 
+it('a gap leaves out no message that is known to be unsent', async () => {
+  const { nodes, leader, outsider, heard, exec, holdRelay } = await start();
+  nodes.node(outsider).cluster.engine.write(singleCommand(['SET', '0', '1 1 0']), () => {});
+  holdRelay();
+  await exec(0, 'a');
+  nodes.kill(leader);
+  await exec(0, 'b');
+  await nodes.pass(2000);
+  expect(heard).toEqual([CLOSED, 'b']);
+});
+
 it('subscribers are closed if the only copy of a message has gone into a snapshot', async () => {
   const { nodes, leader, heard, exec, holdRelay, snapshot } = await start(1);
   await exec(0, 'a');

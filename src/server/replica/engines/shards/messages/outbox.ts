@@ -91,7 +91,7 @@ export class Outbox implements Audience {
     const { first } = this.entries;
     const isLeader = this.engine.core.role === 'leader';
     if (mark.index < this.unknownThrough) return this.gap(mark, this.unknownSinceMs);
-    if (first === undefined) return this.needsNewMark(mark) ? this.skip(mark, []) : null;
+    if (first === undefined) return this.needsNewMark(mark) ? this.skip(mark, this.applied, []) : null;
     if (!isUnsent(first, mark)) return isLeader ? this.gap(mark, first.keptMs) : null;
     const isDue = first.isOwn || isLeader || this.isOverdue(first.keptMs);
     return (isDue && this.batch(mark, bytesMax)) || 'waiting';
@@ -119,14 +119,20 @@ export class Outbox implements Audience {
     return (core.snapshotIndex > mark.index || store.lastApplied < mark.index) && !covers(mark, this.applied);
   }
 
-  /** A shard without a mark has usually just been upgraded or recovered, and the sooner it reports its gap, the fewer subscribers there are. */
+  /**
+   * It skips no more than it must, since nodes of the previous release keep their subscribers. A shard without a mark has usually just been
+   * upgraded or recovered, and the sooner it reports its gap, the fewer subscribers there are.
+   */
   private gap(mark: Mark, sinceMs: number): Relayed | 'waiting' {
-    return mark.index === 0 || this.isOverdue(sinceMs) ? this.skip(mark, [REPORT_GAP]) : 'waiting';
+    if (mark.index > 0 && !this.isOverdue(sinceMs)) return 'waiting';
+    for (let at = 0, entry = this.entries.first; entry !== undefined; entry = this.entries.at(++at))
+      if (isUnsent(entry, mark))
+        return this.skip(mark, { term: entry.term, index: entry.index - 1 }, [REPORT_GAP]);
+    return this.skip(mark, this.applied, [REPORT_GAP]);
   }
 
-  /** Moves the mark past all that is applied. */
-  private skip({ markingTerm }: Mark, commands: readonly SingleCommand[]): Relayed {
-    return { commands, bytes: 0, mark: { ...this.applied, markingTerm } };
+  private skip({ markingTerm }: Mark, through: LogPosition, commands: readonly SingleCommand[]): Relayed {
+    return { commands, bytes: 0, mark: { ...through, markingTerm } };
   }
 
   private get applied(): LogPosition {
