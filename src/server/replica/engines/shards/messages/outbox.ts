@@ -120,8 +120,8 @@ export class Outbox implements Audience {
   }
 
   /**
-   * It skips no more than it must, since nodes of the previous release keep their subscribers. A shard without a mark has usually just been
-   * upgraded or recovered, and the sooner it reports its gap, the fewer subscribers there are.
+   * Skips the messages that are in doubt, and keeps the later ones. A shard without a mark has usually just been upgraded or recovered. It
+   * reports its gap at once, while there are still few subscribers to close.
    */
   private gap(mark: Mark, sinceMs: number): Relayed | 'waiting' {
     if (mark.index > 0 && !this.isOverdue(sinceMs)) return 'waiting';

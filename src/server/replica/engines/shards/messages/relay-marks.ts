@@ -15,7 +15,10 @@ const GAP_KEY = 'gap';
 export const REPORT_GAP: SingleCommand = singleCommand(['SET', GAP_KEY, '']);
 
 export interface Mark extends LogPosition {
-  /** The term of the newest message that was relayed. Its leader is known to set marks, which one of the previous release does not. */
+  /**
+   * The term of the newest message that was relayed with a mark. Release 0.14.0 relayed messages without marks, and its entries remain in
+   * stored logs. So only in this term does a missing mark prove that a message was not sent.
+   */
   readonly markingTerm: Term;
 }
 
